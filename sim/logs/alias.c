@@ -63,12 +63,14 @@ static bool encodes_any_ip(const char *host)
     return end > 0;
 }
 
-/* Returns the voter that this member is an alias of, or 0. The ports must be equal. The first
- * rule that applies decides:
- * 1. Exactly one voter has the same host, allowing for a domain or an IP address in the name.
- * 2. Exactly one voter has this port, and one address is an IP address while the other is a
- * name.
- * 3. The member's host name encodes the IP address of another member, voter or not. */
+/* Returns the id under which the logs also know `member`, by another spelling of its address, or 0.
+ * Only addresses with the same port are compared. The first rule that applies decides:
+ * 1. Exactly one voter has the same host, perhaps with a domain added or with its IP address
+ *    spelled as a name: return that voter.
+ * 2. Exactly one of several voters has this port: return it if one address is an IP address and
+ *    the other a name that spells no IP address. Otherwise return 0.
+ * 3. The member's host name spells the IP address of another member, as "ip-10-0-0-7" does: return
+ *    that member, even if it is not a voter. */
 static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
                                     const struct member *member)
 {

@@ -8,8 +8,8 @@
 /* Hashes an address. Spellings that differ only in case, a final dot or the name of the loopback
  * host get the same hash. */
 uint64_t address_hash(const char *address);
-/* Treats each member that is in no list of voters as a possible alias. If its address matches a
- * voter's, merges it into that voter. */
+/* Merges each member that is in no list of voters into the member, usually a voter, that has the
+ * same address in another spelling. */
 void aliases_merge(struct logs *logs);
 
 #endif

@@ -25,12 +25,13 @@ void fact_drop(struct fact *fact)
     fact->text = NULL;
 }
 
-/* Marks a parsed line for removal, and counts it in the category `fate`. Several matches from
- * one log line are counted once: they are adjacent and share `low_ns` until logs_order runs. */
-void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
+/* Marks a parsed line for removal, and counts it under the reason `fate`, such as "given twice".
+ * One input line can yield several adjacent parsed lines, but is counted once. They are recognised
+ * by `low_ns`, which holds a serial number of the input line until logs_order runs. */
+void parsed_line_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
-    logs->fates[fate] += logs->left_out != fact->low_ns;
-    logs->left_out = fact->low_ns;
+    logs->fates[fate] += logs->last_dropped_line != fact->low_ns;
+    logs->last_dropped_line = fact->low_ns;
     fact_drop(fact);
 }
 
@@ -43,7 +44,8 @@ void facts_remove_dropped(struct logs *logs)
     logs->count = kept;
 }
 
-void facts_reorder(struct logs *logs, size_t *from)
+/* Reorders the parsed lines in place, moving the one at from[i] to i. Overwrites `from`. */
+void logs_reorder_lines(struct logs *logs, size_t *from)
 {
     for (size_t first = 0; first < logs->count; first++) {
         const struct fact lifted = logs->facts[first];
@@ -68,7 +70,7 @@ static bool is_leadership_event(const struct fact *fact)
 
 /* Saves memory by dropping repetitive lines such as connection errors, except those near an
  * election or near the end of their log. */
-static void drop_repeated_facts(struct logs *logs)
+static void drop_repetitive_lines(struct logs *logs)
 {
     enum { NEAR_S = 60 };
     const uint64_t near_ns = NEAR_S * NS_PER_S;
@@ -84,7 +86,7 @@ static void drop_repeated_facts(struct logs *logs)
         if (is_repetitive_line(fact) && fact->at_ns + near_ns < latest_ns[fact->source] &&
             !map_find(&minutes, minute - 1, 0) && !map_find(&minutes, minute, 0) &&
             !map_find(&minutes, minute + 1, 0))
-            fact_drop_as(logs, fact, FATE_TOO_MANY);
+            parsed_line_drop_as(logs, fact, FATE_TOO_MANY);
     }
     map_close(&minutes);
     free(latest_ns);
@@ -119,25 +121,25 @@ static void drop_earlier_half(struct logs *logs)
         if (identifies_members(fact) && spared)
             spared--;
         else
-            fact_drop_as(logs, fact, FATE_TOO_MANY);
+            parsed_line_drop_as(logs, fact, FATE_TOO_MANY);
     }
     facts_remove_dropped(logs);
 }
 
-static void make_room_for_fact(struct logs *logs)
+static void make_room_for_parsed_line(struct logs *logs)
 {
     if (logs->count == FACTS_MAX) {
-        drop_repeated_facts(logs);
+        drop_repetitive_lines(logs);
         if (logs->count >= (size_t)FACTS_MAX / 4 * 3)
             drop_earlier_half(logs);
     }
     logs->facts = make_room(logs->facts, &logs->room, logs->count + 1, sizeof *logs->facts);
 }
 
-/* Returns true if this repetitive line should be stored. Only one line of a kind is kept per peer
- * and second. For slow syncs and late heartbeats, the line with the longest delay is kept; for
- * other kinds, the earliest line. If `fact` is the better line, the line stored before is
- * removed. */
+/* Limits repetitive lines to one per kind, peer and second. Returns false if `fact` repeats a
+ * stored line and should be discarded. If `fact` is the better of the two, removes the stored line
+ * and returns true. For slow syncs and late heartbeats, the longer delay is better. Otherwise the
+ * earlier line is better; in a newest-first file, that is the line read later. */
 static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool newest_first)
 {
     enum { NEAR = 64 };
@@ -214,7 +216,7 @@ static size_t intern_voter_list(struct logs *logs, const struct match *match)
 }
 
 /* Stores a parsed log line, unless it is too old or repeats another. Takes over its text. */
-void collect_fact(struct logs *logs, struct match *match, bool newest_first)
+void collect_parsed_line(struct logs *logs, struct match *match, bool newest_first)
 {
     const struct log_format *format = logs->format;
     struct fact *fact = &match->fact;
@@ -233,7 +235,7 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         keep_shortest_timeout(logs, format->election_by_silence(fact->took_ns));
     logs->prevote |= fact->kind == FACT_PRECANDIDATE;
     if (fact->at_ns < logs->forgotten_ns && !identifies_members(fact)) {
-        fact_drop_as(logs, fact, FATE_TOO_MANY);
+        parsed_line_drop_as(logs, fact, FATE_TOO_MANY);
         return;
     }
     if ((fact->kind == FACT_LEADER_LOST && !fact->old) ||
@@ -249,7 +251,7 @@ void collect_fact(struct logs *logs, struct match *match, bool newest_first)
         fact->text = copy_text(fact->kind == FACT_NAME ? match->word : whole);
         free(whole);
     }
-    make_room_for_fact(logs);
+    make_room_for_parsed_line(logs);
     logs->facts[logs->count++] = *fact;
 }
 
@@ -276,13 +278,14 @@ static void keep_busiest_raft_group(struct logs *logs)
     map_close(&weights);
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].group && logs->facts[i].group != logs->group)
-            fact_drop_as(logs, &logs->facts[i], FATE_OTHER_GROUP);
+            parsed_line_drop_as(logs, &logs->facts[i], FATE_OTHER_GROUP);
     facts_remove_dropped(logs);
 }
 
-/* Sets the commit count of Vault's first start to 0. Vault already has a log entry then, so the
- * start would look like a restart. Also drops the lines of the temporary one-node Raft that `vault
- * operator init` runs before the first start. */
+/* Keeps a Vault node's first start from looking like a restart. A start with committed Raft entries
+ * counts as a restart, but a new Vault node already has one, so this sets the start line's `count`
+ * to 0. Also drops the lines of the temporary one-node Raft that `vault operator init` runs before
+ * the first start. */
 static void mark_first_starts(struct logs *logs)
 {
     struct later {
@@ -293,7 +296,7 @@ static void mark_first_starts(struct logs *logs)
         struct fact *fact = &logs->facts[i];
         struct later *later = &all[fact->source];
         if (later->initialized) {
-            fact_drop_as(logs, fact, FATE_OTHER_GROUP);
+            parsed_line_drop_as(logs, fact, FATE_OTHER_GROUP);
             continue;
         }
         later->initialized = fact->kind == FACT_INITIALIZED;
@@ -320,7 +323,7 @@ static void apply_voter_list(struct logs *logs, const struct voter_list *list, b
     for (size_t i = 0; i < logs->member_count; i++)
         logs->members[i].is_voter = false;
     for (uint64_t i = 0; i < list->count; i++) {
-        struct member *voter = members_add(logs, list->ids[i]);
+        struct member *voter = members_find_or_add(logs, list->ids[i]);
         if (voter)
             voter->is_voter = true;
     }
@@ -338,7 +341,8 @@ static int by_time(const void *a, const void *b)
     return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
 }
 
-/* Takes the voters from the latest list in any log. */
+/* Finds the members that are voters at the end of the logs, by applying the logged lists of voters
+ * in time order. */
 static void find_voters(struct logs *logs)
 {
     struct timed *timed = allocate(logs->count + 1, sizeof *timed);
@@ -361,8 +365,9 @@ static void find_voters(struct logs *logs)
     free(replays);
 }
 
-/* After the last file: keeps one Raft group, merges members' aliases and finds the voters. */
-void collect_end(struct logs *logs)
+/* Cleans up the parsed lines after the last file was read: keeps one Raft group, merges the members
+ * that appear under several addresses, and finds the voters. */
+void collect_finish_reading(struct logs *logs)
 {
     size_t count = logs->count;
     keep_busiest_raft_group(logs);

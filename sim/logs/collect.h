@@ -9,17 +9,18 @@
 bool collect_setting(struct logs *logs, const struct match *match);
 /* Stores a parsed line unless it repeats another, and takes ownership of its text. The caller must
  * have set its source and time. */
-void collect_fact(struct logs *logs, struct match *match, bool newest_first);
+void collect_parsed_line(struct logs *logs, struct match *match, bool newest_first);
 /* Marks a parsed line for removal by `facts_remove_dropped`. */
 void fact_drop(struct fact *fact);
-/* Marks a parsed line for removal, and counts it in the category `fate` instead of as analysed. */
-void fact_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate);
+/* Marks a parsed line for removal, and counts it under the reason `fate`, such as "given twice",
+ * instead of as analysed. */
+void parsed_line_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate);
 void facts_remove_dropped(struct logs *logs);
 /* Reorders logs->facts in place, moving the element at from[i] to i. Overwrites `from`. */
-void facts_reorder(struct logs *logs, size_t *from);
+void logs_reorder_lines(struct logs *logs, size_t *from);
 
 /* Keeps only one Raft group, drops the lines from before the cluster was formed, and finds the
  * voters. Call it after the last file, with each log's lines in order. */
-void collect_end(struct logs *logs);
+void collect_finish_reading(struct logs *logs);
 
 #endif

@@ -84,7 +84,7 @@ static bool visit_stream(void *context, struct log_stream *stream)
     /* Do not count the contents of a compressed file as a second file; they have the same name. */
     if ((!stream->outer || stream->name != stream->outer->name) && !count_file_against_limit(walk))
         return false;
-    stream_peek(stream);
+    stream_buffer_head(stream);
     if (is_apple_double(stream)) {
         if (stream->name == walk->path)
             report_skipped(walk, stream->name, "a macOS metadata file");

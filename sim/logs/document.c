@@ -129,7 +129,7 @@ static void end_cell(struct document *document)
     if (column >= COLUMNS_MAX)
         return;
     if (!document->has_header) {
-        document->uses[column] = field_use(cell);
+        document->uses[column] = field_use_by_name(cell);
         document->has_labels[column] = strcmp(cell, "labels") == 0;
     } else if (document->has_labels[column]) {
         record_add_json(&document->row, cell);
@@ -165,15 +165,17 @@ static void parse_csv_byte(struct document *document, char c)
         end_row(document);
     } else if (!document->quoted && c && c == document->separator) {
         end_cell(document);
-    } else if (c != '\r' && (document->has_header || c != '\\')) { /* Kibana: "host\.name" */
+    } else if (c != '\r' && (document->has_header || c != '\\')) {
+        /* Drop backslashes in the header: Kibana escapes dots, as in "host\.name". */
         add_byte(document, c);
     }
 }
 
 /* ---- detecting and parsing either format ---- */
 
-/* Returns true if the row has only column names, one of them for the log line. A lone "etcd.log" is
- * a title, not a header. */
+/* Returns true if the text is a CSV header: only column names, one of which is a known name for the
+ * message column, such as "log". A single name with a dot does not count: "etcd.log" alone is a
+ * file name that was pasted above a plain log. */
 static bool is_csv_header(const char *at, const char *end)
 {
     bool has_line = false;
@@ -188,7 +190,7 @@ static bool is_csv_header(const char *at, const char *end)
         }
         at += at < end;
         name[size] = '\0';
-        struct field_use use = field_use(name);
+        struct field_use use = field_use_by_name(name);
         has_line |= use.role == FIELD_LINE && !strpbrk(name, column || at < end ? "/ " : "/ .");
     }
     return has_line;

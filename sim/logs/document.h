@@ -10,9 +10,10 @@ enum document_kind { DOCUMENT_NONE, DOCUMENT_JSON, DOCUMENT_CSV };
 /* Detects a file's kind from its first bytes. JSON with one object per line is DOCUMENT_NONE. */
 enum document_kind document_kind(const char *bytes, size_t size);
 
-/* The parser calls `take` with the log line of each record. That line may still have a collector's
- * prefix. */
+/* An incremental parser for one CSV or JSON file. */
 struct document;
+/* Creates a parser that calls `take` with the log line in each CSV row or JSON record. That line
+ * may still have a prefix that a log collector, such as Docker, added. */
 struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context);
 /* Resets the parser, and sets the current line number. */

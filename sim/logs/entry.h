@@ -8,7 +8,7 @@
 
 enum { LINE_SIZE = 16384 /* the rest of a line is ignored */, ORIGIN_SIZE = 128 };
 
-/* The writer of a line, according to a collector such as journald or Docker. A field is "" if
+/* Where a line came from, according to a log collector such as journald or Docker. A field is "" if
  * unknown. */
 struct log_origin {
     char label[ORIGIN_SIZE]; /* the pod, host or service */
@@ -17,8 +17,10 @@ struct log_origin {
 
 struct log_entry {
     struct log_origin origin;
-    struct stamp received;    /* the collector's time; grain_ns is 0 if there is none */
-    int64_t east_ns;          /* the UTC offset found at the start of its file */
+    struct stamp received; /* the collector's time; grain_ns is 0 if there is none */
+    /* How far the zone of timestamps without one is ahead of UTC, as inferred from the first lines
+     * of the file; 0 if unknown. */
+    int64_t east_ns;
     uint64_t number;          /* the line number at which it begins in the file */
     bool is_long, is_damaged; /* is_long: too long for `line`; is_damaged: cut off or has zeros */
     char line[LINE_SIZE];

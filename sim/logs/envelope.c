@@ -1,7 +1,8 @@
-/* Strips the envelopes below, which may be nested.
+/* Strips envelopes: the text that log collectors put around a program's line. Envelopes may be
+ * nested.
  *
- * The tests build each form around real logs, and do not run the tools. The forms were checked
- * against this code:
+ * The table lists each tool, its envelope, and the part of the tool's source code that the envelope
+ * was checked against. raftsim's tests do not run the tools; they wrap real logs in these forms.
  *
  *   journalctl      TIME [HOST] PROGRAM[PID]: LINE, or MESSAGE      systemd, logs-show.c
  *   syslog          the same with [FACILITY.LEVEL], and RFC 5424    Vector's tests, for RFC 5424
@@ -66,7 +67,8 @@ static bool is_level_word(const char *word, size_t size)
     return size == 1 && *word >= 'A' && *word <= 'Z';
 }
 
-/* Returns true if a program's line begins here, with JSON or with a time as in "[2026-..." and
+/* Returns true if the text looks like the start of the program's own line, rather than a
+ * collector's prefix. That means a JSON object or a timestamp, as in "[2026-..." and
  * "raft2026/...". */
 static bool starts_program_line(const char *at, const struct date *today)
 {
@@ -215,7 +217,7 @@ static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
             return NULL;
         copy_origin_name(name, at, size);
         copy_origin_name(value, at + size + 2, (size_t)(end - at) - size - 2);
-        struct field_use use = field_use(name);
+        struct field_use use = field_use_by_name(name);
         if (use.role != FIELD_LINE)
             record_add_field(&record, use, value);
         at = skip_blanks(end + 1 + (end[1] == ','));
@@ -354,11 +356,11 @@ bool envelope_parse_part(const char *line, const char *end, struct line_part *pa
     return true;
 }
 
-/* Removes what log collectors wrapped around the line, and stores their origin and time. Returns
- * false if the line is JSON but not a log record. */
+/* Removes what log collectors wrapped around the line. Stores the pod, host, program and time that
+ * the wrappers give in `entry`. Returns false if the line is JSON but not a log record. */
 bool envelope_strip(struct log_entry *entry, const struct date *today)
 {
-    line_fold_spaces(entry->line);
+    line_replace_unicode_spaces(entry->line);
     char *line = entry->line;
     for (int i = 0; i < ENVELOPES_MAX; i++) {
         remove_colours(line);

@@ -291,7 +291,7 @@ static struct kafka_brokers unpack_brokers(const char **at)
 }
 
 /* Compacts the stored text of a line about a partition or topic; returns false for others. */
-bool kafka_fact_pack(struct fact *fact)
+bool kafka_compact_stored_line(struct fact *fact)
 {
     enum { NAME_MOST = 260 }; /* room for a topic, a dash and a number */
     const struct kafka_line line = kafka_fact_read(fact);

@@ -1,5 +1,5 @@
-/* Parses the lines that Kafka 3.9 and 4 log about brokers and partitions. Both live runs and
- * `diagnose` use it. */
+/* Parses the lines that Kafka 3.9 and 4 log about brokers and partitions. Both `raftsim live` and
+ * `raftsim diagnose` use it. */
 #ifndef SIM_LOGS_KAFKA_LINE_H
 #define SIM_LOGS_KAFKA_LINE_H
 
@@ -60,18 +60,21 @@ struct kafka_line {
     size_t name_size, topic_size;
     uint64_t topic_id; /* a hash of the topic's id, or 0 if the line has none */
     int32_t broker, leader, old_leader, leader_epoch, partition_epoch;
-    int32_t number; /* the number of changed partitions, or min.insync.replicas */
+    /* For KAFKA_PARTITIONS_CHANGE, the number of changed partitions. For KAFKA_MIN_ISR and
+     * KAFKA_STATIC_MIN_ISR, the value of min.insync.replicas. */
+    int32_t number;
     struct kafka_brokers isr, replicas;
     bool unclean, under_min_isr;
 };
 
-/* Parses a line. `message` is the text after the logger's prefix, such as "[Broker id=1] ". */
+/* Parses a line. The caller must first strip a prefix such as "[Broker id=1] ". */
 struct kafka_line kafka_line_read(const char *message);
 
-/* Compacts the stored text of a line about a partition or a topic, keeping its values. Returns
- * false for any other line. There may be hundreds of thousands of such lines, and truncating them
- * would lose the values after a long name. */
-bool kafka_fact_pack(struct fact *fact);
+/* Replaces the stored text of a line about a partition or a topic by a compact encoding of its
+ * values. Returns false for any other line. There may be too many such lines (hundreds of
+ * thousands) to store them whole, and the reader's usual truncation would cut off the values after
+ * a long topic name. */
+bool kafka_compact_stored_line(struct fact *fact);
 /* Parses a stored log line, compacted or not. The event is KAFKA_NOTHING unless the line is a
  * FACT_KAFKA. */
 struct kafka_line kafka_fact_read(const struct fact *fact);

@@ -16,7 +16,7 @@ struct level_mark {
 
 /* Finds the first log level, such as "WARN", in the line. The line may still have a collector's
  * prefix. It must have a zero byte at or after `size`. */
-struct level_mark level_find(const char *line, size_t size);
+struct level_mark level_find_in_line(const char *line, size_t size);
 
 const char *level_name(enum log_level level);
 

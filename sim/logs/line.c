@@ -8,9 +8,9 @@
 
 enum { VALUE_SIZE = 4096, WORD_ROOM = 160 };
 
-/* The keys that can name the subject of a message, in order of preference. hclog's text format puts
- * the subject's key first, but hclog's JSON sorts keys alphabetically, so this list is needed to
- * restore the order. */
+/* The keys that hclog's text format prints first after a message, in order of preference, as in
+ * "failed to heartbeat to: peer=..". The patterns expect that order, but hclog's JSON sorts keys
+ * alphabetically, so this list is needed to restore it. */
 static const char *const subjects[] = {"peer",      "target",  "from",   "server-id",
                                        "candidate", "node",    "leader", "follower",
                                        "index",     "command", "address"};
@@ -32,7 +32,7 @@ static struct word json_field_text(const char *object, const char *key)
     struct word word = {""};
     struct json_item item;
     if (json_find(object, key, &item))
-        json_copy(&item, word.text, sizeof word.text);
+        json_copy_unescaped(&item, word.text, sizeof word.text);
     return word;
 }
 
@@ -69,7 +69,7 @@ static void append_hclog_value(struct text *text, const struct json_item *item)
     } else if (digits && digits < 20 && strcmp(item->key, "time") == 0) { /* a Duration */
         text_add(text, "%.*sns", (int)digits, item->value);
     } else {
-        json_copy(item, value, sizeof value);
+        json_copy_unescaped(item, value, sizeof value);
         text_add(text, strpbrk(value, " \t") ? "\"%s\"" : "%s", value);
     }
 }
@@ -81,7 +81,7 @@ static void convert_hclog_json_to_text(char *line, size_t room, const struct jso
     struct word module = json_field_text(line, "@module"), level = json_field_text(line, "@level");
     for (char *c = level.text; *c; c++)
         *c = (char)(*c >= 'a' && *c <= 'z' ? *c - 'a' + 'A' : *c);
-    json_copy(message, words, sizeof words);
+    json_copy_unescaped(message, words, sizeof words);
     text_add(&text, "%s [%s] %s%s%s", json_field_text(line, "@timestamp").text, level.text,
              module.text, *module.text ? ": " : "", words);
     size_t bare = text.count, first = countof(subjects);
@@ -91,7 +91,9 @@ static void convert_hclog_json_to_text(char *line, size_t room, const struct jso
     for (int pass = 0; pass < 2; pass++)
         for (const char *at = line; json_next(&at, &item);) {
             bool is_first = first < countof(subjects) && subject_rank(item.key) == first;
-            /* Also skip "{}" values: a raft.Raft has no public fields to print. */
+            /* The first pass prints the leading key, and the second pass the others. Skip "@" keys
+             * such as "@level", and "{}" values: hashicorp/raft logs its Raft struct, which is
+             * empty in JSON. */
             if (is_first == (pass == 1) || *item.key == '@' || strncmp(item.value, "{}", 2) == 0)
                 continue;
             text_add(&text, "%s %s=", text.count == bare ? ":" : "", item.key);
@@ -132,7 +134,8 @@ const char *line_find_unicode_space(const char *at, const char *end)
     return NULL;
 }
 
-void line_fold_spaces(char *line)
+/* Replaces Unicode spaces, such as the no-break space, by plain ones. */
+void line_replace_unicode_spaces(char *line)
 {
     const char *end = line + strlen(line), *at = line_find_unicode_space(line, end);
     if (!at)
@@ -149,6 +152,8 @@ void line_fold_spaces(char *line)
     *to = '\0';
 }
 
+/* Rewrites a line to the form that the patterns expect: converts hclog's JSON to hclog's text
+ * format, replaces Unicode spaces by plain ones, and replaces \" by ". */
 void line_normalize(char line[LINE_SIZE])
 {
     struct json_item message;
@@ -156,7 +161,7 @@ void line_normalize(char line[LINE_SIZE])
     char *json = *line == '{' ? line : strstr(line, "{\"@");
     if (json && strstr(json, "\"@message\"") && json_find(json, "@message", &message))
         convert_hclog_json_to_text(json, LINE_SIZE - (size_t)(json - line), &message);
-    line_fold_spaces(line);
+    line_replace_unicode_spaces(line);
     char *to = strchr(line, '\\');
     if (!to)
         return;

@@ -8,8 +8,9 @@
 
 #include "sim/base/base.h"
 
-/* The kinds of parsed log line, as X(id, name). The comments below describe `node`, the member that
- * logged the line. `peer` is the other member. */
+/* The kinds of parsed log line, as X(id, name). Each comment below says what the member that logged
+ * the line (`node`) did or saw. Names in backquotes are values read from the line: `peer` is the
+ * other member, and `old` is the leader that the node has followed so far. */
 #define FACTS(X)                                                                                   \
     X(TIMEOUT, "timeout")            /* its election timeout ran out in `term` */                  \
     X(PRECANDIDATE, "pre-candidate") /* asks for pre-votes; `term` has not changed */              \
@@ -20,7 +21,7 @@
     X(ASKED, "asked")                /* sent a request for a vote to `peer` */                     \
     X(VOTED, "voted")                /* voted for `peer` */                                        \
     X(REJECTED, "rejected")          /* rejected the vote request of `peer` */                     \
-    X(IGNORED, "ignored")            /* ignored `peer`: the lease of `old` still holds */          \
+    X(IGNORED, "ignored")            /* ignored `peer`'s request: leader `old` has a lease */      \
     X(GRANT, "grant")                /* received a vote from `peer` */                             \
     X(REFUSAL, "refusal")            /* `peer` refused its vote request */                         \
     X(HIGHER_TERM, "higher term")    /* `peer` is in `term`, the node was in `old_term` */         \
@@ -33,13 +34,14 @@
     X(LEADER_LOST, "leader lost") /* the node no longer follows `old` */                           \
     X(START, "start")             /* started; `count` entries were committed before */             \
     X(BOOT, "boot")               /* a new process logs its first lines */                         \
-    X(JOINS, "joins")             /* the node is new: its next start is its first */               \
-    X(INITIALIZED, "initialized") /* first start; earlier lines are ignored */                     \
+    X(JOINS, "joins")             /* joins as a new member, so its next start is not a restart */  \
+    /* `vault operator init` ran; its earlier lines are from a temporary Raft, and are dropped */  \
+    X(INITIALIZED, "initialized")                                                                  \
     X(TICKS_SKIPPED, "ticks skipped") /* skipped ticks at startup, so campaigns early */           \
     X(DISCONNECTED, "disconnected")   /* lost or cannot reach `peer`, for `reason` */              \
     X(DENIED, "denied")               /* denied a request of `peer`, for `reason` */               \
     X(JOIN_FAILED, "join failed")     /* cannot join or query `host`, for `reason` */              \
-    X(JOINED, "joined")               /* gossip came from `host` */                                \
+    X(JOINED, "joined")               /* the server at `host` joined the gossip pool */            \
     X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
     X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
     X(FATAL, "fatal")                 /* the process exits by itself, for `reason` */              \
@@ -68,14 +70,14 @@ enum fact_kind { FACTS(X) FACT_COUNT };
 
 /* Why a connection ended or failed, or a process ended. X(id, name) */
 #define REASONS(X)                                                                                 \
-    X(OTHER, "other")       /* closed on purpose, or no reason given */                            \
-    X(GONE, "closed")       /* end of file or reset: the peer's process ended, or a proxy's */     \
-    X(REFUSED, "refused")   /* nobody listens there */                                             \
-    X(SILENT, "silent")     /* an open connection timed out */                                     \
-    X(TIMEOUT, "timeout")   /* an attempt timed out; the peer may have been down for long */       \
-    X(FAILED, "failed")     /* the connection failed, and the line does not say why */             \
-    X(NAME, "name")         /* the peer's name does not resolve */                                 \
-    X(NO_ROUTE, "no-route") /* no route to the peer's host or network */                           \
+    X(OTHER, "other")             /* closed on purpose, or no reason given */                      \
+    X(GONE, "closed")             /* EOF or reset: the peer or a proxy has exited */               \
+    X(REFUSED, "refused")         /* nobody listens there */                                       \
+    X(SILENT, "silent")           /* an open connection timed out */                               \
+    X(TIMEOUT, "timeout")         /* an attempt timed out; the peer may have been down for long */ \
+    X(FAILED, "failed")           /* the connection failed, and the line does not say why */       \
+    X(NAME, "name")               /* the peer's name does not resolve */                           \
+    X(NO_ROUTE, "no-route")       /* no route to the peer's host or network */                     \
     X(CERTIFICATE, "certificate") /* the TLS handshake failed */                                   \
     X(PLAINTEXT, "plaintext")     /* one side uses TLS and the other does not */                   \
     X(LOGIN, "login")             /* credentials or a shared key were not accepted */              \
@@ -84,8 +86,8 @@ enum fact_kind { FACTS(X) FACT_COUNT };
     X(FORBIDDEN, "authorization") /* the peer's authorizer refuses the request */                  \
     X(ERROR, "error")             /* the peer answers with an error that raftsim does not know */  \
     X(DISK_FULL, "disk-full")                                                                      \
-    X(DATA, "data")             /* its data is damaged, or lacks acknowledged entries */           \
-    X(PORT_TAKEN, "port-taken") /* another process listens on its port */
+    X(DATA, "data")             /* the node's data is damaged, or lacks acknowledged entries */    \
+    X(PORT_TAKEN, "port-taken") /* another process listens on the node's port */
 
 #define X(id, name) REASON_##id,
 enum reason { REASONS(X) REASON_COUNT };
@@ -104,20 +106,25 @@ struct fact {
     uint64_t took_ns, count;
     uint64_t group; /* the Raft group, if the server is in many; otherwise 0 */
     uint64_t line;
-    char *text;         /* the line from the match on, unless `packed`; owned by the logs */
-    uint32_t source;    /* index into logs.sources */
-    uint16_t port;      /* the port in the line's error message, or 0 */
-    uint16_t host_at;   /* offset in `text` of the address matched by {host}, or 0 */
-    uint16_t prefix;    /* identifies unrecognised text before the line: see prefix.h */
-    uint8_t kind;       /* enum fact_kind */
-    uint8_t reason;     /* enum reason */
-    bool prevote;       /* a request, vote, grant or refusal of a pre-vote */
-    bool by_reply;      /* for HIGHER_TERM: the term came from a reply */
-    bool by_leader;     /* for HIGHER_TERM: it came from the leader, not a vote request */
-                        /* `by_leader` has two more meanings. For FOLLOWS: the line is a gossip
-                         * announcement, so later leaders will be announced too. For CONNECTED or
-                         * DISCONNECTED: the node logged the line while replicating as leader. */
-    bool term_at_least; /* the line has no term: the true one may be higher */
+    /* The log line, starting where the pattern matched; compacted if `packed` is set. `struct logs`
+     * owns it. */
+    char *text;
+    uint32_t source;  /* index into logs.sources */
+    uint16_t port;    /* the port in the line's error message, or 0 */
+    uint16_t host_at; /* offset in `text` of the address matched by {host}, or 0 */
+    /* 1 + the index (prefix.h) of unrecognised text at the start of the line, such as an unknown
+     * tool's label; 0 if there is none. */
+    uint16_t prefix;
+    uint8_t kind;   /* enum fact_kind */
+    uint8_t reason; /* enum reason */
+    bool prevote;   /* the line is about a pre-vote, not a real vote */
+    bool by_reply;  /* for HIGHER_TERM: the term came from a reply */
+    /* The meaning depends on `kind`.
+     * HIGHER_TERM: the term came from the leader, not from a vote request.
+     * FOLLOWS: the line is gossip's "New leader elected", so this log will name later leaders too.
+     * CONNECTED, DISCONNECTED: the node logged the line while replicating as leader. */
+    bool by_leader;
+    bool term_at_least; /* `term` is only a lower bound, inferred from other lines */
     bool term_inferred; /* the line has no term: `term` comes from other lines */
     bool coarse;        /* `at_ns` is a whole second */
     bool packed;        /* `text` was compacted by the format's `pack` */
@@ -131,11 +138,12 @@ bool is_repetitive_line(const struct fact *fact);
  * `text` has literal characters, and fields in braces: {node} {peer} {old} {term} {old_term}
  * {log_term} {log_index} {peer_term} {peer_last} {count} {group} {took} {reason} {word} {voters}
  * {ballots} {host} {message} {granted} {refusal}; {} matches anything. {reason} is the error of an
- * open connection. {refusal} is the error of an attempt to connect, whose cause may be old. Both
- * take the rest of the line or of the quoted string.
+ * open connection. {refusal} is the error of an attempt to connect, which does not show when the
+ * peer failed. Both take the rest of the line or of the quoted string.
  *
  * `fields` maps fields to the keys of a structured line, as in "peer=remote-peer-id took=took"; _
- * in a key also matches a space. "because=cluster" is special: it sets the reason of that name. */
+ * in a key also matches a space. "because" is not a field: "because=cluster" sets the line's reason
+ * to REASON_CLUSTER, and likewise for the other names in REASONS. */
 struct log_text {
     const char *text; /* NULL ends the table */
     enum fact_kind kind;
@@ -149,8 +157,9 @@ enum log_ids { IDS_HEXADECIMAL, IDS_DECIMAL, IDS_FROM_ZERO, IDS_NAMES };
 /* A program that logs in this format, with its default settings. A LOGS row in sim/scenario/systems
  * links it to a simulation preset and to suggested fixes. */
 struct log_program {
-    /* Text that identifies the program's lines. "NAME[" also matches lines whose envelope names
-     * that program. It is NULL in the last row, which covers all other programs. */
+    /* Literal text that occurs in the program's lines. A mark that ends in "[", such as "k3s[",
+     * also matches if a log collector says that k3s wrote the line. NULL in the last row, which
+     * covers all other programs. */
     const char *mark;
     const char *name;
     uint64_t heartbeat_ns, election_ns; /* defaults, used if the logs do not give them */
@@ -167,8 +176,8 @@ struct log_format {
     enum log_ids ids;
     const struct log_program *programs;
     const struct log_text *texts;
-    /* Extra patterns for live runs, where all members' logs are complete and on one clock. They are
-     * tried before `texts`. */
+    /* Extra patterns for `raftsim live`, which runs real servers, so that all members' logs are
+     * complete and on one clock. They are tried before `texts`. */
     const struct log_text *live_texts;
 
     /* Substrings that identify routine warnings: those that a healthy cluster logs too, or that
@@ -184,16 +193,21 @@ struct log_format {
     bool terms_before;        /* a line without a term inherits it from earlier lines */
 
     /* What the logs leave out, or add. */
-    bool omits_writer;     /* a member may log a change of its role without naming itself */
-    bool asks_in_one_line; /* a candidate names all voters at once, and only the first is read */
-    bool hides_votes;      /* no line shows a granted vote, so clocks cannot be compared */
-    bool hides_following;  /* a member logs nothing when it first hears from a leader */
-    bool has_brokers;      /* FACT_KAFKA lines describe brokers and partitions */
+    bool omits_writer; /* a member may log a change of its role without naming itself */
+    /* A candidate logs all its vote requests in one line. The pattern reads only the first
+     * recipient, so these lines do not reveal the voters. */
+    bool asks_in_one_line;
+    /* No line shows a granted vote. Clock skew then cannot be measured, because that relies on
+     * pairing a vote with its request in another log. */
+    bool hides_votes;
+    bool hides_following; /* a member logs nothing when it first hears from a leader */
+    bool has_brokers;     /* FACT_KAFKA lines describe brokers and partitions */
 
     /* How the system behaves. */
     uint64_t silence_ns; /* the idle time after which a connection times out */
-    uint64_t probe_ns;   /* a connection failure may be logged this long after a contact */
-    bool checks_quorum;  /* a leader without replies always steps down */
+    /* A health probe may still log an old failure this long after the peer was reached again. */
+    uint64_t probe_ns;
+    bool checks_quorum; /* a leader without replies always steps down */
     /* A follower checks for heartbeats only when its timer fires, so it may take three election
      * timeouts instead of two to notice a lost leader. */
     bool polls_heartbeats;
@@ -211,8 +225,8 @@ struct log_format {
     /* Infers the election timeout from how long a follower had been silent when the leader warned
      * about it. Returns 0 if that is not possible. */
     uint64_t (*election_by_silence)(uint64_t silent_ns);
-    /* Compacts the stored text of a line. If it returns false, the reader truncates the text as
-     * usual. */
+    /* Saves memory by replacing the line's text with a compact encoding. Returns false if it has no
+     * encoding for this line; the reader then truncates the text if it is long. */
     bool (*pack)(struct fact *fact);
     /* Corrects or removes the parsed lines whose meaning depends on the lines around them.
      * logs_order calls it last, unless there are no lines. */

@@ -17,7 +17,9 @@ struct name_text {
 /* The lines of one member in one file. A file of `docker compose logs` has several. */
 struct log_source {
     char *path;
-    char *label, *unit; /* from a collector: such as a pod and its container; or "" */
+    /* The pod or host, and the container or program, as given by a log collector such as kubectl or
+     * journald. Each is "" if unknown. */
+    char *label, *unit;
     uint32_t file;
     uint64_t node;
     uint64_t first_ns, last_ns; /* the times of its first and last line, on its own clock */
@@ -26,7 +28,7 @@ struct log_source {
     bool is_newest_first;
     bool has_year;
     bool is_nameless; /* no line gives the member's id, so `node` is made up */
-    bool is_mixed;    /* while reading: its lines may be those of several members */
+    bool is_mixed;    /* may hold several members' lines; used only while reading */
 };
 
 /* A file that was skipped, and why. */
@@ -45,8 +47,9 @@ struct member {
     bool is_voter; /* at the end of the logs */
 };
 
-/* Evidence that lines attributed to one member were written by several members. It identifies the
- * first line whose unrecognised prefix differs from the previous line's prefix. See prefix.h. */
+/* A sign that a log which was taken for one member's mixes several members: its lines begin with
+ * different unrecognised text, such as "web1 >" and "web2 >" (prefix.h). `line` is the first line
+ * that shows this, and `prefixes` holds the two texts. */
 struct merged {
     uint64_t node; /* 0 if there is no such line */
     uint64_t line;
@@ -63,12 +66,14 @@ struct log_index {
 };
 
 struct logs {
-    /* The start and end of the period to report. A limit whose grain_ns is 0 is not set. A limit
-     * with only a time of day means the first occurrence of that time after the logs begin. */
+    /* The period to report: the values of --since and --until. A value that was not given has a
+     * grain_ns of 0. A time of day without a date refers to the day on which the logs begin, or to
+     * the next day if the time is over an hour before their start. */
     struct stamp since, until;
     const struct log_format *format; /* the same for all files */
     const struct log_program *program;
-    struct fact *facts; /* in the order of files and lines, until they are ordered */
+    /* The parsed lines. They are grouped by log until logs_order merges them by time. */
+    struct fact *facts;
     size_t count, room;
     struct log_index index;
     struct log_source *sources;
@@ -85,7 +90,9 @@ struct logs {
     struct unread *warnings; /* warnings that a pattern did match */
     size_t warning_count;
     uint64_t fates[FATE_COUNT]; /* the number of input lines in each category */
-    uint64_t left_out;          /* while reading: identifies the line that was dropped last */
+    /* The serial number of the input line that was last counted as dropped, so that a line with
+     * several matches is counted once. */
+    uint64_t last_dropped_line;
     struct merged merged;
     size_t unowned_count; /* lines that were dropped because their writer is unknown */
     size_t group_count;   /* Raft groups in the logs; only the busiest is kept */
@@ -98,17 +105,19 @@ struct logs {
     bool has_zone; /* times are UTC; if false, they are in the logs' unknown zone */
 };
 
-/* log_reader_read reads a file, a folder or an archive; "-" is standard input. It returns false if
- * the path cannot be opened or exceeds a limit. */
+/* Reads log files into a `struct logs`. */
 struct log_reader;
 struct log_reader *log_reader_new(struct logs *logs);
+/* Reads a file, a folder or an archive; "-" is standard input. Returns false if the path cannot be
+ * opened, or holds too many files, too many nested archives or too much packed data. */
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
-/* Assigns the lines to members and frees the reader. Call it after the last file. Returns false if
- * no file was usable, but fills `unread` and `fates` even then. */
+/* Finishes reading and frees the reader; call it after the last file. Assigns the lines to members,
+ * and infers missing terms. Returns false if no file was usable or the members' lines cannot be
+ * told apart. Even then, `logs` gets its line counts and its unrecognised errors. */
 bool log_reader_end(struct log_reader *reader, struct error *error);
 
-/* Puts the parsed lines of all logs in one order, on one clock. Then calls the format's
- * `refine`. */
+/* Puts the parsed lines of all logs in one order, on one clock. Then lets the format correct lines
+ * whose meaning depends on their neighbours (log_format.refine). */
 void logs_order(struct logs *logs);
 /* Infers the term of each parsed line that does not state one (terms.c). */
 void logs_find_terms(struct logs *logs);

@@ -41,7 +41,7 @@ bool json_next(const char **at, struct json_item *item)
     item->end = skip_value(item->value);
     next = skip_blanks(item->end);
     if (*item->value == '"' && *next == ':') {
-        json_copy(item, item->key, sizeof item->key);
+        json_copy_unescaped(item, item->key, sizeof item->key);
         item->value = skip_blanks(next + 1);
         item->end = skip_value(item->value);
     }
@@ -73,7 +73,8 @@ static size_t decode_unicode_escape(const char *digits, char *text)
     return size;
 }
 
-void json_copy(const struct json_item *item, char *text, size_t room)
+/* Copies a JSON value into `text`. A string loses its quotes, and its escapes are decoded. */
+void json_copy_unescaped(const struct json_item *item, char *text, size_t room)
 {
     static const char escapes[] = "bfnrt", meanings[] = "\b\f\n\r\t";
     bool quoted = *item->value == '"';

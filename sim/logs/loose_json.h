@@ -17,6 +17,6 @@ bool json_next(const char **at, struct json_item *item);
 /* Finds the member `key` of an object. */
 bool json_find(const char *object, const char *key, struct json_item *item);
 /* Copies a string without its quotes and escapes, and any other value as it is. */
-void json_copy(const struct json_item *item, char *text, size_t room);
+void json_copy_unescaped(const struct json_item *item, char *text, size_t room);
 
 #endif

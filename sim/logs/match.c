@@ -25,7 +25,9 @@ struct needle {
 };
 
 struct matcher {
-    uint8_t shift[1 << 16]; /* indexed by the last two bytes of a window of HEAD bytes */
+    /* How many bytes the search may skip ahead, given the last two of the HEAD bytes at the current
+     * position. 0 means that a needle may begin at this position. */
+    uint8_t shift[1 << 16];
     uint16_t buckets[BUCKETS];
     uint16_t count;
     struct needle needles[NEEDLES_MAX + 1];
@@ -156,6 +158,8 @@ struct matcher *matcher_new(void)
     return matcher;
 }
 
+/* Creates a matcher for one format, with the extra patterns that `raftsim live` uses on the logs of
+ * the real servers that it runs. */
 struct matcher *matcher_new_live(const struct log_format *format)
 {
     struct matcher *matcher = empty_matcher();
@@ -174,6 +178,7 @@ static bool is_needle_at(const struct needle *needle, const char *at, const char
     return (size_t)(end - at) >= needle->size && memcmp(at, needle->begin, needle->size) == 0;
 }
 
+/* Returns the next position at which the longest literal part of some pattern occurs, or NULL. */
 const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end)
 {
     while (end - at >= HEAD) {
@@ -307,9 +312,9 @@ static void read_error_reason(const char **at, struct match *match)
     *at += size;
 }
 
-/* Reads the error of a failed connection attempt. Replaces "closed" by "failed", and "silent" by
- * "timeout". The original reasons would imply that the peer exited or went silent just now,
- * which a failed attempt does not show. */
+/* Reads the error of a failed connection attempt. Replaces REASON_GONE by REASON_FAILED, and
+ * REASON_SILENT by REASON_TIMEOUT. The original reasons would imply that the peer exited or went
+ * silent just now, which a failed attempt does not show. */
 static void read_connect_error(const char **at, struct match *match)
 {
     read_error_reason(at, match);

@@ -34,7 +34,7 @@ uint32_t log_parse_voters(const struct log_format *format, const struct fact *fa
 struct matcher;
 
 struct matcher *matcher_new(void);
-/* Creates a matcher for one format, including the patterns that only live runs use. */
+/* Creates a matcher for one format, including the patterns that only `raftsim live` uses. */
 struct matcher *matcher_new_live(const struct log_format *format);
 void matcher_free(struct matcher *matcher);
 

@@ -17,7 +17,9 @@ struct member *logs_member(const struct logs *logs, uint64_t id)
     return NULL;
 }
 
-struct member *members_add(struct logs *logs, uint64_t id)
+/* Returns the member with this id, adding it if it is new. Returns NULL if the id is 0 or there are
+ * too many members. */
+struct member *members_find_or_add(struct logs *logs, uint64_t id)
 {
     enum { MEMBERS_MAX = 200 };
     struct member *member = id ? logs_member(logs, id) : NULL;
@@ -46,7 +48,7 @@ static void copy_shortened_address(char address[NAME_SIZE], const char *host)
 
 void members_add_address(struct logs *logs, uint64_t id, const char *url)
 {
-    struct member *member = members_add(logs, id);
+    struct member *member = members_find_or_add(logs, id);
     if (!member || !*url)
         return;
     const char *scheme = strstr(url, "://"), *host = scheme ? scheme + 3 : url;
@@ -82,6 +84,7 @@ static bool is_log_extension(const char *word, size_t size)
     return false;
 }
 
+/* Returns the length of a log file's path without extensions such as ".log.2.gz". */
 size_t log_stem_size(const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
@@ -91,8 +94,9 @@ size_t log_stem_size(const char *path)
     return dot ? (size_t)(dot - path) : strlen(path);
 }
 
-/* Copies one component of a path as a name. From Kubernetes's NAMESPACE_POD_UID/ and
- * POD_NAMESPACE_CONTAINER-ID.log, it copies only the pod. */
+/* Copies a file or folder name into `name`, for use as a member's name. Kubernetes calls log
+ * folders NAMESPACE_POD_UID and log files POD_NAMESPACE_CONTAINER-ID; of those, only POD is
+ * copied. */
 static void copy_path_component(char name[NAME_SIZE], const char *part, size_t size, bool is_folder)
 {
     enum { ID_MIN = 32 };
@@ -107,10 +111,11 @@ static void copy_path_component(char name[NAME_SIZE], const char *part, size_t s
     escape_into(name, NAME_SIZE, word);
 }
 
-/* Writes the `choice`-th candidate for the name of a log's member. The candidates are the pod or
- * host, the container or program, the file, then each folder above the file. Returns false if there
- * are no more. */
-static bool candidate_name(const struct log_source *source, size_t choice, char name[NAME_SIZE])
+/* Writes a possible name for the member that wrote this log. `choice` selects it: 0 is the pod or
+ * host, 1 the container or program, 2 the file, and 3 and up the folders above the file. Returns
+ * false if there are no more choices. */
+static bool write_possible_name(const struct log_source *source, size_t choice,
+                                char name[NAME_SIZE])
 {
     if (choice < 2) {
         const char *word = choice ? source->unit : source->label;
@@ -135,8 +140,9 @@ static bool candidate_name(const struct log_source *source, size_t choice, char 
     return true;
 }
 
-/* Returns true if another member has the same candidate name. A replacement member may reuse a pod
- * or host name, so such a name counts as shared only if the two logs overlap in time. */
+/* Returns true if the same `choice` would give another member this name too. A replacement member
+ * may reuse a pod or host name, so such a name counts as shared only if the two logs overlap in
+ * time. */
 static bool is_name_shared(const struct logs *logs, const struct log_source *source, size_t choice,
                            const char *name)
 {
@@ -145,19 +151,20 @@ static bool is_name_shared(const struct logs *logs, const struct log_source *sou
         char others[NAME_SIZE];
         bool follows = other->first_ns > source->last_ns || source->first_ns > other->last_ns;
         if (other->node != source->node && !(choice == 0 && follows) &&
-            candidate_name(other, choice, others) && strcmp(name, others) == 0)
+            write_possible_name(other, choice, others) && strcmp(name, others) == 0)
             return true;
     }
     return false;
 }
 
-/* Gives the member the first candidate name that no other member has. If there is only one file,
- * its name is not used: the member's address or id says more. */
+/* Names the member after its pod or host, container, file or folder: the first of these that no
+ * other member shares. If there is only one file, the path is used only if the member's id is
+ * unknown, because an address or id says more. */
 static void name_member_after_its_log(const struct logs *logs, const struct log_source *source,
                                       struct member *member)
 {
     char name[NAME_SIZE];
-    for (size_t choice = 0; !*member->name && candidate_name(source, choice, name); choice++) {
+    for (size_t choice = 0; !*member->name && write_possible_name(source, choice, name); choice++) {
         if (choice == 2 && logs->file_count == 1 && !source->is_nameless)
             return;
         if (*name && *name != '.' && !is_name_shared(logs, source, choice, name))
@@ -251,12 +258,13 @@ void members_assign_names(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++) {
         const struct fact *fact = &logs->facts[i];
-        struct member *member = fact->kind == FACT_NAME ? members_add(logs, fact->node) : NULL;
+        struct member *member =
+            fact->kind == FACT_NAME ? members_find_or_add(logs, fact->node) : NULL;
         if (member && *fact->text)
             escape_into(member->name, NAME_SIZE, fact->text);
     }
     for (size_t i = 0; i < logs->source_count; i++) {
-        struct member *member = members_add(logs, logs->sources[i].node);
+        struct member *member = members_find_or_add(logs, logs->sources[i].node);
         if (!member)
             continue;
         member->has_log = true;
@@ -269,6 +277,7 @@ void members_assign_names(struct logs *logs)
     shorten_names(logs);
 }
 
+/* Returns a member's name shortened for tables, or its id if it has no name or address. */
 struct short_text member_name(const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
@@ -284,6 +293,7 @@ struct short_text member_name(const struct logs *logs, uint64_t id)
     return text;
 }
 
+/* Returns a member's full name, or else its address or id. member_name returns the short form. */
 struct name_text name_text(const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);

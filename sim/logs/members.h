@@ -6,7 +6,7 @@
 
 /* Returns the member with this id, adding it if necessary. Returns NULL if the id is 0 or there are
  * already too many members for one cluster. */
-struct member *members_add(struct logs *logs, uint64_t id);
+struct member *members_find_or_add(struct logs *logs, uint64_t id);
 /* Adds the member, and sets its address from `url` (a URL or HOST:PORT) unless that is "". */
 void members_add_address(struct logs *logs, uint64_t id, const char *url);
 /* Removes the members that are not voters and that no parsed line mentions. */

@@ -60,8 +60,8 @@ static void index_possible_cause(struct map *map, const struct logs *logs, size_
                             position);
 }
 
-/* Returns the position of the line that caused this one, such as the request for a vote, or
- * NONE. */
+/* Returns the position of the line that caused `fact`, or NONE. For example, the cause of a vote is
+ * the candidate's request. */
 static size_t cause_of(struct map *map, const struct fact *fact)
 {
     uint64_t key[] = {fact->peer, fact->node, fact->term};
@@ -71,7 +71,9 @@ static size_t cause_of(struct map *map, const struct fact *fact)
     case FACT_VOTED:
     case FACT_REJECTED:
         return *find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote);
-    case FACT_IGNORED: /* the receiver logs its own term, one below the request's */
+    case FACT_IGNORED:
+        /* The receiver logs its own term. A real candidate has already raised its term by one; a
+         * pre-candidate has not. */
         key[2] += !fact->prevote;
         return *find_or_add_cause_entry(map, CAUSE_ASKED, key, fact->prevote);
     case FACT_GRANT:
@@ -280,7 +282,7 @@ static void merge_sources(struct logs *logs, const size_t *causes)
         heads[logs->facts[best].source] = next[best];
         merged[placed] = best;
     }
-    facts_reorder(logs, merged);
+    logs_reorder_lines(logs, merged);
     free(merged);
     free(next);
     free(heads);

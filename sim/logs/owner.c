@@ -30,15 +30,17 @@ void sources_free(struct log_source *sources, size_t count)
     free(sources);
 }
 
-/* Evidence about which members wrote one stretch: a part of a file in which time does not jump
- * back. */
+/* What one log's lines reveal about the members that wrote it. A log here is one of logs->sources:
+ * a part of a file in which time does not jump back. */
 struct writers {
-    uint64_t first, last; /* the first and last writer that its lines name, or 0 */
+    uint64_t first, last; /* the first and last member named as a line's author, or 0 */
     bool several;
     bool has_election;
-    /* A hash of its pod or host name, or else of its file's stem. */
+    /* A hash of the log's pod or host name, or else of its path without extensions. Logs with the
+     * same hash probably belong to one member. */
     uint64_t place;
-    /* The latest role change, and the writer's own gossip join; or NULL. */
+    /* `role` is the latest line that changed the member's role. `own_join` is the latest Serf
+     * gossip line in which the member reported its own joining. Either may be NULL. */
     const struct fact *role, *own_join;
     bool has_started; /* the process started and has not joined the gossip yet */
 };
@@ -50,10 +52,10 @@ static bool join_names_differ(const struct fact *one, const struct fact *other)
     return strncmp(one->text, other->text, min_u64(size + 1, one->host_at)) != 0;
 }
 
-/* Returns true if this line must come from a different member than the earlier lines of its log.
- * There are two such cases. In the first, the line says "lost leader", but the writer so far is the
- * leader. In the second, the first gossip join after a start has a different name than last time; a
- * process always names itself in that join. Also updates `writers`. */
+/* Returns true if this line cannot come from the member that wrote the earlier lines of its log.
+ * There are two such cases. Either the line says "lost leader", but the earlier lines show a
+ * leader. Or the line is the first gossip join after a start, in which a process names itself, and
+ * the name differs from the previous start's. Also records role changes and joins in `writers`. */
 static bool is_from_another_writer(struct writers *writers, const struct fact *fact)
 {
     const struct fact *role = writers->role, *joined = writers->own_join;
@@ -69,6 +71,8 @@ static bool is_from_another_writer(struct writers *writers, const struct fact *f
     return fact->kind == FACT_LEADER_LOST && role && role->kind == FACT_LEADER;
 }
 
+/* Hashes the log's pod or host name. Without one, hashes its program and its path without
+ * extensions. */
 static uint64_t hash_label_or_file_stem(const struct log_source *source)
 {
     struct text place = {0};
@@ -112,26 +116,26 @@ static struct writers *find_writers(struct logs *logs)
     return all;
 }
 
-/* ---- logs that do not name their writer ---- */
+/* ---- logs that do not say which member wrote them ---- */
 
 static bool do_logs_overlap(const struct log_source *one, const struct log_source *other)
 {
     return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
 }
 
-/* Returns the member that wrote the other logs with the same pod or host name, or the same file
- * stem. Returns 0 if that is ambiguous. This assigns rotated files, and the programs of one host,
- * to one member. */
+/* Guesses which member wrote logs->sources[index], from the other logs that share its pod or host
+ * name, or its path without extensions. Returns 0 if they name no member or are ambiguous. This
+ * assigns rotated files, and the programs of one host, to one member. */
 static uint64_t member_of_related_logs(const struct logs *logs, const struct writers *all,
-                                       size_t stretch)
+                                       size_t index)
 {
-    const struct log_source *source = &logs->sources[stretch];
+    const struct log_source *source = &logs->sources[index];
     uint64_t node = 0;
     for (size_t i = 0; i < logs->source_count; i++) {
         const struct log_source *other = &logs->sources[i];
-        if (all[i].place != all[stretch].place || (!other->node && !all[i].several))
+        if (all[i].place != all[index].place || (!other->node && !all[i].several))
             continue;
-        bool is_rival = *source->label ? all[stretch].has_election && all[i].has_election &&
+        bool is_rival = *source->label ? all[index].has_election && all[i].has_election &&
                                              strcmp(source->unit, other->unit) != 0
                                        : true;
         if (all[i].several || (node && node != other->node) ||
@@ -144,16 +148,16 @@ static uint64_t member_of_related_logs(const struct logs *logs, const struct wri
 
 /* Returns true if no other log with the same pod or host name, or file stem, has a member yet. */
 static bool no_related_log_has_member(const struct logs *logs, const struct writers *all,
-                                      size_t stretch)
+                                      size_t index)
 {
     for (size_t i = 0; i < logs->source_count; i++)
-        if (i != stretch && all[i].place == all[stretch].place && logs->sources[i].node)
+        if (i != index && all[i].place == all[index].place && logs->sources[i].node)
             return false;
     return true;
 }
 
-/* Returns true if any log names its writer or shows an election. */
-static bool has_any_member_log(const struct logs *logs, const struct writers *all)
+/* Returns true if any log says which member wrote it, or shows a start or a role change. */
+static bool is_any_log_from_a_member(const struct logs *logs, const struct writers *all)
 {
     for (size_t i = 0; i < logs->source_count; i++)
         if (all[i].first || all[i].has_election)
@@ -161,13 +165,13 @@ static bool has_any_member_log(const struct logs *logs, const struct writers *al
     return false;
 }
 
-/* Assigns a member to each log that does not name its writer. Uses the member of a related log,
+/* Assigns a member to each log that does not say who wrote it. Uses the member of a related log,
  * such as a rotated file, if there is one. Otherwise a log that shows elections gets a made-up
  * member id. A few stray lines that share a file with another log get no made-up id, because a
  * known member may have written them. */
 static void assign_unidentified_logs(struct logs *logs, const struct writers *all)
 {
-    bool any_named = has_any_member_log(logs, all);
+    bool any_named = is_any_log_from_a_member(logs, all);
     for (int pass = 0; pass < 2; pass++)
         for (size_t i = 0; i < logs->source_count; i++) {
             struct log_source *source = &logs->sources[i];
@@ -191,7 +195,7 @@ static bool has_log(const struct logs *logs, uint64_t node)
     return false;
 }
 
-/* Returns true for the kinds of line whose `peer` is never the writer itself. */
+/* Returns true for the kinds of line whose `peer` is never the member that logged the line. */
 static bool is_about_another_member(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||
@@ -200,16 +204,17 @@ static bool is_about_another_member(const struct fact *fact)
            fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_LEADER_LOST;
 }
 
-/* Returns true if an unidentified writer could be member `id`. That requires that `id` has no log
- * yet, and that the writer never mentions it as a peer. `peers` holds (writer, peer) pairs. */
+/* Returns true if the log with the made-up member id `writer` could belong to member `id`. That
+ * requires that `id` has no log yet, and that this log never mentions `id` as a peer. `peers` holds
+ * (made-up id, peer) pairs. */
 static bool could_be_member(const struct logs *logs, const struct map *peers, uint64_t writer,
                             uint64_t id)
 {
     return id && !map_find(peers, writer, id) && !has_log(logs, id);
 }
 
-/* Identifies a writer by elimination. Returns the only voter that has no log and that the writer
- * never mentions as a peer, or 0. */
+/* Finds by elimination which member wrote the log with the made-up id `writer`. Returns the only
+ * voter that has no log and that this log never mentions as a peer, or 0. */
 static uint64_t only_remaining_voter(const struct logs *logs, const struct map *peers,
                                      uint64_t writer)
 {
@@ -227,9 +232,9 @@ static uint64_t only_remaining_voter(const struct logs *logs, const struct map *
     return has_peers ? left : 0;
 }
 
-/* Finds out which member an unidentified writer is, from its first election win: it must be the
- * next leader that the other logs name. Returns 0 if the writer stepped down, or another member
- * won, before the other logs named a leader. */
+/* Returns the member that wrote the log with the made-up id `writer`, judging by that log's first
+ * election win: the winner must be the next leader that the other logs name. Returns 0 if the
+ * winner stepped down, or another member won, before the other logs named a leader. */
 static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
 {
     const struct fact *end = logs->facts + logs->count, *won = NULL, *named = NULL;
@@ -256,8 +261,8 @@ static uint64_t leader_named_by_others(const struct logs *logs, uint64_t writer)
                                               : named->old;
 }
 
-/* Finds out which member an unidentified writer is, or returns 0. The first gossip join line
- * that a process logs after starting contains that process's own address. */
+/* Returns the member that wrote the log with the made-up id `writer`, or 0. Uses the first gossip
+ * join line after a start, which contains the process's own address. */
 static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
 {
     const struct fact *joined = NULL;
@@ -278,8 +283,9 @@ static uint64_t member_of_first_join(const struct logs *logs, uint64_t writer)
     return 0;
 }
 
-/* Replaces made-up member ids by real ones where other lines reveal them. This is needed for
- * hashicorp/raft's JSON logs, whose Raft lines never give the server's own address. */
+/* Replaces the ids that assign_unidentified_logs made up for logs of unknown members by real ids,
+ * where other lines reveal them. This is needed for hashicorp/raft's JSON logs, whose Raft lines
+ * never give the server's own address. */
 static void replace_made_up_ids(struct logs *logs)
 {
     enum { SOURCES_MAX = 100 };
@@ -316,7 +322,7 @@ static void replace_made_up_ids(struct logs *logs)
 
 /* ---- lines that name no member ---- */
 
-/* Assigns a member to each line that does not name its writer, or drops the line. In concatenated
+/* Assigns a member to each line that does not say who wrote it, or drops the line. In concatenated
  * logs, a line belongs to the member that wrote the lines before and after it. Where one member's
  * log ends and another's begins, lines are dropped until a process start is logged. */
 static void assign_lines_to_members(struct logs *logs, const struct writers *all)
@@ -339,7 +345,7 @@ static void assign_lines_to_members(struct logs *logs, const struct writers *all
                                                           : 0;
         if (!fact->node) {
             logs->unowned_count++;
-            fact_drop_as(logs, fact, FATE_NO_MEMBER);
+            parsed_line_drop_as(logs, fact, FATE_NO_MEMBER);
         }
     }
     free(latest);
@@ -349,7 +355,7 @@ static void assign_lines_to_members(struct logs *logs, const struct writers *all
 
 /* Drops duplicate lines. A log may be given twice: as a file and in an archive, or as two excerpts
  * that overlap. */
-static void drop_duplicate_facts(struct logs *logs)
+static void drop_duplicate_lines(struct logs *logs)
 {
     struct map seen = {0};
     bool *overlaps = allocate(logs->source_count + 1, sizeof *overlaps);
@@ -368,7 +374,7 @@ static void drop_duplicate_facts(struct logs *logs)
             continue;
         kept->first_ns = min_u64(kept->first_ns, copy->first_ns);
         kept->last_ns = max_u64(kept->last_ns, copy->last_ns);
-        fact_drop_as(logs, fact, FATE_COPY);
+        parsed_line_drop_as(logs, fact, FATE_COPY);
     }
     map_close(&seen);
     free(overlaps);
@@ -406,16 +412,16 @@ static int by_member(const void *a, const void *b)
 static void regroup_by_member_and_file(struct logs *logs, const struct writers *all,
                                        struct placed *placed)
 {
-    struct log_source *stretches = logs->sources;
-    size_t stretch_count = logs->source_count;
-    uint64_t *latest_ns = allocate(stretch_count + 1, sizeof *latest_ns);
+    struct log_source *old_sources = logs->sources;
+    size_t old_count = logs->source_count;
+    uint64_t *latest_ns = allocate(old_count + 1, sizeof *latest_ns);
     struct map sources = {0};
     logs->sources = NULL;
     logs->source_count = logs->source_room = 0;
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         const struct writers *writers = &all[fact->source];
-        struct log_source own = stretches[fact->source];
+        struct log_source own = old_sources[fact->source];
         if (own.is_mixed || (writers->several && fact->node != writers->first))
             own.first_ns = fact->at_ns;
         if (own.is_mixed || (writers->several && fact->node != writers->last))
@@ -433,7 +439,7 @@ static void regroup_by_member_and_file(struct logs *logs, const struct writers *
     }
     map_close(&sources);
     free(latest_ns);
-    sources_free(stretches, stretch_count);
+    sources_free(old_sources, old_count);
 }
 
 /* Sorts the sources by member and time, so that ties never depend on the order of files. */
@@ -459,13 +465,13 @@ static void sort_sources(struct logs *logs)
     logs->source_room = count + 1;
 }
 
-static void sort_facts(struct logs *logs, struct placed *placed)
+static void sort_parsed_lines(struct logs *logs, struct placed *placed)
 {
     stable_sort(placed, logs->count, sizeof *placed, by_source_and_time);
     size_t *from = allocate(logs->count, sizeof *from);
     for (size_t i = 0; i < logs->count; i++)
         from[i] = (size_t)(placed[i].fact - logs->facts);
-    facts_reorder(logs, from);
+    logs_reorder_lines(logs, from);
     free(from);
 }
 
@@ -510,6 +516,9 @@ static void drop_repeated_wins(struct logs *logs)
     facts_remove_dropped(logs);
 }
 
+/* Determines which member wrote each parsed line, and drops duplicates and lines of unknown
+ * members. Then regroups logs->sources by member and file, and sorts each source's lines by
+ * time. */
 void logs_assign_writers(struct logs *logs)
 {
     if (logs->format->omits_writer)
@@ -518,11 +527,11 @@ void logs_assign_writers(struct logs *logs)
     assign_unidentified_logs(logs, all);
     replace_made_up_ids(logs);
     assign_lines_to_members(logs, all);
-    drop_duplicate_facts(logs);
+    drop_duplicate_lines(logs);
     struct placed *placed = allocate(logs->count + 1, sizeof *placed);
     regroup_by_member_and_file(logs, all, placed);
     sort_sources(logs);
-    sort_facts(logs, placed);
+    sort_parsed_lines(logs, placed);
     free(placed);
     free(all);
 }

@@ -4,9 +4,9 @@
 
 #include "sim/logs/logs.h"
 
-/* Assigns every parsed line to the member that wrote it, and drops lines whose writer stays
- * unknown. Also rebuilds logs->sources: each then holds one member's lines from one file, in time
- * order, instead of one stretch of a file (track.h). The order of the files does not matter. */
+/* Assigns every parsed line to the member that wrote it, and drops the lines for which that stays
+ * unknown. Also rebuilds logs->sources, so that each holds one member's lines from one file, in
+ * time order. The order of the files does not matter. */
 void logs_assign_writers(struct logs *logs);
 
 /* Returns the member that wrote an error or warning line, or 0 if it is unknown. Call it after

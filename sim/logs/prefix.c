@@ -8,7 +8,8 @@
 
 enum { PREFIXES_MAX = 1000, REACH = 400 };
 
-/* Plain numbers may be line numbers or process ids, so they are hashed separately from words. */
+/* Unrecognised text at the start of a log line, with a hash of its words and a hash of its numbers.
+ * The two are separate because a plain number may be only a line number or a process id. */
 struct log_prefix {
     uint64_t words, numbers;
     char text[NAME_SIZE];
@@ -26,7 +27,7 @@ static const char *program_line_start(const char *line)
 {
     if (*line == '{' && line[1] == '"')
         return line;
-    const struct level_mark mark = level_find(line, strlen(line));
+    const struct level_mark mark = level_find_in_line(line, strlen(line));
     const char *own = line, *end = line + (mark.level ? mark.at : strnlen(line, REACH));
     for (const char *at = line; at < end;) {
         const char *here = at;
@@ -73,7 +74,9 @@ static void hash_words(const char *at, const char *end, struct log_prefix *prefi
     }
 }
 
-uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line)
+/* Finds the unrecognised text at the start of the line in `prefixes`, adding it if it is new.
+ * Returns its index plus 1, or 0 if the line has no such text or the set is full. */
+uint16_t log_prefixes_find_or_add(struct log_prefixes *prefixes, const char *line)
 {
     const char *end = program_line_start(line);
     struct log_prefix prefix = {0};
@@ -94,9 +97,10 @@ uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line)
     return (uint16_t)prefixes->count;
 }
 
-static void store_first_prefix_conflict(struct logs *logs, const struct fact *fact,
-                                        const struct log_prefix *one,
-                                        const struct log_prefix *other)
+/* Records in logs->merged that `fact` begins with the text `other`, while the line before it in the
+ * same log began with `one`. Only the first such change is recorded. */
+static void record_first_prefix_change(struct logs *logs, const struct fact *fact,
+                                       const struct log_prefix *one, const struct log_prefix *other)
 {
     struct merged *merged = &logs->merged;
     if (merged->node)
@@ -108,10 +112,11 @@ static void store_first_prefix_conflict(struct logs *logs, const struct fact *fa
     memcpy(merged->prefixes[1], other->text, NAME_SIZE);
 }
 
-/* Fills logs->merged if the line prefixes suggest that several members wrote one log. Any change
- * in a prefix's words suggests that. A changed number, such as a process id, suggests it only if
- * an earlier number comes back, which means that two writers alternate. */
-void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs)
+/* Checks whether one log seems to mix the lines of several members, and records the evidence in
+ * logs->merged. The evidence is a change in the unrecognised text at the start of the lines. Any
+ * changed word counts. A changed number, such as a process id, counts only if an earlier number
+ * comes back, which means that two processes alternate. */
+void log_prefixes_detect_mixed_log(const struct log_prefixes *prefixes, struct logs *logs)
 {
     struct map latest = {0}, seen = {0};
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
@@ -122,7 +127,7 @@ void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs
         const struct log_prefix *other = &prefixes->items[fact->prefix - 1];
         bool is_back = (*map_put(&seen, fact->source, fact->prefix, 0))++ > 0;
         if (one->words != other->words || (one != other && is_back))
-            store_first_prefix_conflict(logs, fact, one, other);
+            record_first_prefix_change(logs, fact, one, other);
         *before = fact->prefix;
     }
     map_close(&latest);

@@ -14,11 +14,12 @@ struct log_prefixes {
     struct map by_hash;
 };
 
-/* Adds the line's prefix to the set. Returns its index plus 1, or 0 if the line has none. */
-uint16_t log_prefixes_add(struct log_prefixes *prefixes, const char *line);
+/* Adds the line's prefix to the set if it is new. Returns its index plus 1, or 0 if the line has
+ * none or the set is full. */
+uint16_t log_prefixes_find_or_add(struct log_prefixes *prefixes, const char *line);
 /* Fills logs->merged if one member's lines have different prefixes. Call it after
  * logs_assign_writers. */
-void log_prefixes_find_conflict(const struct log_prefixes *prefixes, struct logs *logs);
+void log_prefixes_detect_mixed_log(const struct log_prefixes *prefixes, struct logs *logs);
 void log_prefixes_close(struct log_prefixes *prefixes);
 
 #endif

@@ -1,12 +1,13 @@
-/* Reads log files into facts. Each stage has its own file:
+/* Reads log files and parses their lines about elections. Each stage has its own file:
  *
- *   container.c  a path            -> plain files
- *   split.c      a file            -> entries, out of their envelopes (envelope.c, document.c)
- *   line.c       an entry's line   -> the form that match.c knows
- *   track.c      an entry          -> its time, and its stretch of the file
- *   collect.c    a match           -> a fact
- *   unread.c     no match          -> a group of like errors or warnings
- *   owner.c      facts, stretches  -> the member that wrote each */
+ *   container.c  finds the plain files under a path
+ *   split.c      splits a file into lines, and strips what log collectors such as Docker added
+ *                (envelope.c, document.c)
+ *   line.c       rewrites a line to the form that the patterns expect (match.c)
+ *   track.c      finds a line's time, and where one log ends and another begins within a file
+ *   collect.c    stores a line that matched a pattern
+ *   unread.c     groups the errors and warnings that matched none
+ *   owner.c      finds the member that wrote each line */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,7 +24,8 @@
 #include "sim/logs/split.h"
 #include "sim/logs/track.h"
 
-enum { SOURCES_MAX = 20000, FIRST_LINE_SIZE = 120 /* quoted if no line is recognised */ };
+/* If no line is recognised, the error quotes up to FIRST_LINE_SIZE bytes of a file's first line. */
+enum { SOURCES_MAX = 20000, FIRST_LINE_SIZE = 120 };
 
 struct file {
     char *path;
@@ -31,7 +33,7 @@ struct file {
     uint64_t known; /* lines that matched */
     uint64_t fates[FATE_COUNT];
     bool has_time;
-    char *problem; /* or NULL */
+    char *problem; /* why the file was skipped or could not be read to its end, or NULL */
 };
 
 struct log_reader {
@@ -43,9 +45,9 @@ struct log_reader {
     size_t file_count, file_room;
     struct tracks tracks;
     struct reboots reboots;
-    struct unread_table *unread, *warnings;
+    struct warning_table *unread, *warnings;
     struct log_prefixes prefixes;
-    struct map origins; /* the (file, unit) pairs of the lines that matched */
+    struct map origins; /* the (file, program) pairs that had a recognised line */
     uint64_t first_ns;  /* the earliest time so far */
 
     /* The entry that is being read: */
@@ -77,8 +79,8 @@ void logs_close(struct logs *logs)
         free(logs->skipped[i].why);
     }
     sources_free(logs->sources, logs->source_count);
-    unread_free(logs->unread, logs->unread_count);
-    unread_free(logs->warnings, logs->warning_count);
+    warning_groups_free(logs->unread, logs->unread_count);
+    warning_groups_free(logs->warnings, logs->warning_count);
     free(logs->facts);
     free(logs->index.entries);
     free(logs->index.earliest_ns);
@@ -97,10 +99,12 @@ static bool has_program_marker(const struct log_entry *entry, const char *mark)
            (strncmp(mark, entry->origin.unit, size) == 0 && strcmp(mark + size, "[") == 0);
 }
 
-/* Sets logs->program, such as k3s or PD, from marker text in the current line. A marker that names
- * a program is final. A guess from the line layout is provisional, because a client may log in the
- * same layout. The guess is replaced if a line matches an earlier row of `programs`, or if a line
- * decides the log format (`settles` is true). */
+/* Sets logs->program, such as k3s or PD, to the first row of the format's `programs` whose `mark`
+ * text is in the current line. A mark that names a program is final.
+ *
+ * A mark that shows only how lines are laid out (`is_layout`) is a guess, because a client may log
+ * in the same way. A mark higher in the table replaces the guess. So does the first line that
+ * proves the log format; `settles` is true for such lines. */
 static void identify_program(struct log_reader *reader, bool settles)
 {
     const struct log_program *row = reader->logs->format->programs, *known = reader->logs->program;
@@ -160,7 +164,10 @@ static uint32_t source_of_entry(struct log_reader *reader)
     return stretch->source;
 }
 
-static void store_matched_line(void *context, const struct log_format *format, struct match *match)
+/* Handles one pattern match in the current line: decides in which category the line is counted, and
+ * stores the cluster setting or the parsed line. */
+static void handle_pattern_match(void *context, const struct log_format *format,
+                                 struct match *match)
 {
     struct log_reader *reader = context;
     struct logs *logs = reader->logs;
@@ -183,27 +190,28 @@ static void store_matched_line(void *context, const struct log_format *format, s
     }
     if (!fact->node && format->writer_of)
         fact->node = format->writer_of(reader->entry->line);
-    fact->prefix = log_prefixes_add(&reader->prefixes, reader->entry->line);
+    fact->prefix = log_prefixes_find_or_add(&reader->prefixes, reader->entry->line);
     fact->line = reader->entry->number;
     fact->source = source_of_entry(reader) - 1;
     fact->at_ns = stamp->at_ns;
-    fact->low_ns = reader->entry_count; /* a line counter for now; see reverse_line_order */
+    /* Until logs_order runs, low_ns holds a serial number of the input line. */
+    fact->low_ns = reader->entry_count;
     fact->high_ns = stamp->at_ns + stamp->grain_ns - 1;
     fact->coarse = stamp->grain_ns >= NS_PER_S;
     logs->has_zone |= stamp->has_zone;
-    collect_fact(logs, match, is_newest_first(&reader->tracks));
+    collect_parsed_line(logs, match, is_newest_first(&reader->tracks));
 }
 
-/* Adds a date to a --since or --until value that has only a time of day. Picks the earliest date
- * that puts the time no more than one hour before `first_ns`. */
-static void complete_date_of_limit(struct stamp *limit, uint64_t first_ns)
+/* Adds a date to a --since or --until value that has only a time of day. Uses the date of
+ * `first_ns`, or the next day if the time would be over an hour before `first_ns`. */
+static void add_date_to_time_of_day(struct stamp *bound, uint64_t first_ns)
 {
     const uint64_t hour_ns = 3600 * NS_PER_S, day_ns = 24 * hour_ns;
-    if (limit->has_year || !limit->grain_ns)
+    if (bound->has_year || !bound->grain_ns)
         return;
-    limit->at_ns += first_ns / day_ns * day_ns;
-    limit->at_ns += limit->at_ns + hour_ns < first_ns ? day_ns : 0;
-    limit->has_year = true;
+    bound->at_ns += first_ns / day_ns * day_ns;
+    bound->at_ns += bound->at_ns + hour_ns < first_ns ? day_ns : 0;
+    bound->has_year = true;
 }
 
 /* Returns true if the time is before --since or after --until. If these lack a date, it is derived
@@ -211,8 +219,8 @@ static void complete_date_of_limit(struct stamp *limit, uint64_t first_ns)
 static bool is_outside_time_range(const struct log_reader *reader, const struct stamp *stamp)
 {
     struct stamp since = reader->logs->since, until = reader->logs->until;
-    complete_date_of_limit(&since, reader->first_ns);
-    complete_date_of_limit(&until, since.at_ns ? since.at_ns : reader->first_ns);
+    add_date_to_time_of_day(&since, reader->first_ns);
+    add_date_to_time_of_day(&until, since.at_ns ? since.at_ns : reader->first_ns);
     return stamp->grain_ns &&
            (stamp->at_ns < since.at_ns || (until.grain_ns && stamp->at_ns > until.at_ns));
 }
@@ -226,23 +234,23 @@ static void classify_and_count_line(struct log_reader *reader, struct level_mark
     const struct stamp *stamp = &reader->track->stamp;
     if (stamp->grain_ns)
         reader->first_ns = min_u64(reader->first_ns, stamp->at_ns);
-    const struct unread_line line = {.entry = entry,
-                                     .mark = mark,
-                                     .path = file->path,
-                                     .file = (uint32_t)reader->file_count - 1,
-                                     .stamp = *stamp,
-                                     .reason = reason_of_line(entry->line),
-                                     .is_read = reader->fate != FATE_UNKNOWN &&
-                                                reader->fate != FATE_OTHER_PROGRAM &&
-                                                reader->fate != FATE_NO_TIME,
-                                     .is_outside = is_outside_time_range(reader, stamp),
-                                     .fates = file->fates};
+    const struct decoded_line line = {.entry = entry,
+                                      .mark = mark,
+                                      .path = file->path,
+                                      .file = (uint32_t)reader->file_count - 1,
+                                      .stamp = *stamp,
+                                      .reason = reason_of_error_in_line(entry->line),
+                                      .is_recognised = reader->fate != FATE_UNKNOWN &&
+                                                       reader->fate != FATE_OTHER_PROGRAM &&
+                                                       reader->fate != FATE_NO_TIME,
+                                      .is_outside = is_outside_time_range(reader, stamp),
+                                      .fates = file->fates};
     reboots_scan_line(&reader->reboots, entry, line.is_outside && reader->logs->until.grain_ns);
-    if (line.is_read) {
-        unread_add_known(reader->warnings, &line, &reader->fact);
+    if (line.is_recognised) {
+        warning_table_add_recognised(reader->warnings, &line, &reader->fact);
         map_put(&reader->origins, line.file, name_hash(entry->origin.unit), 0);
     }
-    if (unread_add(reader->unread, &line))
+    if (warning_table_add_unrecognised(reader->unread, &line))
         return;
     bool is_cut = *entry->line == '{' && entry->line[1] && !strchr(entry->line, '}');
     file->fates[reader->fate != FATE_UNKNOWN  ? reader->fate
@@ -256,7 +264,7 @@ static bool parse_log_line(void *context, struct log_entry *entry)
     struct log_reader *reader = context;
     struct file *file = &reader->files[reader->file_count - 1];
     struct matched matched = {reader->format_is_settled ? reader->logs->format : NULL,
-                              store_matched_line, reader};
+                              handle_pattern_match, reader};
     uint64_t known = file->known;
     if (!*file->first_line)
         snprintf(file->first_line, FIRST_LINE_SIZE, "%.*s", FIRST_LINE_SIZE - 1, entry->line);
@@ -274,13 +282,13 @@ static bool parse_log_line(void *context, struct log_entry *entry)
     while (matcher_read(reader->matcher, entry->line, &at, &matched) && reader->logs->format &&
            reader->logs->format->many_texts)
         ;
-    classify_and_count_line(reader, level_find(entry->line, strlen(entry->line)));
+    classify_and_count_line(reader, level_find_in_line(entry->line, strlen(entry->line)));
     return file->known != known;
 }
 
 /* ---- files ---- */
 
-static void reverse_facts(struct fact *first, struct fact *end)
+static void reverse_parsed_lines(struct fact *first, struct fact *end)
 {
     for (; end - first > 1; first++) {
         struct fact last = *--end;
@@ -289,15 +297,15 @@ static void reverse_facts(struct fact *first, struct fact *end)
     }
 }
 
-/* Reverses the lines of a newest-first file. Several matches from one line, which share `low_ns`,
- * keep their order. */
+/* Reverses the parsed lines of a newest-first file. One input line can yield several parsed lines,
+ * which share `low_ns`; those keep their order. */
 static void reverse_line_order(struct fact *first, struct fact *end)
 {
-    reverse_facts(first, end);
+    reverse_parsed_lines(first, end);
     for (struct fact *next = first; first < end; first = next) {
         while (next < end && next->low_ns == first->low_ns)
             next++;
-        reverse_facts(first, next);
+        reverse_parsed_lines(first, next);
     }
 }
 
@@ -337,8 +345,8 @@ static void read_file(void *context, struct log_stream *stream)
         source->has_year = stretch->has_year;
         source->is_mixed = stretch->is_mixed;
         source->is_newest_first = is_newest_first(tracks);
-        source->reboot_line =
-            reboots_latest_line(&reader->reboots, stretch->origin.label, source->is_newest_first);
+        source->reboot_line = reboots_latest_marker_line(&reader->reboots, stretch->origin.label,
+                                                         source->is_newest_first);
     }
     size_t first = logs->count;
     while (first > 0 && logs->sources[logs->facts[first - 1].source].file == reader->file_count - 1)
@@ -414,8 +422,9 @@ static void list_skipped_files(const struct log_reader *reader)
     }
 }
 
-/* Sums the line counts of all files into logs->fates. That array already counts the lines that were
- * parsed but then dropped, so those are subtracted from FATE_READ. */
+/* Adds up the files' line counts for each category, such as "analysed" or "not relevant". A line
+ * that was parsed and later dropped is already counted in the totals under the reason for dropping
+ * it, so it is subtracted from the analysed lines (FATE_READ). */
 static void sum_line_counts(const struct log_reader *reader)
 {
     uint64_t *fates = reader->logs->fates, read = 0;
@@ -433,8 +442,10 @@ static void sum_line_counts(const struct log_reader *reader)
     fates[FATE_READ] = read;
 }
 
-static struct unread *attribute_and_sort_warnings(const struct log_reader *reader,
-                                                  struct unread_table *table, size_t *count)
+/* Frees the table, and returns its groups of similar errors and warnings, the most important first.
+ * Finds the members that logged each group, and marks the groups that come from other programs. */
+static struct unread *finish_warning_groups(const struct log_reader *reader,
+                                            struct warning_table *table, size_t *count)
 {
     struct logs *logs = reader->logs;
     struct unread *groups = unread_take_groups(table, count);
@@ -450,25 +461,27 @@ static struct unread *attribute_and_sort_warnings(const struct log_reader *reade
                 group->is_foreign = false;
         }
     }
-    unread_sort(groups, *count);
+    warning_groups_sort(groups, *count);
     return groups;
 }
 
 static void resolve_members_and_terms(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
-    collect_end(logs);
+    collect_finish_reading(logs);
     logs_assign_writers(logs);
     if (logs->format->terms_before)
         logs_find_terms(logs);
     members_assign_names(logs);
     for (size_t i = 0; i < logs->source_count; i++)
         first_ns = min_u64(first_ns, logs->sources[i].first_ns);
-    complete_date_of_limit(&logs->since, first_ns);
-    complete_date_of_limit(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
+    add_date_to_time_of_day(&logs->since, first_ns);
+    add_date_to_time_of_day(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
 }
 
-/* Assigns the lines to members and frees the reader. Returns false if no file was usable. */
+/* Finishes reading and frees the reader. Assigns the lines to members, infers missing terms, checks
+ * for mixed logs, and totals the line counts and warnings. Returns false if no file was usable or
+ * the members' lines cannot be told apart. */
 bool log_reader_end(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;
@@ -479,11 +492,11 @@ bool log_reader_end(struct log_reader *reader, struct error *error)
     if (read && !logs->count && logs->unowned_count)
         read = refuse(error, "lines from several members are mixed and cannot be told apart: use "
                              "one file per member");
-    log_prefixes_find_conflict(&reader->prefixes, logs);
+    log_prefixes_detect_mixed_log(&reader->prefixes, logs);
     log_prefixes_close(&reader->prefixes);
     sum_line_counts(reader);
-    logs->unread = attribute_and_sort_warnings(reader, reader->unread, &logs->unread_count);
-    logs->warnings = attribute_and_sort_warnings(reader, reader->warnings, &logs->warning_count);
+    logs->unread = finish_warning_groups(reader, reader->unread, &logs->unread_count);
+    logs->warnings = finish_warning_groups(reader, reader->warnings, &logs->warning_count);
     map_close(&reader->origins);
     for (size_t i = 0; i < reader->file_count; i++) {
         free(reader->files[i].path);

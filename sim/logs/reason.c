@@ -53,7 +53,8 @@ static const struct known_error {
     {"ddress already in use", REASON_PORT_TAKEN},
     {"already been bootstrapped", REASON_DATA},
     {"crc mismatch", REASON_DATA},
-    {"failed to open state database", REASON_OTHER}, /* a Nomad client's, not Raft's */
+    /* This database is a Nomad client's, so the error does not mean damaged Raft data. */
+    {"failed to open state database", REASON_OTHER},
     {"invalid database", REASON_DATA},
     /* This means that the peer is going away: an etcd member that shuts down forgets its peers.
      * etcd logs it only for a peer that was connected. */
@@ -69,8 +70,8 @@ static const struct known_error {
     {"handshake timeout", REASON_TIMEOUT},
 };
 
-/* Returns true if the phrase indicates an error in whatever line it appears. That excludes short
- * phrases such as "tls: ", closed connections and timeouts, which healthy logs contain too. */
+/* Returns true if the phrase alone proves that a line reports an error. That excludes short phrases
+ * such as "tls: ", closed connections and timeouts, which healthy logs contain too. */
 static bool is_unambiguous(const struct known_error *error)
 {
     enum { PHRASE_MIN = 8 };
@@ -78,6 +79,8 @@ static bool is_unambiguous(const struct known_error *error)
            strlen(error->text) >= PHRASE_MIN;
 }
 
+/* Classifies an error message, such as "connection refused". Returns REASON_OTHER if it is
+ * unknown. */
 enum reason reason_of_error(const char *error)
 {
     for (size_t i = 0; i < countof(errors); i++)
@@ -86,7 +89,9 @@ enum reason reason_of_error(const char *error)
     return REASON_OTHER;
 }
 
-enum reason reason_of_line(const char *line)
+/* Classifies the error in a log line that may contain none. Unlike reason_of_error, it ignores
+ * phrases that also occur in harmless lines. */
+enum reason reason_of_error_in_line(const char *line)
 {
     for (size_t i = 0; i < countof(errors); i++)
         if (strstr(line, errors[i].text) && is_unambiguous(&errors[i]))
@@ -99,7 +104,9 @@ bool reason_is_specific(enum reason reason)
     return reason >= REASON_NAME;
 }
 
-const char *reason_next_phrase(size_t *position)
+/* Iterates over the error phrases that reveal a particular cause, such as "no such host". Start
+ * with `*position` at 0. Returns NULL at the end. */
+const char *reason_next_error_phrase(size_t *position)
 {
     while (*position < countof(errors)) {
         const struct known_error *error = &errors[(*position)++];

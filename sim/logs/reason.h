@@ -7,12 +7,12 @@
 /* Classifies text that is known to be an error. Returns REASON_OTHER if no phrase matches. */
 enum reason reason_of_error(const char *error);
 /* Classifies any log line, ignoring the phrases that also occur in harmless lines. */
-enum reason reason_of_line(const char *line);
+enum reason reason_of_error_in_line(const char *line);
 /* Returns true if the reason points to a particular cause, such as DNS or TLS. Returns false for
  * symptoms that any crash produces, such as a refused connection. */
 bool reason_is_specific(enum reason reason);
-/* Returns the next error phrase that indicates a specific reason in any log line, or NULL at the
- * end. Start with `*position` at 0. */
-const char *reason_next_phrase(size_t *position);
+/* Iterates over the error phrases that reveal a particular cause, such as "no such host", and that
+ * harmless lines do not contain. Start with `*position` at 0. Returns NULL at the end. */
+const char *reason_next_error_phrase(size_t *position);
 
 #endif

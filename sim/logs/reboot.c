@@ -24,7 +24,8 @@ void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, b
                              name_hash(entry->origin.label) == reboots->host))
         add_reboot(reboots, reboots->pending);
     reboots->pending = 0;
-    /* A boot marker from journalctl has no host and no time, so keep those of the previous line. */
+    /* A boot marker from journalctl has no host and no time. So it inherits the previous line's
+     * host, and whether that line was outside --since and --until. */
     if (!is_mark || is_kernel) {
         reboots->host = name_hash(entry->origin.label);
         reboots->is_outside = is_outside;
@@ -37,7 +38,10 @@ void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, b
         reboots->pending = entry->number;
 }
 
-uint64_t reboots_latest_line(const struct reboots *reboots, const char *host, bool is_newest_first)
+/* Returns the number of the line that marks the host's latest reboot, or 0. In a newest-first file,
+ * that is the first marker. A marker on the file's last line is still `pending`, and counts too. */
+uint64_t reboots_latest_marker_line(const struct reboots *reboots, const char *host,
+                                    bool is_newest_first)
 {
     const uint64_t *line = map_find(&reboots->lines, name_hash(host), is_newest_first);
     if (reboots->pending && reboots->host == name_hash(host) && !(line && is_newest_first))

@@ -16,13 +16,16 @@
 struct reboots {
     struct map lines; /* maps (host, is_newest_first) to the line of the latest reboot */
     uint64_t host;    /* a hash of the previous line's host */
-    uint64_t pending; /* the line of a boot marker that the next line may cancel, or 0 */
-    bool is_outside;  /* the previous line was outside --since and --until */
+    /* The number of the previous line if it was journalctl's boot marker, or 0. The marker is
+     * ignored if the next line is from another host, because journalctl prints one there too. */
+    uint64_t pending;
+    bool is_outside; /* the previous line was outside --since and --until */
 };
 
 void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, bool is_outside);
 /* Returns the line that marks the host's latest reboot, or 0. */
-uint64_t reboots_latest_line(const struct reboots *reboots, const char *host, bool is_newest_first);
+uint64_t reboots_latest_marker_line(const struct reboots *reboots, const char *host,
+                                    bool is_newest_first);
 void reboots_close(struct reboots *reboots);
 
 #endif

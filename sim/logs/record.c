@@ -61,8 +61,10 @@ static const struct {
     {"log.file.path", FIELD_UNIT},
 };
 
-/* Returns what a JSON field or CSV column of this name holds: the log line, time or origin. */
-struct field_use field_use(const char *name)
+/* Looks up a JSON field or CSV column by name. Returns its role: the log line, the time, the pod or
+ * host, or the container or program. Also returns its rank; of several fields with one role, the
+ * lowest rank is used. */
+struct field_use field_use_by_name(const char *name)
 {
     size_t size = strlen(name);
     for (size_t i = 0; i < countof(fields); i++) {
@@ -91,7 +93,7 @@ void record_add_field(struct record_fields *record, struct field_use use, const 
     /* Kibana writes "-" for a field that a record lacks. */
     if (!outranks_current_field(record, use) || !*value || strcmp(value, "-") == 0)
         return;
-    if (use.role == FIELD_TIME && !stamp_of_field(value, &entry->received))
+    if (use.role == FIELD_TIME && !stamp_parse_field(value, &entry->received))
         return;
     if (use.role == FIELD_LINE)
         snprintf(entry->line, LINE_SIZE, "%s", value);
@@ -113,7 +115,7 @@ static void decode_byte_array(const char *array, char *text, size_t room)
 
 static void read_field_value(struct record_fields *record, const char *name, struct json_item *item)
 {
-    struct field_use use = field_use(name);
+    struct field_use use = field_use_by_name(name);
     const char *array = item->value;
     char value[LINE_SIZE];
     if (!outranks_current_field(record, use))
@@ -126,7 +128,7 @@ static void read_field_value(struct record_fields *record, const char *name, str
         if ((*array == '[' && !json_next(&array, item)) ||
             (*item->value != '"' && use.role != FIELD_TIME))
             return;
-        json_copy(item, value, sizeof value);
+        json_copy_unescaped(item, value, sizeof value);
     }
     record_add_field(record, use, value);
 }
@@ -167,7 +169,7 @@ static void read_array_record(struct record_fields *record, const char *at)
             read_field_value(record, i ? "line" : "time", &item);
         } else if (*item.value == '{' && json_find(item.value, "field", &name) &&
                    json_find(item.value, "value", &value)) {
-            json_copy(&name, item.key, sizeof item.key);
+            json_copy_unescaped(&name, item.key, sizeof item.key);
             read_field_value(record, item.key, &value);
         }
     }
@@ -183,7 +185,8 @@ static bool is_bare_program_line(const char *json)
            !strstr(json, "\"kubernetes\":");
 }
 
-/* Extracts the log line, its time and its origin from a collector's JSON record. */
+/* Extracts the log line, its time, and its pod, host or program from a log collector's JSON
+ * record. */
 enum log_record_kind record_read(const char *json, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
@@ -194,9 +197,9 @@ enum log_record_kind record_read(const char *json, struct log_entry *entry)
         read_array_record(&record, json);
     else
         program = is_bare_program_line(json) ? json : read_object_fields(&record, json, "", 0);
-    /* Decide whether the message field or the whole object is the program's log line. A message
-     * with its own timestamp is the line. Otherwise, fields such as "level" show that the whole
-     * object is the line, as TiKV and Log4j write it. */
+    /* Decide what the program itself logged:
+     * - only the message field, if that has its own timestamp or nothing suggests a JSON logger;
+     * - otherwise a whole JSON object, as TiKV and Log4j write. A "level" field suggests that. */
     if (record.ranks[FIELD_LINE] && (stamp_find(entry->line, &(struct date){1971, 1, 1}, &own) ||
                                      (!program && !json_find(json, "level", &level))))
         return LOG_RECORD_ENVELOPE;

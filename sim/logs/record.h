@@ -1,5 +1,5 @@
-/* Extracts the program's line, its time and its origin from the JSON or CSV records of log stores
- * and collectors. */
+/* Extracts the program's line, its time, and its pod, host or program from the JSON or CSV records
+ * of log stores and collectors. */
 #ifndef SIM_LOGS_RECORD_H
 #define SIM_LOGS_RECORD_H
 
@@ -14,7 +14,7 @@ struct field_use {
     size_t rank;
 };
 /* Returns a field's role and rank by its name, ignoring case. Nested keys are joined by dots. */
-struct field_use field_use(const char *name);
+struct field_use field_use_by_name(const char *name);
 
 /* A JSON or CSV record that is being read. Initialise it with only `entry` set. */
 struct record_fields {

@@ -124,7 +124,8 @@ const struct fact *search_next(const struct logs *logs, const struct search *sea
     return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
 }
 
-/* Returns the first index in logs->facts from which all lines are later than `until_ns`. */
+/* Returns the first index in logs->facts such that this line and all following lines are later than
+ * `until_ns`. */
 size_t search_position_after(const struct logs *logs, uint64_t until_ns)
 {
     size_t low = 0;

@@ -24,7 +24,8 @@ const struct fact *search_first(const struct logs *logs, const struct search *se
 const struct fact *search_next(const struct logs *logs, const struct search *search,
                                const struct fact *fact);
 
-/* Returns the index in logs->facts from which on all lines are certainly later than `until_ns`. */
+/* Returns the first index in logs->facts such that this line and all following lines are certainly
+ * later than `until_ns`. */
 size_t search_position_after(const struct logs *logs, uint64_t until_ns);
 
 #endif

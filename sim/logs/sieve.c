@@ -11,11 +11,11 @@
 /* For speed, the search hashes GRAM bytes (a "gram") only at every STRIDE-th position of the input.
  * The table holds STRIDE consecutive grams of each search string, so one of them is hit at any
  * alignment. */
-enum { GRAM = 5, STRIDE = 4, PART_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
+enum { GRAM = 5, STRIDE = 4, STRING_MIN = GRAM + STRIDE - 1, HASH_BITS = 15 };
 
 struct gram {
-    char *part;
-    size_t size, offset; /* the part's size, and the gram's offset in it */
+    char *string;
+    size_t size, offset; /* the search string's size, and the gram's offset in it */
     uint16_t next;       /* 1 + the index of the next gram with this hash, or 0 */
 };
 
@@ -32,39 +32,39 @@ static size_t hash_gram(const char *at)
     return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
 }
 
-static void add_search_string(struct sieve *sieve, const char *part)
+static void add_search_string(struct sieve *sieve, const char *string)
 {
-    size_t size = strlen(part);
-    must(size >= PART_MIN && sieve->count + STRIDE < UINT16_MAX);
+    size_t size = strlen(string);
+    must(size >= STRING_MIN && sieve->count + STRIDE < UINT16_MAX);
     for (size_t i = 0; i < sieve->count; i += STRIDE)
-        if (strcmp(sieve->grams[i].part, part) == 0)
+        if (strcmp(sieve->grams[i].string, string) == 0)
             return;
     sieve->grams =
         make_room(sieve->grams, &sieve->room, sieve->count + STRIDE, sizeof *sieve->grams);
-    char *copy = copy_text(part);
+    char *copy = copy_text(string);
     for (size_t i = 0; i < STRIDE; i++) {
-        size_t offset = (size - PART_MIN) / 2 + i;
-        uint16_t *first = &sieve->first[hash_gram(part + offset)];
+        size_t offset = (size - STRING_MIN) / 2 + i;
+        uint16_t *first = &sieve->first[hash_gram(string + offset)];
         sieve->grams[sieve->count++] = (struct gram){copy, size, offset, *first};
         *first = (uint16_t)sieve->count;
     }
 }
 
-/* Sets `part` to the longest piece of the pattern `text` that contains no {field} and none of the
+/* Sets `string` to the longest piece of the pattern `text` that contains no {field} and none of the
  * characters in `breaks`. */
-static void find_longest_literal(const char *text, const char *breaks, struct text *part)
+static void find_longest_literal(const char *text, const char *breaks, struct text *string)
 {
     const char *begin = text;
-    text_clear(part);
+    text_clear(string);
     for (const char *at = text;; at++) {
         bool is_field = at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
         if (*at && !is_field && !strchr(breaks, *at))
             continue;
         while (begin < at && *begin == ' ' && strchr(breaks, ':'))
             begin++;
-        if ((size_t)(at - begin) > part->count) {
-            text_clear(part);
-            text_bytes(part, begin, (size_t)(at - begin));
+        if ((size_t)(at - begin) > string->count) {
+            text_clear(string);
+            text_bytes(string, begin, (size_t)(at - begin));
         }
         if (!*at)
             return;
@@ -73,42 +73,48 @@ static void find_longest_literal(const char *text, const char *breaks, struct te
     }
 }
 
-static void add_with_escaped_quotes(struct sieve *sieve, const char *part, const char *quote)
+/* Adds a search string to the prefilter, with each double quote replaced by `quote`. */
+static void add_string_with_escaped_quotes(struct sieve *sieve, const char *string,
+                                           const char *quote)
 {
     struct text escaped = {0};
-    for (const char *at = part; *at; at++)
+    for (const char *at = string; *at; at++)
         text_bytes(&escaped, *at == '"' ? quote : at, *at == '"' ? strlen(quote) : 1);
     add_search_string(sieve, text_of(&escaped));
     text_close(&escaped);
 }
 
-static void add_pattern(struct sieve *sieve, const struct log_format *format, const char *text)
+/* Makes the prefilter search for the longest literal part of the log pattern `text`. */
+static void add_literal_of_pattern(struct sieve *sieve, const struct log_format *format,
+                                   const char *text)
 {
-    struct text part = {0};
+    struct text string = {0};
     /* Avoid characters that JSON escapes. For hclog also avoid ':' and '=', which only its text
      * format has. */
-    find_longest_literal(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &part);
-    if (part.count >= PART_MIN) {
-        add_search_string(sieve, text_of(&part));
+    find_longest_literal(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &string);
+    if (string.count >= STRING_MIN) {
+        add_search_string(sieve, text_of(&string));
     } else {
-        find_longest_literal(text, "", &part);
-        add_search_string(sieve, text_of(&part));
-        add_with_escaped_quotes(sieve, text_of(&part), "\\\"");
+        find_longest_literal(text, "", &string);
+        add_search_string(sieve, text_of(&string));
+        add_string_with_escaped_quotes(sieve, text_of(&string), "\\\"");
     }
-    text_close(&part);
+    text_close(&string);
 }
 
+/* Creates the prefilter that finds the log lines worth decoding. It searches for parts of the log
+ * patterns, for reboot markers and for known error phrases. */
 struct sieve *sieve_new(void)
 {
     struct sieve *sieve = allocate(1, sizeof *sieve);
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
-            add_pattern(sieve, log_format_at(i), text->text);
+            add_literal_of_pattern(sieve, log_format_at(i), text->text);
     static const char *const reboots[] = REBOOT_MARKS;
     for (size_t i = 0; i < countof(reboots); i++)
         add_search_string(sieve, reboots[i]);
     size_t position = 0;
-    for (const char *phrase; (phrase = reason_next_phrase(&position)) != NULL;)
+    for (const char *phrase; (phrase = reason_next_error_phrase(&position)) != NULL;)
         add_search_string(sieve, phrase);
     return sieve;
 }
@@ -116,7 +122,7 @@ struct sieve *sieve_new(void)
 void sieve_free(struct sieve *sieve)
 {
     for (size_t i = 0; i < sieve->count; i += STRIDE)
-        free(sieve->grams[i].part);
+        free(sieve->grams[i].string);
     free(sieve->grams);
     free(sieve);
 }
@@ -129,8 +135,8 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
         for (size_t next = sieve->first[hash_gram(at + i)]; next;) {
             const struct gram *gram = &sieve->grams[next - 1];
             size_t begin = i - gram->offset;
-            if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->part &&
-                memcmp(at + begin, gram->part, gram->size) == 0)
+            if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->string &&
+                memcmp(at + begin, gram->string, gram->size) == 0)
                 return at + begin;
             next = gram->next;
         }
@@ -138,9 +144,9 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
 }
 
 /* Returns a position in the next line that may match a log pattern, or NULL. A line with a Unicode
- * space counts too, because it may match once that space is replaced. The search works in small
- * windows. Otherwise, the long scan for the next pattern would be repeated after each Unicode
- * space. */
+ * space counts too, because it may match once that space is replaced. The search covers about 1 KiB
+ * at a time, so that little scanning is wasted when a Unicode space comes before the next
+ * pattern. */
 const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end)
 {
     enum { WINDOW = 1024 };
@@ -148,10 +154,10 @@ const char *sieve_next_candidate(const struct sieve *sieve, const char *at, cons
         const char *stop =
             end - at > WINDOW ? memchr(at + WINDOW, '\n', (size_t)(end - at) - WINDOW) : NULL;
         stop = stop ? stop : end;
-        const char *part = find_next_search_string(sieve, at, stop);
-        const char *space = line_find_unicode_space(at, part ? part : stop);
-        if (space || part)
-            return space ? space : part;
+        const char *string = find_next_search_string(sieve, at, stop);
+        const char *space = line_find_unicode_space(at, string ? string : stop);
+        if (space || string)
+            return space ? space : string;
         at = stop;
     }
     return NULL;

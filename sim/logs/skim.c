@@ -4,37 +4,42 @@
 
 #include "raft/chance.h"
 
+/* Limits on how many errors and warnings are decoded. A file is read in blocks of 1 MiB. */
 enum {
     EXACT_COUNT = 4000, /* this many errors and warnings per file are all decoded */
-    BLOCK_COUNT = 48,   /* after those, at most this many per block and level */
+    BLOCK_COUNT = 48,   /* after those, at most this many per block and log level */
     HEAD_COUNT = 8,     /* per block, at most this many that begin with the same text */
-    HEAD_SIZE = 112,    /* the bytes that are compared for that, from the log level on */
+    HEAD_SIZE = 112,    /* the length of that beginning, counted from the log level */
     SLOTS = 4096,
 };
 
+/* A cache entry for a message or its beginning: its hash, the latest 1 MiB block of the file in
+ * which it was decoded, and how it was classified. */
 struct seen {
     uint64_t key, block;
-    uint32_t decoded; /* lines decoded in that block */
-    struct unread_result result;
+    uint32_t decoded; /* for a beginning: how many new messages with it were decoded in `block` */
+    struct line_classification result;
 };
 
 struct skim {
-    struct unread_table *unread;
+    struct warning_table *unread;
     uint64_t *fates;
     uint64_t block, exact;
-    uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in this block, by level */
+    uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in the current 1 MiB block, by log level */
     /* `marks` caches where in a line each log level (such as "WARN") was last found, since most
      * lines have the level at the same position. `mark_bytes` caches the first bytes there. */
     struct level_mark marks[LEVEL_FATAL + 1];
     uint32_t mark_bytes[LEVEL_FATAL + 1];
-    bool is_open;  /* the line before was decoded */
-    bool in_trace; /* the line before is an error or a warning, or a part of one */
-    /* Cache slots to fill once the latest decoded line is classified, or NULL. */
+    bool previous_was_decoded; /* the previous line was decoded, or a block has just begun */
+    bool in_trace;             /* the line before is an error or a warning, or a part of one */
+    /* The entries of `lines` and `heads` for the latest decoded warning, or NULL. They get their
+     * `result` once the warning's stack trace has ended. */
     struct seen *waiting[2];
     struct seen lines[SLOTS], heads[SLOTS];
 };
 
-struct skim *skim_new(struct unread_table *unread, uint64_t *fates)
+/* Creates the state that decides which errors and warnings of one large file are decoded. */
+struct skim *skim_new(struct warning_table *unread, uint64_t *fates)
 {
     struct skim *skim = allocate(1, sizeof *skim);
     skim->unread = unread;
@@ -42,19 +47,20 @@ struct skim *skim_new(struct unread_table *unread, uint64_t *fates)
     return skim;
 }
 
-/* Starts a new block of the file, which resets the per-block limits on decoded lines. */
+/* Starts the next 1 MiB block of the file. Resets the counts of decoded lines, which are limited
+ * per block. */
 void skim_next_block(struct skim *skim)
 {
     skim->block++;
-    skim->is_open = true;
+    skim->previous_was_decoded = true;
     memset(skim->decoded, 0, sizeof skim->decoded);
 }
 
 typedef uint16_t pairs __attribute__((vector_size(16)));
 
-/* Hashes the text without digits, the letters a to f and most punctuation, so that decimal and
- * hexadecimal numbers do not affect the result. Positions are ignored too: the length of a number
- * then does not matter, and 16 bytes can be processed at once. */
+/* Hashes a message so that decimal and hexadecimal numbers do not affect the result. The hash
+ * ignores digits, the letters a to f and most punctuation. It ignores positions too: the length of
+ * a number then does not matter, and 16 bytes can be processed at once. */
 static uint64_t hash_letters(const char *at, size_t size)
 {
     pairs sums = {0}, squares = {0};
@@ -77,14 +83,16 @@ static uint64_t hash_letters(const char *at, size_t size)
     return chance_mix((uint64_t)sum << 16 | square) | 1;
 }
 
-static struct level_mark find_level_cached(struct skim *skim, const char *line, size_t size)
+/* Finds the line's log level, such as "WARN". First tries the positions where earlier lines had
+ * it. */
+static struct level_mark find_log_level_cached(struct skim *skim, const char *line, size_t size)
 {
     const size_t width = sizeof *skim->mark_bytes;
     for (enum log_level level = LEVEL_INFO; level < LEVEL_FATAL; level++)
         if (skim->marks[level].level && skim->marks[level].at + width <= size &&
             memcmp(line + skim->marks[level].at, &skim->mark_bytes[level], width) == 0)
             return skim->marks[level];
-    struct level_mark mark = level_find(line, size);
+    struct level_mark mark = level_find_in_line(line, size);
     if (mark.end > mark.at && mark.at + width <= size) {
         skim->marks[mark.level] = mark;
         memcpy(&skim->mark_bytes[mark.level], line + mark.at, width);
@@ -92,31 +100,35 @@ static struct level_mark find_level_cached(struct skim *skim, const char *line, 
     return mark;
 }
 
-static void cache_pending_classification(struct skim *skim)
+/* Ends the latest decoded error or warning, and caches how it was classified, so that its repeats
+ * can be counted without decoding. */
+static void finish_and_cache_warning(struct skim *skim)
 {
-    const struct unread_result result = unread_flush_pending(skim->unread);
+    const struct line_classification result = warning_table_flush_pending(skim->unread);
     for (size_t i = 0; i < countof(skim->waiting); i++) {
         if (skim->waiting[i])
             skim->waiting[i]->result = result;
         skim->waiting[i] = NULL;
     }
-    skim->is_open = false;
+    skim->previous_was_decoded = false;
 }
 
-/* Updates the state for a line that is decoded without asking skim_should_decode. */
-void skim_before_forced_decode(struct skim *skim)
+/* Call this before decoding a line that skim_should_decode has not seen. It caches how the previous
+ * warning was classified, and lets the following lines continue the new line as a stack trace. */
+void skim_prepare_forced_decode(struct skim *skim)
 {
     if (skim->waiting[0])
-        cache_pending_classification(skim);
-    skim->is_open = skim->in_trace = true;
+        finish_and_cache_warning(skim);
+    skim->previous_was_decoded = skim->in_trace = true;
 }
 
-/* Counts a line under a cached classification. Always returns false, meaning "do not decode". */
-static bool count_without_decoding(struct skim *skim, struct unread_result result)
+/* Counts a line in the category and message group given by `result`, usually those of an earlier,
+ * similar line. Always returns false, meaning "do not decode". */
+static bool count_without_decoding(struct skim *skim, struct line_classification result)
 {
     skim->fates[result.fate]++;
-    if (result.shape)
-        unread_count_repeat(skim->unread, result.shape);
+    if (result.group_key)
+        warning_table_count_repeat(skim->unread, result.group_key);
     return false;
 }
 
@@ -134,8 +146,9 @@ static uint64_t hash_exception(const char *line, const char *limit)
     return 0;
 }
 
-/* Returns true if this error or warning should be decoded; otherwise counts it. Each kind of line
- * is decoded once per block, to find out when it last occurs. */
+/* Returns true if this error or warning should be decoded; otherwise counts it. A message is
+ * decoded again in each 1 MiB block of the file, to find out when it last occurs, as far as the
+ * limits HEAD_COUNT and BLOCK_COUNT allow. */
 static bool should_decode_problem(struct skim *skim, const char *line, const char *end,
                                   const char *limit, enum log_level level)
 {
@@ -154,7 +167,7 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
     if (is_known && *decoded >= BLOCK_COUNT / 2)
         return count_without_decoding(skim, head->result);
     if (*decoded == BLOCK_COUNT)
-        return count_without_decoding(skim, (struct unread_result){FATE_PROBLEM, 0});
+        return count_without_decoding(skim, (struct line_classification){FATE_PROBLEM, 0});
     ++*decoded;
     uint32_t new_count = (is_fresh ? head->decoded : 0) + (same->key != key);
     *head = (struct seen){.key = head_key, .block = skim->block, .decoded = new_count};
@@ -164,16 +177,17 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
     return true;
 }
 
-/* Returns true if the line is an error, a warning or a continuation of one that is worth
- * decoding. Any other line is only counted. */
+/* Returns true if the line should be decoded. That holds for a sample of the errors and warnings,
+ * and for their stack traces. Any other line is only counted. */
 bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
     size_t size = (size_t)(end - line);
-    const struct level_mark mark = find_level_cached(skim, line, size);
-    if (!mark.level && skim->is_open && unread_accepts_continuation(skim->unread))
+    const struct level_mark mark = find_log_level_cached(skim, line, size);
+    if (!mark.level && skim->previous_was_decoded &&
+        warning_table_accepts_continuation(skim->unread))
         return true;
-    if (skim->is_open)
-        cache_pending_classification(skim);
+    if (skim->previous_was_decoded)
+        finish_and_cache_warning(skim);
     skim->in_trace = mark.level ? mark.level > LEVEL_INFO : skim->in_trace;
     if (mark.level <= LEVEL_INFO) {
         skim->fates[size > LINE_SIZE ? FATE_TOO_LONG
@@ -181,7 +195,8 @@ bool skim_should_decode(struct skim *skim, const char *line, const char *end, co
                                      : FATE_UNKNOWN]++;
         return false;
     }
-    skim->is_open = skim->exact++ < EXACT_COUNT ||
-                    should_decode_problem(skim, line + mark.at, end, limit, mark.level);
-    return skim->is_open;
+    skim->previous_was_decoded =
+        skim->exact++ < EXACT_COUNT ||
+        should_decode_problem(skim, line + mark.at, end, limit, mark.level);
+    return skim->previous_was_decoded;
 }

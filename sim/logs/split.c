@@ -16,8 +16,8 @@ enum {
     JOINED = '\037', /* marks a partial line that has already been appended to an earlier one */
 };
 
-/* A watched pod, host or program. The splitter decodes its last line in each block of the file, to
- * find out when its log ends. */
+/* A pod, host or program that has logged a recognised line. To find out when its log ends, the
+ * splitter decodes the last line that it wrote in each 1 MiB block of the file. */
 struct followed {
     struct log_origin origin;
     const char *last; /* in the current block, or NULL */
@@ -28,7 +28,7 @@ struct splitter {
     struct document *document; /* parses the whole file, or lines with several records */
     struct skim *skim;
     uint64_t number;      /* the number of the line at `at` */
-    const char *at, *end; /* the whole lines of the block that are left */
+    const char *at, *end; /* the whole lines that are left in `block`, the read buffer */
     struct followed followed[FOLLOWED_MAX];
     size_t followed_count, searched_count;
     uint64_t record_count; /* records that `document` has found */
@@ -45,7 +45,8 @@ static bool is_same_origin(const struct log_origin *one, const struct log_origin
     return strcmp(one->label, other->label) == 0 && strcmp(one->unit, other->unit) == 0;
 }
 
-static void watch_origin_last_line(struct splitter *splitter, const struct log_origin *origin)
+/* Remembers a pod, host or program, so that its last line in each 1 MiB block is decoded. */
+static void follow_pod_or_host(struct splitter *splitter, const struct log_origin *origin)
 {
     for (size_t i = 0; i < splitter->followed_count; i++)
         if (is_same_origin(&splitter->followed[i].origin, origin))
@@ -73,7 +74,7 @@ static void deliver_lines(struct splitter *splitter, const struct log_entry *ent
         part->line[size] = '\0';
         at += size;
         if (splitting->take(splitting->context, part))
-            watch_origin_last_line(splitter, &entry->origin);
+            follow_pod_or_host(splitter, &entry->origin);
     }
 }
 
@@ -140,8 +141,8 @@ static struct log_entry *copy_line_to_entry(struct splitter *splitter, const cha
     return entry;
 }
 
-/* Reassembles a long line that a container runtime wrote in parts. Marks the later parts as JOINED
- * in the block, so that they are not read again. */
+/* Reassembles a long line that a container runtime wrote in parts. Overwrites the first byte of
+ * each later part in the read buffer with JOINED, so that those parts are not read again. */
 static void join_partial_lines(struct splitter *splitter, const char *begin, const char *end)
 {
     struct line_part first, parts[PARTS_MAX];
@@ -195,7 +196,9 @@ static bool deliver_json_records(struct splitter *splitter, const char *begin, c
     return true;
 }
 
-static void decode_line(struct splitter *splitter, const char *begin, const char *end)
+/* Joins a line's parts, strips what log collectors added, and passes the result to the callback. A
+ * line that holds several JSON records is passed on as several lines. */
+static void decode_and_deliver_line(struct splitter *splitter, const char *begin, const char *end)
 {
     const struct date *today = &splitter->splitting->today;
     struct log_entry *entry = copy_line_to_entry(splitter, begin, end);
@@ -228,12 +231,13 @@ static void consume_line(struct splitter *splitter)
     if (*begin == JOINED)
         splitter->splitting->fates[FATE_CONTINUED]++;
     else
-        decode_line(splitter, begin, end);
+        decode_and_deliver_line(splitter, begin, end);
     splitter->number += end[-1] == '\n';
     splitter->at = end;
 }
 
-/* Returns the last timestamped line that this pod or host wrote in the block, or NULL. */
+/* Returns the last timestamped line that this pod or host wrote in the buffered part of the file,
+ * or NULL. */
 static const char *find_last_line_of(struct splitter *splitter, const struct log_origin *origin)
 {
     enum { NAMELESS_TRIES = 500 };
@@ -257,9 +261,9 @@ static const char *find_last_line_of(struct splitter *splitter, const struct log
     return NULL;
 }
 
-/* Returns the next line that is the last line of a watched pod or host in this block. Returns
- * `limit` if there is none before it. */
-static const char *next_last_line_of_origin(struct splitter *splitter, const char *limit)
+/* Each pod or host in `followed` has a last line in the read buffer, which must be decoded. Returns
+ * the nearest of those lines that lies ahead, or `limit` if none comes before `limit`. */
+static const char *next_final_line_to_decode(struct splitter *splitter, const char *limit)
 {
     for (size_t i = 0; i < splitter->followed_count; i++) {
         struct followed *followed = &splitter->followed[i];
@@ -285,24 +289,27 @@ static bool time_jumps_back(struct splitter *splitter, const char *line)
     return back;
 }
 
-/* Decodes the block's remaining lines that may matter, and only counts the others. */
+/* Processes the rest of the read buffer. Decodes the lines that may match a pattern, the last line
+ * of each followed pod or host, and a sample of the warnings. Other lines are only counted, unless
+ * time jumps back across them. */
 static void decode_selected_lines(struct splitter *splitter)
 {
-    const char *sifted = NULL; /* the next line that passes the sieve */
+    const char *next_match = NULL; /* the next line that may match a pattern */
     splitter->searched_count = 0;
     skim_next_block(splitter->skim);
     while (splitter->at < splitter->end) {
-        if (!sifted || sifted < splitter->at) {
-            sifted = sieve_next_candidate(splitter->splitting->sieve, splitter->at, splitter->end);
-            sifted = sifted ? line_begin(splitter, sifted) : splitter->end;
+        if (!next_match || next_match < splitter->at) {
+            next_match =
+                sieve_next_candidate(splitter->splitting->sieve, splitter->at, splitter->end);
+            next_match = next_match ? line_begin(splitter, next_match) : splitter->end;
         }
-        const char *next = next_last_line_of_origin(splitter, sifted);
+        const char *next = next_final_line_to_decode(splitter, next_match);
         bool decodes_all =
             next > splitter->at && next < splitter->end && time_jumps_back(splitter, next);
         while (splitter->at < next) {
             const char *end = line_end(splitter, splitter->at);
             if (decodes_all)
-                skim_before_forced_decode(splitter->skim);
+                skim_prepare_forced_decode(splitter->skim);
             if (decodes_all ||
                 skim_should_decode(splitter->skim, splitter->at, end, splitter->end)) {
                 consume_line(splitter);
@@ -312,14 +319,14 @@ static void decode_selected_lines(struct splitter *splitter)
             }
         }
         if (next < splitter->end && next == splitter->at) {
-            skim_before_forced_decode(splitter->skim);
+            skim_prepare_forced_decode(splitter->skim);
             consume_line(splitter);
         }
     }
 }
 
-/* Scans the block for the time zone before any line is decoded, because the first lines may lack
- * it. */
+/* Scans the file's first block for the time zone before any line is decoded, because the first
+ * lines may lack it. */
 static void find_time_zone(struct splitter *splitter)
 {
     struct stamp stamp;
@@ -405,7 +412,7 @@ bool split_stream(struct log_stream *stream, const struct splitting *splitting, 
     splitter->number = 1;
     splitter->skim = skim_new(splitting->unread, splitting->fates);
     bool read = split_lines_or_records(splitter, stream, why);
-    unread_flush_pending(splitting->unread);
+    warning_table_flush_pending(splitting->unread);
     free(splitter->skim);
     free(splitter);
     if (*stream->problem.text)

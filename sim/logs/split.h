@@ -1,8 +1,8 @@
 /* Splits a log file into lines, and strips what collectors such as Docker put around each line.
  *
- * Decoding every line of a large file would take too long. After the first block, only these lines
- * are decoded: lines that may match a pattern (sieve.h), each pod's or host's last line in a block,
- * and a sample of the errors and warnings (skim.h). */
+ * A file is read in blocks of 1 MiB. Decoding every line of a large file would take too long, so
+ * after the first block only these lines are decoded: lines that may match a pattern (sieve.h),
+ * each pod's or host's last line in a block, and a sample of the errors and warnings (skim.h). */
 #ifndef SIM_LOGS_SPLIT_H
 #define SIM_LOGS_SPLIT_H
 
@@ -20,13 +20,15 @@ struct splitting {
      * or host is recognised, that pod's or host's last line in each block is decoded too. */
     bool (*take)(void *context, struct log_entry *entry);
     void *context;
-    /* Lines that are not passed to `take` are counted in `unread` and `fates`. */
-    struct unread_table *unread;
+    /* These two count the lines that are not passed to `take`. The table counts repeated errors and
+     * warnings by message. The array counts all such lines by category (enum line_fate). */
+    struct warning_table *unread;
     uint64_t *fates;
 };
 
-/* Returns false, with the reason in `why`, if the file is empty, is not UTF-8 text or cannot be
- * read to its end. */
+/* Splits a log file into lines, and passes the relevant ones to `splitting->take`. Returns false,
+ * with the reason in `why`, if the file is empty, is not UTF-8 text or cannot be read to its
+ * end. */
 bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why);
 
 #endif

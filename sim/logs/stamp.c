@@ -170,6 +170,7 @@ static bool read_json_time(const char *at, struct stamp *stamp)
     return read_date_time(&at, stamp) || read_unix_time(&again, stamp);
 }
 
+/* Parses a timestamp that begins exactly at `*at`, and advances past it. */
 bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp)
 {
     const char *dated = *at, *count = *at, *syslog = *at;
@@ -197,8 +198,8 @@ static bool read_kibana_time(const char *at, struct stamp *stamp)
     return read_time_of_day(&at, days_since_1970(year, month, day), stamp);
 }
 
-/* Parses the time field of a JSON or CSV record. */
-bool stamp_of_field(const char *value, struct stamp *stamp)
+/* Parses the timestamp in a field of a JSON or CSV record. Returns false if it holds none. */
+bool stamp_parse_field(const char *value, struct stamp *stamp)
 {
     struct stamp found;
     if (!read_json_time(value, &found) && !read_kibana_time(value, &found))
@@ -213,6 +214,7 @@ static bool find_json_time(const char *line, const char *key, struct stamp *stam
     return found && read_json_time(found + strlen(key), stamp);
 }
 
+/* Finds a log line's timestamp. Returns false if it has none. */
 bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp)
 {
     bool found = false;

@@ -35,7 +35,7 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
 /* Parses a timestamp or Unix time that begins exactly at `*at`, and advances past it. */
 bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp);
 /* Parses the time field of a JSON or CSV record: a date, or seconds, ms, us or ns since 1970. */
-bool stamp_of_field(const char *value, struct stamp *stamp);
+bool stamp_parse_field(const char *value, struct stamp *stamp);
 /* Parses a time such as "2026-03-04", "2026-03-04 02:10", "02:10:30.5" or "02:10". Without a date,
  * `has_year` is false and `at_ns` counts from midnight. Returns false if the text is not a time. */
 bool stamp_parse_user_time(const char *words, struct stamp *stamp);

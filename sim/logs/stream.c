@@ -21,7 +21,8 @@ size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
     return count;
 }
 
-void stream_peek(struct log_stream *stream)
+/* Buffers the stream's first bytes in `head`. stream_read still returns them later. */
+void stream_buffer_head(struct log_stream *stream)
 {
     char head[STREAM_HEAD];
     must(stream->head_size == 0);

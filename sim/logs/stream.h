@@ -28,12 +28,13 @@ struct log_stream {
 size_t stream_read(struct log_stream *stream, char *bytes, size_t room);
 /* Reads the first bytes into `head` without consuming them. Call it before the first
  * stream_read. */
-void stream_peek(struct log_stream *stream);
-/* A stream over bytes in memory. Reading advances `rest`. */
+void stream_buffer_head(struct log_stream *stream);
+/* A range of bytes in memory. */
 struct log_bytes {
     const char *data;
     size_t size;
 };
+/* Returns a stream over bytes in memory. Reading advances `rest`. */
 struct log_stream stream_of_bytes(const char *name, struct log_bytes *rest);
 
 #endif

@@ -16,7 +16,8 @@ struct known {
     enum fact_kind kind;
 };
 
-static struct known *allocate_per_source_state(const struct logs *logs)
+/* Allocates a zeroed `struct known` for each log in logs->sources. */
+static struct known *allocate_state_per_log(const struct logs *logs)
 {
     return allocate(logs->source_count + 1, sizeof(struct known));
 }
@@ -25,7 +26,7 @@ static struct known *allocate_per_source_state(const struct logs *logs)
  * term must be using pre-vote. */
 static bool shows_prevotes(const struct logs *logs)
 {
-    struct known *known = allocate_per_source_state(logs);
+    struct known *known = allocate_state_per_log(logs);
     bool shown = logs->prevote;
     for (size_t i = 0; i < logs->count && !shown; i++) {
         const struct fact *fact = &logs->facts[i];
@@ -44,7 +45,7 @@ static bool shows_prevotes(const struct logs *logs)
  * target of a leadership transfer skips the pre-vote. */
 static void classify_campaign_lines(struct logs *logs)
 {
-    struct known *next = allocate_per_source_state(logs);
+    struct known *next = allocate_state_per_log(logs);
     logs->prevote = shows_prevotes(logs);
     for (size_t i = logs->count; i-- > 0;) {
         struct fact *fact = &logs->facts[i];
@@ -64,7 +65,7 @@ static void classify_campaign_lines(struct logs *logs)
  * also gets its term from the later lines of its log. */
 static void infer_terms_from_later_lines(struct logs *logs, bool all)
 {
-    struct known *next = allocate_per_source_state(logs);
+    struct known *next = allocate_state_per_log(logs);
     for (size_t i = logs->count; i-- > 0;) {
         struct fact *fact = &logs->facts[i];
         if (fact->term && (fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRECANDIDATE))
@@ -104,7 +105,7 @@ static void infer_terms_from_followers(struct logs *logs)
 
 static void infer_terms_from_earlier_lines(struct logs *logs)
 {
-    struct known *all = allocate_per_source_state(logs);
+    struct known *all = allocate_state_per_log(logs);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         struct known *known = &all[fact->source];
@@ -177,9 +178,9 @@ static void infer_terms_from_leaders(struct logs *logs)
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
             continue;
         const struct win *won = first_win_from_term(wins, count, fact->peer, fact->term);
-        /* Adopt the term of the leader's win, unless that term is higher and was won over a second
-         * after this line. Such a win may be a later election: with pre-vote, the member may be
-         * returning to a leader that first won before the leader's log begins. */
+        /* Adopt the term of the win if it equals the estimate, or if the win came at most a second
+         * after this line. A later win of a higher term may be a different election. With pre-vote,
+         * the member may be returning to a leader whose earlier win is not in the logs. */
         if (won && (won->term == fact->term || won->at_ns <= fact->at_ns + NS_PER_S)) {
             fact->term = won->term;
             fact->term_at_least = false;

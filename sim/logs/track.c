@@ -20,6 +20,8 @@ static void begin_stretch(struct tracks *tracks, struct track *track,
         (struct log_stretch){.origin = *origin, .first_ns = UINT64_MAX};
 }
 
+/* Returns the time-tracking state of a pod, host or program, adding it if it is new. Returns NULL
+ * if there are too many. */
 static struct track *find_or_add_track(struct tracks *tracks, const struct log_origin *origin)
 {
     uint64_t label = name_hash(origin->label), unit = name_hash(origin->unit);
@@ -76,9 +78,9 @@ static struct stamp choose_line_time(const struct track *track, struct stamp own
     return !own.grain_ns || refines ? received : own;
 }
 
-/* Converts a timestamp so that lines with and without a time zone are comparable. Uses UTC if
- * the zone was already known when the first line without a zone was read. Otherwise uses local
- * time. */
+/* Converts a timestamp so that lines with and without a time zone are comparable. Normally a line
+ * without a zone is converted to UTC. But if such a line came before the zone was known, that line
+ * stayed in local time, so later lines with a zone are converted to local time instead. */
 static void convert_to_common_zone(struct track *track, int64_t file_east_ns, struct stamp *own)
 {
     local_zone_infer(&track->local, own);
@@ -90,8 +92,10 @@ static void convert_to_common_zone(struct track *track, int64_t file_east_ns, st
     own->has_zone = !track->stays_local;
 }
 
-static void start_stretch_on_time_jump(struct tracks *tracks, struct track *track,
-                                       const struct stamp *stamp, const struct log_origin *origin)
+/* Counts whether time went forwards or backwards since the previous line. A jump against the file's
+ * usual direction means that another log was appended, so a new stretch of lines begins. */
+static void detect_appended_log(struct tracks *tracks, struct track *track,
+                                const struct stamp *stamp, const struct log_origin *origin)
 {
     const struct stamp *before = &track->stamp;
     bool forwards = stamp->at_ns >= before->at_ns + before->grain_ns;
@@ -139,7 +143,7 @@ const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct l
     if (!stamp.grain_ns || stamp.at_ns >= NS_MAX)
         return track;
     if (track->stamp.grain_ns)
-        start_stretch_on_time_jump(tracks, track, &stamp, &entry->origin);
+        detect_appended_log(tracks, track, &stamp, &entry->origin);
     struct log_stretch *stretch = &tracks->stretches[track->stretch];
     stretch->first_ns = min_u64(stretch->first_ns, stamp.at_ns);
     stretch->last_ns = max_u64(stretch->last_ns, stamp.at_ns);

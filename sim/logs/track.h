@@ -9,11 +9,14 @@
 
 enum { TRACKS_MAX = 2000, STRETCHES_MAX = 200 /* per track */ };
 
+/* A stretch: a series of lines from one pod, host or program in which time does not jump back. */
 struct log_stretch {
     struct log_origin origin;
     uint64_t first_ns, last_ns; /* the earliest and the latest time */
     bool has_year;
-    bool is_mixed;   /* time jumps back too often for a series of whole logs */
+    /* Time jumped back so often (STRETCHES_MAX) that several members' lines are probably
+     * interleaved here, rather than appended log by log. */
+    bool is_mixed;
     uint32_t source; /* for the caller's use; initially 0 */
 };
 
@@ -26,7 +29,9 @@ struct track {
     /* The time zone difference between the collector's timestamp (such as Docker's) and the
      * program's own. */
     int64_t zone_ns;
-    bool knows_zone, keeps_own; /* keeps_own: times are in the program's zone */
+    /* `knows_zone`: `zone_ns` is known. `keeps_own`: the collector's timestamps are converted to
+     * the program's zone, rather than the other way round. */
+    bool knows_zone, keeps_own;
 };
 
 /* The time tracking state of all origins in one file. Initialise it with only `today` set. */

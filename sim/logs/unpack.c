@@ -37,7 +37,8 @@ static const struct packing *detect_archive_format(const struct log_stream *stre
     };
     for (const struct packing *one = packings; one < packings + countof(packings); one++) {
         size_t size = strlen(one->magic), end = one->offset + size;
-        /* "ustar" also occurs in ordinary words, so require a zero byte, as a tar header has. */
+        /* Tar's magic, "ustar" at offset 257, also occurs in ordinary words. So for tar, also
+         * require a zero byte, which a tar header has and text does not. */
         if (stream->head_size >= end && memcmp(stream->head + one->offset, one->magic, size) == 0 &&
             (one->offset < 257 || memchr(stream->head, 0, stream->head_size)))
             return one;

@@ -12,30 +12,35 @@
 
 enum {
     GROUPS_MAX = 2000,
-    SHAPE_WORDS = 60,
-    TRACE_MAX = 500, /* lines */
+    HASHED_WORDS = 60,
+    TRACE_MAX = 500, /* in a large file, the most lines of one stack trace that are decoded */
     HEAD_SIZE = 190, /* a long text is quoted by its beginning and its end */
     TAIL_SIZE = 130,
 };
 
-struct unread_table {
+/* Groups of similar errors and warnings, and the pending message: the latest error or warning,
+ * which is not in a group yet because a stack trace may still follow. */
+struct warning_table {
     struct unread *groups;
     size_t count, room;
-    struct map by_shape;
+    struct map by_key;
 
     /* The kind of the latest line that was not part of a stack trace. */
-    enum { AFTER_NOTHING, AFTER_INFO, AFTER_READ, AFTER_UNREAD } after;
-    struct unread_line line; /* the pending line; its `entry` is NULL */
+    enum { AFTER_NOTHING, AFTER_INFO, AFTER_RECOGNISED, AFTER_UNRECOGNISED } after;
+    /* The first line of the pending message. Its `entry` is NULL, because the reader reuses that
+     * buffer. */
+    struct decoded_line line;
     struct unread_writer writer;
-    uint64_t number, shape, trace_count;
+    uint64_t number, group_key, trace_count;
     struct text text, cause;
     bool has_detail;
-    struct unread_result result;
+    struct line_classification result;
 };
 
-struct unread_table *unread_new(void)
+/* Creates an empty table for grouping similar errors and warnings. */
+struct warning_table *unread_new(void)
 {
-    return allocate(1, sizeof(struct unread_table));
+    return allocate(1, sizeof(struct warning_table));
 }
 
 /* ---- the words of a line ---- */
@@ -70,20 +75,22 @@ static bool is_variable_word(const char *text, const char *word, size_t size)
     return is_hex || is_host || (is_value && !is_constant && !is_error);
 }
 
-static uint64_t hash_constant_words(uint64_t shape, const char *text, const char *end)
+/* Mixes the text's words into the hash `group_key`, and returns the result. Skips words that vary
+ * between repeats of a message, such as numbers and addresses. */
+static uint64_t hash_message_words(uint64_t group_key, const char *text, const char *end)
 {
     size_t words = 0;
-    for (const char *at = text; at < end && words < SHAPE_WORDS; at++) {
+    for (const char *at = text; at < end && words < HASHED_WORDS; at++) {
         const char *word = at;
         uint64_t hash = 0;
         for (; at < end && is_word_character(*at); at++)
             hash = hash * 131 + (unsigned char)*at;
         if (at > word && !is_variable_word(text, word, (size_t)(at - word))) {
-            shape = chance_mix(shape ^ hash);
+            group_key = chance_mix(group_key ^ hash);
             words++;
         }
     }
-    return shape;
+    return group_key;
 }
 
 /* Returns the end of a JSON string value. The text is already unescaped, so a lone quote may be
@@ -121,7 +128,7 @@ static void append_excerpt(struct text *text, const char *begin, const char *end
 
 /* Stores an excerpt of the line's message, and the hash by which similar messages are grouped. For
  * JSON, the hash covers only the message and error fields. */
-static void store_message(struct unread_table *table, const char *line, struct level_mark mark)
+static void store_message(struct warning_table *table, const char *line, struct level_mark mark)
 {
     const char *message = json_value_after_key(line, "\"msg\":"), *end;
     message = message ? message : json_value_after_key(line, "\"message\":");
@@ -129,13 +136,14 @@ static void store_message(struct unread_table *table, const char *line, struct l
         const char *error = json_value_after_key(line, "\"error\":");
         end = strstr(message, ",\"stacktrace\":");
         end = end ? end - (end > message && end[-1] == '"') : message + strlen(message);
-        table->shape = hash_constant_words(mark.level, message, json_string_end(message));
-        table->shape =
-            error ? hash_constant_words(table->shape, error, json_string_end(error)) : table->shape;
+        table->group_key = hash_message_words(mark.level, message, json_string_end(message));
+        table->group_key = error
+                               ? hash_message_words(table->group_key, error, json_string_end(error))
+                               : table->group_key;
     } else {
         message = line + mark.end + strspn(line + mark.end, "]\":| \t");
         end = message + strlen(message);
-        table->shape = hash_constant_words(mark.level, message, end);
+        table->group_key = hash_message_words(mark.level, message, end);
     }
     text_clear(&table->text);
     append_excerpt(&table->text, message, end);
@@ -148,6 +156,7 @@ static bool contains_any(const char *text, const char *const *words)
     return words && *words;
 }
 
+/* Returns whether the message is about certificates, authorisation or a disk, or TOPIC_NONE. */
 static enum topic topic_of(const char *text)
 {
     static const char *const words[][16] = {
@@ -204,24 +213,25 @@ static int by_importance(const void *a, const void *b)
     order = order ? order : compare_numbers(&other->count, &one->count);
     order = order ? order : compare_numbers(&one->first.at_ns, &other->first.at_ns);
     order = order ? order : compare_numbers(&one->line, &other->line);
-    return order ? order : compare_numbers(&one->shape, &other->shape);
+    return order ? order : compare_numbers(&one->group_key, &other->group_key);
 }
 
-void unread_sort(struct unread *groups, size_t count)
+/* Sorts groups of similar errors and warnings, the most important first. */
+void warning_groups_sort(struct unread *groups, size_t count)
 {
     stable_sort(groups, count, sizeof *groups, by_importance);
 }
 
 /* Frees space by dropping the least important groups. Each log level has its own quota, so a flood
  * of warnings cannot evict the errors. */
-static void evict_groups(struct unread_table *table)
+static void evict_groups(struct warning_table *table)
 {
     size_t kept[LEVEL_FATAL + 1] = {0}, count = 0;
-    unread_sort(table->groups, table->count);
-    map_clear(&table->by_shape);
+    warning_groups_sort(table->groups, table->count);
+    map_clear(&table->by_key);
     for (struct unread *group = table->groups; group < table->groups + table->count; group++)
         if (kept[group->level]++ < GROUPS_MAX / (countof(kept) + 1)) {
-            map_put(&table->by_shape, group->shape, 0, count);
+            map_put(&table->by_key, group->group_key, 0, count);
             table->groups[count++] = *group;
         } else {
             free(group->text);
@@ -230,29 +240,30 @@ static void evict_groups(struct unread_table *table)
     table->count = count;
 }
 
-static struct unread *group_of(struct unread_table *table, uint64_t shape)
+static struct unread *group_of(struct warning_table *table, uint64_t group_key)
 {
-    const uint64_t *found = map_find(&table->by_shape, shape, 0);
+    const uint64_t *found = map_find(&table->by_key, group_key, 0);
     return found ? &table->groups[*found] : NULL;
 }
 
-static struct unread *insert_group(struct unread_table *table, const struct unread *group)
+static struct unread *insert_group(struct warning_table *table, const struct unread *group)
 {
     if (table->count == GROUPS_MAX)
         evict_groups(table);
     table->groups = make_room(table->groups, &table->room, table->count + 1, sizeof *group);
-    map_put(&table->by_shape, group->shape, 0, table->count);
+    map_put(&table->by_key, group->group_key, 0, table->count);
     table->groups[table->count] = *group;
     return &table->groups[table->count++];
 }
 
-/* Creates a group for the pending error or warning. Returns NULL instead for a routine warning,
- * unless that warning shows a failed connection. */
-static struct unread *add_group(struct unread_table *table)
+/* Starts a new group of similar messages with the latest error or warning. A routine warning, which
+ * healthy clusters log too, gets a group only if it shows a failed connection; otherwise this
+ * returns NULL. */
+static struct unread *add_group(struct warning_table *table)
 {
     static const char *const fatal[] = {"fatal", "Fatal", "OutOfMemoryError", NULL};
     const char *text = text_of(&table->text);
-    struct unread group = {.shape = table->shape,
+    struct unread group = {.group_key = table->group_key,
                            .level = table->line.mark.level,
                            .topic = topic_of(text),
                            .reason = table->line.reason};
@@ -270,7 +281,7 @@ static bool is_same_writer(const struct unread_writer *one, const struct unread_
     return one->file == other->file && one->label == other->label && one->unit == other->unit;
 }
 
-static void count_line_in_group(struct unread *group, const struct unread_table *table)
+static void count_line_in_group(struct unread *group, const struct warning_table *table)
 {
     const struct stamp *stamp = &table->line.stamp;
     size_t i = 0;
@@ -293,29 +304,30 @@ static void count_line_in_group(struct unread *group, const struct unread_table 
     group->writers[0] = table->writer;
 }
 
-static void append_detail_line(struct unread_table *table, const char *detail)
+static void append_detail_line(struct warning_table *table, const char *detail)
 {
     const char *end = detail + strlen(detail);
     /* An exception's message often names topics, keys or clients, so hash only its class. */
     const char *class = strstr(detail, "Exception: ");
-    table->shape = hash_constant_words(table->shape, detail, class ? class : end);
+    table->group_key = hash_message_words(table->group_key, detail, class ? class : end);
     text_add(&table->text, " | ");
     append_excerpt(&table->text, detail, end);
 }
 
-/* Adds the pending error or warning to its group. Returns how the last line was classified. */
-struct unread_result unread_flush_pending(struct unread_table *table)
+/* Ends the latest unrecognised error or warning, if one is still waiting for its stack trace, and
+ * adds it to the group of similar messages. Returns how the latest message was classified. */
+struct line_classification warning_table_flush_pending(struct warning_table *table)
 {
-    if (table->after == AFTER_UNREAD) {
+    if (table->after == AFTER_UNRECOGNISED) {
         if (table->cause.count)
             append_detail_line(table, text_of(&table->cause));
-        table->shape += table->line.reason;
-        struct unread *group = group_of(table, table->shape);
+        table->group_key += table->line.reason;
+        struct unread *group = group_of(table, table->group_key);
         group = group ? group : add_group(table);
         if (group)
             count_line_in_group(group, table);
         table->result.fate = group && !group->is_routine ? FATE_PROBLEM : FATE_ROUTINE;
-        table->result.shape = group ? group->shape : 0;
+        table->result.group_key = group ? group->group_key : 0;
         table->line.fates[table->result.fate]++;
     }
     table->after = AFTER_NOTHING;
@@ -323,15 +335,15 @@ struct unread_result unread_flush_pending(struct unread_table *table)
 }
 
 /* Returns true if more lines, such as a stack trace, may still join the pending message. */
-bool unread_accepts_continuation(const struct unread_table *table)
+bool warning_table_accepts_continuation(const struct warning_table *table)
 {
-    return table->after == AFTER_UNREAD && table->trace_count < TRACE_MAX;
+    return table->after == AFTER_UNRECOGNISED && table->trace_count < TRACE_MAX;
 }
 
-/* Counts one more line in the group of similar messages whose key is `shape`. */
-void unread_count_repeat(struct unread_table *table, uint64_t shape)
+/* Counts one more line in the group of similar messages that has this key. */
+void warning_table_count_repeat(struct warning_table *table, uint64_t group_key)
 {
-    struct unread *group = group_of(table, shape);
+    struct unread *group = group_of(table, group_key);
     if (group)
         group->count++;
 }
@@ -361,7 +373,7 @@ static bool is_stack_frame(const char *text)
 /* Adds a continuation line to the pending message. From a stack trace, only the exception and the
  * last "Caused by" are kept. If the message ends in ':' or '=', the line is appended, because it
  * completes the message. */
-static void add_continuation_line(struct unread_table *table, const char *text)
+static void add_continuation_line(struct warning_table *table, const char *text)
 {
     const char *before = table->text.count ? &table->text.data[table->text.count - 1] : "";
     bool is_announced = (*before == ':' || *before == '=') && table->trace_count < 3;
@@ -377,23 +389,29 @@ static void add_continuation_line(struct unread_table *table, const char *text)
 }
 
 /* Returns true if the line continues the previous message, as a stack trace does. */
-static bool is_continuation(const struct unread_table *table, const struct unread_line *line,
+static bool is_continuation(const struct warning_table *table, const struct decoded_line *line,
                             const char *text)
 {
     struct stamp own;
-    /* Treat a line that names a known error as a new message. Otherwise the error would be hidden
-     * in the stack trace of an unrelated line. */
-    if (reason_is_specific(line->reason) && !line->is_read &&
-        (table->after != AFTER_UNREAD || !is_exception(text)))
+    /* An unmatched line that names a specific error, such as "no such host", starts a new message,
+     * so that an unrelated message does not hide it. But an exception after an unrecognised error
+     * belongs to that error. */
+    if (reason_is_specific(line->reason) && !line->is_recognised &&
+        (table->after != AFTER_UNRECOGNISED || !is_exception(text)))
         return false;
-    if (is_exception(text)) /* an unrecognised exception is not attached to a recognised error */
-        return table->after == AFTER_UNREAD || table->after == AFTER_INFO || line->is_read;
+    /* An exception normally continues the line before it. But after a recognised error, an
+     * unrecognised exception starts a new message, so that it is reported. */
+    if (is_exception(text))
+        return table->after == AFTER_UNRECOGNISED || table->after == AFTER_INFO ||
+               line->is_recognised;
     return is_stack_frame(text) ||
-           (table->after >= AFTER_READ && (table->after == AFTER_READ || table->line.mark.level) &&
-            !line->mark.level && !stamp_find(text, &(struct date){1971, 1, 1}, &own));
+           (table->after >= AFTER_RECOGNISED &&
+            (table->after == AFTER_RECOGNISED || table->line.mark.level) && !line->mark.level &&
+            !stamp_find(text, &(struct date){1971, 1, 1}, &own));
 }
 
-static struct unread_writer writer_of(const struct unread_line *line)
+/* Returns where and when the line was logged: its file, pod or host, program and time. */
+static struct unread_writer origin_and_time_of(const struct decoded_line *line)
 {
     return (struct unread_writer){.file = line->file,
                                   .label = name_hash(line->entry->origin.label),
@@ -418,13 +436,13 @@ static uint64_t kafka_node_of(const char *line)
     return 0;
 }
 
-static void begin_pending_message(struct unread_table *table, const struct unread_line *line,
+static void begin_pending_message(struct warning_table *table, const struct decoded_line *line,
                                   struct level_mark mark)
 {
     table->line = *line;
     table->line.entry = NULL;
     table->line.mark = mark;
-    table->writer = writer_of(line);
+    table->writer = origin_and_time_of(line);
     table->writer.kafka_node = kafka_node_of(line->entry->line);
     table->number = line->entry->number;
     table->trace_count = 0;
@@ -435,45 +453,45 @@ static void begin_pending_message(struct unread_table *table, const struct unrea
 
 /* Groups an unrecognised error, warning or continuation line with similar ones. Returns false
  * for any other line, which the caller must count. */
-bool unread_add(struct unread_table *table, const struct unread_line *line)
+bool warning_table_add_unrecognised(struct warning_table *table, const struct decoded_line *line)
 {
     const struct log_entry *entry = line->entry;
     const char *text = entry->line + strspn(entry->line, " \t");
     struct level_mark mark = line->mark;
-    bool has_reason = line->reason && !line->is_read;
+    bool has_reason = line->reason && !line->is_recognised;
     if ((mark.level == LEVEL_INFO && !has_reason) ||
-        (mark.level && (line->is_read || line->is_outside))) {
-        unread_flush_pending(table);
-        table->after = mark.level == LEVEL_INFO || line->is_outside ? AFTER_INFO : AFTER_READ;
-        table->result = (struct unread_result){FATE_UNKNOWN, 0};
+        (mark.level && (line->is_recognised || line->is_outside))) {
+        warning_table_flush_pending(table);
+        table->after = mark.level == LEVEL_INFO || line->is_outside ? AFTER_INFO : AFTER_RECOGNISED;
+        table->result = (struct line_classification){FATE_UNKNOWN, 0};
         return false;
     }
-    const struct unread_writer writer = writer_of(line);
-    if (table->after == AFTER_UNREAD && !is_same_writer(&writer, &table->writer))
-        unread_flush_pending(table);
+    const struct unread_writer writer = origin_and_time_of(line);
+    if (table->after == AFTER_UNRECOGNISED && !is_same_writer(&writer, &table->writer))
+        warning_table_flush_pending(table);
     if (is_continuation(table, line, text)) {
         /* A line such as "join failed:" and the indented reason below it are one message. The
          * reason was recognised, so count the first line as recognised too. */
-        if (table->after == AFTER_UNREAD && line->is_read && table->trace_count < 3 &&
+        if (table->after == AFTER_UNRECOGNISED && line->is_recognised && table->trace_count < 3 &&
             !is_exception(text) && text > entry->line) {
             table->line.fates[FATE_READ]++;
-            table->after = AFTER_READ;
+            table->after = AFTER_RECOGNISED;
         }
-        if (table->after == AFTER_UNREAD)
+        if (table->after == AFTER_UNRECOGNISED)
             add_continuation_line(table, text);
         if (line->reason && !reason_is_specific(table->line.reason))
             table->line.reason = line->reason;
         table->trace_count++;
-        line->fates[FATE_CONTINUED] += !line->is_read;
-        return !line->is_read;
+        line->fates[FATE_CONTINUED] += !line->is_recognised;
+        return !line->is_recognised;
     }
-    unread_flush_pending(table);
-    table->result = (struct unread_result){FATE_UNKNOWN, 0};
+    warning_table_flush_pending(table);
+    table->result = (struct line_classification){FATE_UNKNOWN, 0};
     if (is_exception(text))
         mark = (struct level_mark){LEVEL_ERROR, 0, 0};
     if ((!mark.level && !has_reason) || line->is_outside)
         return false;
-    table->after = AFTER_UNREAD;
+    table->after = AFTER_UNRECOGNISED;
     begin_pending_message(table, line, mark);
     return true;
 }
@@ -492,18 +510,18 @@ enum warning_subject warning_subject_of(const struct fact *fact)
 }
 
 /* Adds a recognised line to the summary of warnings, if it reports a problem. */
-void unread_add_known(struct unread_table *table, const struct unread_line *line,
-                      const struct fact *fact)
+void warning_table_add_recognised(struct warning_table *table, const struct decoded_line *line,
+                                  const struct fact *fact)
 {
     struct unread key = {.subject = warning_subject_of(fact), .level = line->mark.level};
     key.reason = reason_is_specific(fact->reason)   ? (enum reason)fact->reason
                  : reason_is_specific(line->reason) ? line->reason
                                                     : REASON_OTHER;
-    key.shape = 1 + (uint64_t)key.subject * REASON_COUNT + key.reason;
+    key.group_key = 1 + (uint64_t)key.subject * REASON_COUNT + key.reason;
     bool is_problem = key.reason || key.level >= LEVEL_WARNING || (!key.level && key.subject);
     if (!is_problem || line->is_outside)
         return;
-    struct unread *group = group_of(table, key.shape);
+    struct unread *group = group_of(table, key.group_key);
     group = group ? group : insert_group(table, &key);
     if (key.subject == WARNING_HEARTBEAT || key.subject == WARNING_SYNC)
         group->longest_ns = max_u64(group->longest_ns, fact->took_ns);
@@ -512,18 +530,19 @@ void unread_add_known(struct unread_table *table, const struct unread_line *line
 }
 
 /* Frees the table, and returns its groups of similar errors and warnings. */
-struct unread *unread_take_groups(struct unread_table *table, size_t *count)
+struct unread *unread_take_groups(struct warning_table *table, size_t *count)
 {
     struct unread *groups = table->groups;
     *count = table->count;
-    map_close(&table->by_shape);
+    map_close(&table->by_key);
     text_close(&table->text);
     text_close(&table->cause);
     free(table);
     return groups;
 }
 
-void unread_free(struct unread *groups, size_t count)
+/* Frees groups of similar errors and warnings. */
+void warning_groups_free(struct unread *groups, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         free(groups[i].text);

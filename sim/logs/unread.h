@@ -1,7 +1,7 @@
 /* Groups the errors and warnings that match no known log pattern. Lines form one group if they have
- * the same "shape": the same words, ignoring numbers, ids, addresses and times. A stack trace
- * belongs to the line before it. If there are too many groups, the least important are dropped. A
- * line that names a known error (reason.h) is included whatever its log level.
+ * the same words, ignoring numbers, ids, addresses and times. A stack trace belongs to the line
+ * before it. If there are too many groups, the least important are dropped. A line that names a
+ * known error (reason.h) is included whatever its log level.
  *
  * A second table summarises the warnings that did match a pattern, by subject and reason. */
 #ifndef SIM_LOGS_UNREAD_H
@@ -11,7 +11,8 @@
 #include "sim/logs/level.h"
 #include "sim/logs/reason.h"
 
-/* The topic of an unrecognised line. Each of these problems can look like a network failure. */
+/* The kind of problem that an unrecognised line is about (not a Kafka topic). Each of these
+ * problems can look like a network failure. */
 enum topic { TOPIC_NONE, TOPIC_CERTIFICATES, TOPIC_AUTHORISATION, TOPIC_DISK };
 
 /* The subject of a warning that a pattern matched. */
@@ -20,16 +21,18 @@ enum warning_subject warning_subject_of(const struct fact *fact);
 
 enum { WRITERS_MAX = 8 };
 
+/* A process that logged some of a group's errors or warnings. */
 struct unread_writer {
     uint32_t file;
     uint64_t label, unit; /* hashes of its pod or host, and of its container or program */
     uint64_t at_ns;       /* the time of its first line in the group */
     uint64_t kafka_node;  /* the Kafka node that the line names, or 0 */
-    uint64_t node;        /* set after the last file; 0 if unknown */
+    uint64_t node;        /* the member's id, found once all files are read; 0 if unknown */
 };
 
+/* A group of similar errors or warnings. The summary of recognised warnings uses it too. */
 struct unread {
-    uint64_t shape, count;
+    uint64_t group_key, count;
     enum log_level level;
     enum topic topic;
     enum reason reason;
@@ -48,46 +51,47 @@ struct unread {
     size_t writer_count;
 };
 
-/* A line that the reader has decoded. */
-struct unread_line {
+/* A decoded log line, recognised or not, to be checked for errors and warnings. */
+struct decoded_line {
     const struct log_entry *entry;
     struct level_mark mark;
     const char *path;
     uint32_t file;
     struct stamp stamp;
     enum reason reason;
-    bool is_read;    /* a pattern matched it */
-    bool is_outside; /* outside --since and --until */
-    uint64_t *fates; /* the file's line counts, indexed by enum line_fate */
+    bool is_recognised; /* a pattern matched it */
+    bool is_outside;    /* outside --since and --until */
+    uint64_t *fates;    /* the file's line counts, indexed by enum line_fate */
 };
 
 /* How a line was classified. The caller caches this, so that it can count repeats of the line
  * without parsing them. */
-struct unread_result {
+struct line_classification {
     enum line_fate fate;
-    uint64_t shape; /* the key of the line's group, or 0 if it is in none */
+    uint64_t group_key; /* the key of the line's group, or 0 if it is in none */
 };
 
-struct unread_table;
-struct unread_table *unread_new(void);
+struct warning_table;
+struct warning_table *unread_new(void);
 /* Adds an error, a warning or a continuation of one. Returns false for any other line, which the
  * caller must count. */
-bool unread_add(struct unread_table *table, const struct unread_line *line);
+bool warning_table_add_unrecognised(struct warning_table *table, const struct decoded_line *line);
 /* Adds a recognised line to the summary of warnings, if the line reports a problem. `fact` is the
  * parsed line. */
-void unread_add_known(struct unread_table *table, const struct unread_line *line,
-                      const struct fact *fact);
+void warning_table_add_recognised(struct warning_table *table, const struct decoded_line *line,
+                                  const struct fact *fact);
 /* Returns true if the latest error or warning can still take continuation lines. */
-bool unread_accepts_continuation(const struct unread_table *table);
-/* Adds the pending error or warning to its group; no more continuation lines can follow. Returns
- * how the latest line was classified. */
-struct unread_result unread_flush_pending(struct unread_table *table);
-void unread_count_repeat(struct unread_table *table, uint64_t shape);
+bool warning_table_accepts_continuation(const struct warning_table *table);
+/* Ends the latest error or warning, and adds it to its group of similar messages; no more
+ * continuation lines can follow. Returns how the latest message was classified. */
+struct line_classification warning_table_flush_pending(struct warning_table *table);
+void warning_table_count_repeat(struct warning_table *table, uint64_t group_key);
 /* Frees the table, and returns its groups. */
-struct unread *unread_take_groups(struct unread_table *table, size_t *count);
+struct unread *unread_take_groups(struct warning_table *table, size_t *count);
 
-/* Sorts the groups: fatal lines, then errors, warnings and routine lines, each by frequency. */
-void unread_sort(struct unread *groups, size_t count);
-void unread_free(struct unread *groups, size_t count);
+/* Sorts the groups: fatal lines, then errors, warnings and routine lines, each by frequency. Groups
+ * from other programs rank lower. */
+void warning_groups_sort(struct unread *groups, size_t count);
+void warning_groups_free(struct unread *groups, size_t count);
 
 #endif

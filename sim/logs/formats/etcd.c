@@ -146,7 +146,8 @@ static const struct log_text live_texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* Returns the writer's id from the "local-member-id" that many JSON lines have, or 0. */
+/* Returns the id of the member that logged the line, from the "local-member-id" that many JSON
+ * lines have, or 0. */
 static uint64_t parse_local_member_id(const char *line)
 {
     static const char key[] = "\"local-member-id\":";
@@ -185,7 +186,8 @@ static const struct log_program programs[] = {
     {"microshift[", "MicroShift", 100 * NS_PER_MS, NS_PER_S, false},
     {"dgraph[", "Dgraph", 100 * NS_PER_MS, NS_PER_S, false},
     {"cockroach[", "CockroachDB", 500 * NS_PER_MS, 2 * NS_PER_S, false},
-    /* PingCAP's layout, also of DM and Milvus: [TIME] [INFO] [raft.go:923] ["TEXT"] [KEY=VALUE]. */
+    /* These two marks show only PingCAP's line layout: [TIME] [INFO] [raft.go:923] ["TEXT"]
+     * [KEY=VALUE]. Besides PD, TiDB Data Migration (DM) and Milvus use it too. */
     {"] [\"", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, true},
     {"] [raft.go:", "PD's etcd", 500 * NS_PER_MS, 3 * NS_PER_S, true},
     {NULL, "etcd", 100 * NS_PER_MS, NS_PER_S, false},
@@ -228,7 +230,8 @@ const struct log_format log_etcd = {
     .live_texts = live_texts,
     .programs = programs,
     .routine = routine,
-    /* TiKV before 3.0 logged the same messages, for thousands of groups. */
+    /* Lines with this text are TiKV's, not etcd's. Before 3.0, TiKV logged the same messages as
+     * etcd, for thousands of Raft groups. */
     .foreign_mark = "[region ",
     .silence_ns = 5 * NS_PER_S,
     .probe_ns = 5 * NS_PER_S,

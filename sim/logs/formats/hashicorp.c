@@ -1,7 +1,7 @@
 /* The log format of Consul, Vault, Nomad and other programs that use hashicorp/raft.
  *
  * Members are identified by address. Most lines have no term, and inherit it from earlier lines. A
- * leader calls a peer "Nonvoter" for as long as it leads, even after the peer's promotion. */
+ * leader's log keeps labelling a promoted peer "Nonvoter" until that leader steps down. */
 #include "sim/base/paths.h"
 #include "sim/logs/logs.h"
 
@@ -74,7 +74,8 @@ static const struct log_text texts[] = {
     {"core: attempting to join possible raft leader", FACT_JOINS, NULL, false},
     {"core: root token generated", FACT_INITIALIZED, NULL, false},
 
-    /* Versions before 2019 log sentences, with whole seconds. */
+    /* Versions before 2019 write plain sentences instead of key=value fields, and their timestamps
+     * have only whole seconds. */
     {"Node at {node} [Candidate] entering Candidate state in term {term}", FACT_CANDIDATE, NULL,
      false},
     {"Node at {node} [Leader] entering Leader state", FACT_LEADER, NULL, false},
@@ -99,8 +100,8 @@ static const struct log_text texts[] = {
     {NULL, FACT_COUNT, NULL, false},
 };
 
-/* Patterns for live runs; most of these lines appear only at debug level. Vote replies name the
- * voter by its id, not its address. */
+/* Patterns for `raftsim live`, which runs real servers; most of these lines appear only at debug
+ * level. Vote replies name the voter by its id, not its address. */
 static const struct log_text live_texts[] = {
     {"raft: asking for vote: term={term}", FACT_ASKED, NULL, false},
     {"raft: vote granted: from={peer} term={term}", FACT_GRANT, NULL, false},

@@ -13,12 +13,14 @@
 /* Match only the Raft client: a broker's other clients log the same messages about other
  * connections. Older versions write "nodeId=" for "id=". */
 #define RAFT "[RaftManager {}={node}] "
-/* Ends both "[QuorumController id=1] " and the "[Controller 1] " of older versions. */
+/* CONTROLLER is the common ending of "[QuorumController id=1] " and, in older versions,
+ * "[Controller 1] ". */
 #define CONTROLLER "{node}] "
 #define BROKER "Broker id={node}] "
 
-/* If a field is mapped to two keys, the second wins. Kafka 4 logs the leader's number as "leader",
- * and has "leaderId" only where the value is not a plain number. */
+/* "peer=leaderId peer=leader" reads the peer from either key in the log line; if both give a
+ * number, the second wins. Kafka 4 logs the leader's number as "leader", and has "leaderId" only
+ * where the value is not a plain number. */
 static const struct log_text texts[] = {
     {TO "{} from null", FACT_START, "term=epoch count=epoch", false},
     {TO "{} from null", FACT_VOTERS, "voters=voters", false},
@@ -182,13 +184,16 @@ static bool fill_in_disconnect_details(struct fact *fact)
     return fact->peer != fact->node; /* a node that starts tries its own address, too */
 }
 
-/* Corrects the reasons of lost connections. Kafka logs "Node 2 disconnected" for each failed
- * attempt to connect too, so only the first line of a series counts as the end of an open
- * connection. */
-static void refine_disconnect_reasons(struct logs *logs)
+/* Corrects the `reason` of each "disconnected" line. Kafka logs "Node 2 disconnected" both when an
+ * open connection ends and when an attempt to connect fails. So the line counts as the end of an
+ * open connection only if the node logged no failure or disconnect for that peer in the 15 s
+ * before. */
+static void correct_disconnect_reasons(struct logs *logs)
 {
     const uint64_t series_ns = 15 * NS_PER_S;
-    struct map failed = {0}, closed = {0}; /* (node, peer) -> time of the latest such line */
+    /* Both maps are keyed by (node, peer). `closed` holds the time of the latest "disconnected"
+     * line, and `failed` that of the latest other connection error. */
+    struct map failed = {0}, closed = {0};
     copy_exception_reasons(logs, -1);
     copy_exception_reasons(logs, 1);
     for (struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
@@ -214,7 +219,9 @@ static void refine_disconnect_reasons(struct logs *logs)
  * listening only on other ports. Kafka itself does not log why an attempt failed. */
 static void mark_wrong_port_as_refused(struct logs *logs)
 {
-    struct map listens = {0}; /* (node, port) pairs; port 0 means that the node listens at all */
+    /* The (node, port) pairs on which nodes listen. (node, 0) means that the node listens on some
+     * port. */
+    struct map listens = {0};
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         uint64_t port;
         if (fact->kind != FACT_KAFKA || !starts_with(fact->text, "Awaiting socket "))
@@ -283,8 +290,8 @@ static bool applies_metadata(const struct fact *fact)
 }
 
 /* Drops most lines of broker-only nodes, which fetch the metadata log but take no part in
- * elections. Among the lines kept are those that show who led, and the connection failures since
- * the broker last received metadata. */
+ * elections. Keeps the lines about the leader, the voters, brokers, partitions and fatal errors.
+ * Also keeps the connection failures since the broker last received metadata. */
 static void filter_broker_only_lines(struct logs *logs)
 {
     struct map controllers = {0}, brokers = {0};
@@ -330,10 +337,12 @@ static void convert_confluent_version(char *version)
     }
 }
 
-static void refine_kraft_logs(struct logs *logs)
+/* Corrects the parsed lines once they are in order: converts a Confluent version number, fixes the
+ * reasons of connection failures, and drops misleading and irrelevant lines. */
+static void correct_kraft_lines(struct logs *logs)
 {
     convert_confluent_version(logs->version);
-    refine_disconnect_reasons(logs);
+    correct_disconnect_reasons(logs);
     mark_wrong_port_as_refused(logs);
     drop_unconfirmed_follows(logs);
     facts_remove_dropped(logs);
@@ -371,6 +380,6 @@ const struct log_format log_kraft = {
     .terms_before = true,
     .has_brokers = true,
     .followers_fetch = true,
-    .pack = kafka_fact_pack,
-    .refine = refine_kraft_logs,
+    .pack = kafka_compact_stored_line,
+    .refine = correct_kraft_lines,
 };

@@ -1,5 +1,6 @@
 /* The log format of TiKV, Chronik and other programs that embed raft-rs. Its messages are like
- * those of etcd's library, but the member is in a separate field or is known only from the file. */
+ * those of etcd's library, but do not begin with the id of the member that logged them. That id is
+ * in a separate field, or is known only from the file. */
 #include "sim/logs/log.h"
 
 #define LOG "[logterm: {log_term}, index: {log_index}, vote: {}]"
