@@ -4,30 +4,38 @@
 
 #include "sim/analysis/explain/words.h"
 
-struct node_fault {
-    const struct deed *deed;  /* NULL if no fault was found */
+/* A fault that may have delayed some messages, with a score for comparing it with other faults. */
+struct blamed_fault {
+    const struct deed *fault; /* NULL if no fault was found */
     struct fault_query query; /* the query that found the fault */
-    uint64_t weight;          /* higher for a fault that explains more of the time */
+    /* the score: higher for a more severe fault, and for a fault that was in effect for more of the
+     * period `query.during` */
+    uint64_t weight;
 };
 
-static inline struct node_fault likelier_fault(struct node_fault a, struct node_fault b)
+static inline struct blamed_fault likelier_fault(struct blamed_fault a, struct blamed_fault b)
 {
     return b.weight > a.weight ? b : a;
 }
 
-struct exchange replication_exchange(uint32_t follower, uint32_t leader, struct timespan when);
-struct exchange heartbeat_exchange(uint32_t broker, uint32_t controller, struct timespan when);
+struct message_filter select_replication_messages(uint32_t follower, uint32_t leader,
+                                                  struct timespan when);
+struct message_filter select_broker_heartbeats(uint32_t broker, uint32_t controller,
+                                               struct timespan when);
 
-/* Returns the fault that most likely held up this message exchange: a fault on exchange.node, or on
- * its link with exchange.peer. If the exchange names no message kinds, only process and disk faults
- * count. */
-struct node_fault fault_delaying_exchange(const struct explain *explain, struct exchange exchange);
-/* Returns the most likely fault that affected these messages between exchange.node and a client. */
-struct node_fault fault_delaying_client(const struct explain *explain, uint32_t client,
-                                        struct exchange exchange);
+/* Returns the fault that most likely delayed the messages that the filter `messages` selects: a
+ * fault on messages.node, or on its link with messages.peer. If the filter names no message kinds,
+ * only process and disk faults count. */
+struct blamed_fault fault_delaying_messages(const struct explain *explain,
+                                            struct message_filter messages);
+/* Returns the link fault that most likely delayed the messages between `client` and the node
+ * messages.node. The filter `messages` gives the message kinds and the period; its peer is
+ * ignored. */
+struct blamed_fault fault_delaying_client(const struct explain *explain, uint32_t client,
+                                          struct message_filter messages);
 /* Adds a sentence that blames the fault, such as " The likely cause was the crash of n1 (line 11,
  * from 20.000 s to 40.000 s)." */
-void node_fault_text(const struct explain *explain, const struct node_fault *fault,
-                     struct text *text);
+void append_blame_sentence(const struct explain *explain, const struct blamed_fault *blamed,
+                           struct text *text);
 
 #endif

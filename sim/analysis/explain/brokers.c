@@ -6,6 +6,7 @@
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/faults.h"
 
+/* If the proposed metadata command fences a broker, stores when and why that happened. */
 static void record_fencing(struct brokers_seen *seen, const struct cluster_state *cluster,
                            const struct record *record)
 {
@@ -76,6 +77,8 @@ static void record_slow_wait(struct brokers_seen *seen, const struct cluster_sta
     slow->leader = leader;
 }
 
+/* Returns where the arrival time of the Kafka record with this number is stored. Grows the table if
+ * needed. */
 static uint64_t *arrival_time_slot(struct brokers_seen *seen, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(uint64_t)};

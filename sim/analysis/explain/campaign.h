@@ -56,6 +56,7 @@ enum request_outcome {
         ANSWER_COUNT
 };
 
+/* Counts vote requests by their outcome (enum request_outcome), and in total. */
 struct answers {
     uint64_t count[ANSWER_COUNT], all;
 };
@@ -67,18 +68,18 @@ const char *answer_name(enum request_outcome answer);
 struct raft_set votes_of(const struct explain *explain, uint32_t campaign);
 /* Adds the outcomes of the campaign's vote requests to the counts in `answers`. */
 void answers_add(const struct explain *explain, uint32_t campaign, struct answers *answers);
-/* Adds a sentence with the counts, such as " Of the 87 requests, 83 were lost on a broken link, and
- * 4 were granted." */
+/* Appends a sentence that says how many vote requests had each outcome, such as " Of the 87
+ * requests, 83 were lost on a broken link, and 4 were granted." */
 void answers_text(const struct explain *explain, const struct answers *answers, struct text *text);
 
 /* Returns the campaign that started the term, or NULL. */
 const struct campaign *first_campaign_of_term(const struct explain *explain, uint64_t term);
 /* Returns when the leader elected in the outage first committed, or 0 if that is unknown. */
-uint64_t first_commit_ns(const struct explain *explain, const struct episode *episode);
+uint64_t first_commit_ns(const struct explain *explain, const struct episode *outage);
 /* Returns a clause that says why a campaign or term failed, such as "the vote was split". */
 const char *failure_words(enum failure failure);
 /* Like failure_words, but for one campaign, so the clause can name what stopped the candidate. */
-const char *campaign_failure_words(const struct explain *explain, uint32_t at);
+const char *campaign_failure_words(const struct explain *explain, uint32_t campaign);
 /* Returns true if the scenario or a leadership transfer started the campaign, not a timeout. */
 bool is_forced(const struct campaign *campaign);
 /* Describes which timeout expired, and when the candidate last heard from the leader. */
@@ -89,12 +90,12 @@ void timer_duration_text(const struct explain *explain, uint32_t campaign, struc
 /* Returns true if a timeout started the campaign, and the timer expired neither earlier nor later
  * than its randomly chosen duration. */
 bool timer_expired_on_schedule(const struct explain *explain, uint32_t campaign);
-/* Returns the first campaign that the same timer expiry started. For example, for a vote it returns
- * the pre-vote that preceded the vote. */
+/* One election timeout can start several campaigns in a row, such as a pre-vote and then a vote.
+ * Returns the index of the first campaign in the series that `campaign` belongs to. */
 uint32_t first_campaign_of_timeout(const struct explain *explain, uint32_t campaign);
-/* Explains that KRaft's vote was split in outage `at` because two fetch timeouts expired together.
- * Adds nothing and returns false if that did not happen. */
-bool split_vote_text(const struct explain *explain, uint32_t at, struct text *text);
+/* Appends an explanation and returns true if KRaft's vote was split in this outage because two
+ * fetch timeouts expired together. Otherwise appends nothing and returns false. */
+bool split_vote_text(const struct explain *explain, uint32_t outage_index, struct text *text);
 /* Describes the votes that a campaign got and missed, and how it ended. */
 void campaign_text(const struct explain *explain, uint32_t campaign, struct text *text);
 /* Adds a sentence about the link fault that separated the candidate from its leader. */

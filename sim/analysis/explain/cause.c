@@ -18,50 +18,50 @@ static const struct deed *fault_delaying_write(const struct explain *explain, ui
 }
 
 /* Returns the injected fault that caused this outage, or NULL. If the timeline entry fired several
- * times, picks its last firing before the leader was lost. If that firing had already ended, picks
- * the next one, because a fault may hit a leader that is already waiting. */
-const struct deed *fault_causing_outage(const struct explain *explain,
-                                        const struct episode *episode)
+ * times, picks its last firing before the outage began. If that firing had already ended, prefers
+ * the next firing: an outage can begin while the leader waits for replies or a commit, just before
+ * the fault makes that wait fail. */
+const struct deed *fault_causing_outage(const struct explain *explain, const struct episode *outage)
 {
     const struct cluster_state *cluster = explain->cluster;
-    size_t at = (size_t)(episode - explain->page.episodes);
+    size_t outage_index = (size_t)(outage - explain->page.episodes);
     const struct deed *found =
-        episode->cause == CAUSE_DISK
-            ? fault_delaying_write(explain, episode->lost,
-                                   explain->watch->lost_leaders[at].write_from_ns)
+        outage->cause == CAUSE_DISK
+            ? fault_delaying_write(explain, outage->lost,
+                                   explain->watch->lost_leaders[outage_index].write_from_ns)
             : NULL;
-    if (found || !episode->item)
+    if (found || !outage->item)
         return found;
-    const struct fault_query query = {.during = timespan_until(episode->noticed_ns),
-                                      .item = episode->item};
-    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));) {
-        if (deed->began_ns <= episode->begin_ns)
-            return !found || fault_end_ns(deed) > episode->begin_ns ? deed : found;
-        found = deed;
+    const struct fault_query query = {.during = timespan_until(outage->noticed_ns),
+                                      .item = outage->item};
+    for (const struct deed *fault = NULL; (fault = fault_previous(cluster, &query, fault));) {
+        if (fault->began_ns <= outage->begin_ns)
+            return !found || fault_end_ns(fault) > outage->begin_ns ? fault : found;
+        found = fault;
     }
     return found;
 }
 
-/* Names the fault that caused this outage. If the text has already described that fault, only cites
- * its line in the scenario. */
-void episode_fault_text(const struct explain *explain, const struct episode *episode,
+/* Appends a sentence that names the fault that caused this outage. If the previous sentence has
+ * already described that fault, only appends the fault's line number in the scenario. */
+void episode_fault_text(const struct explain *explain, const struct episode *outage,
                         struct text *text)
 {
-    const struct deed *deed = fault_causing_outage(explain, episode);
-    if (!deed)
+    const struct deed *fault = fault_causing_outage(explain, outage);
+    if (!fault)
         return;
-    uint64_t evident = episode->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
-                                                       : EFFECTS_ENDING_PROCESS | EFFECT(PAUSES);
-    uint32_t subject = episode->cause == CAUSE_QUORUM ? episode->by : episode->lost;
-    if (episode->cause == CAUSE_TRANSFER && action_does(deed->action, EFFECT(TRANSFERS))) {
+    uint64_t evident = outage->cause == CAUSE_REMOVAL ? EFFECT(REMOVES_MEMBER)
+                                                      : EFFECTS_ENDING_PROCESS | EFFECT(PAUSES);
+    uint32_t subject = outage->cause == CAUSE_QUORUM ? outage->by : outage->lost;
+    if (outage->cause == CAUSE_TRANSFER && action_does(fault->action, EFFECT(TRANSFERS))) {
         evident = EFFECT(TRANSFERS);
-        subject = explain->watch->lost_leaders[episode - explain->page.episodes].transferee;
+        subject = explain->watch->lost_leaders[outage - explain->page.episodes].transferee;
     }
-    if (!episode->awaited && action_does(deed->action, evident) &&
-        raft_set_count(&deed->hit) == 1 && raft_set_has(&deed->hit, subject))
-        cite_fault_line(explain, deed, text);
+    if (!outage->awaited && action_does(fault->action, evident) &&
+        raft_set_count(&fault->hit) == 1 && raft_set_has(&fault->hit, subject))
+        cite_fault_line(explain, fault, text);
     else
-        likely_cause_text(explain, deed, NULL, text);
+        likely_cause_text(explain, fault, NULL, text);
 }
 
 /* Returns how long the write blocked the leader. An unfinished write counts up to the end of the
@@ -73,17 +73,19 @@ static uint64_t write_duration_ns(const struct explain *explain, const struct lo
     return former->write_from_ns == NONE_NS ? 0 : end_ns - former->write_from_ns;
 }
 
-static bool deed_has_effect(const struct deed *deed, uint64_t effects)
+/* Returns true if the fault has any of these effects. `fault` may be NULL. */
+static bool fault_has_any_effect(const struct deed *fault, uint64_t effects)
 {
-    return deed && action_does(deed->action, effects);
+    return fault && action_does(fault->action, effects);
 }
 
-static void slow_write_text(const struct explain *explain, const struct episode *episode,
-                            const struct lost_leader *former, struct text *text)
+/* Appends a clause that says how a slow or hung disk write stopped the leader from working. */
+static void append_slow_write_cause(const struct explain *explain, const struct episode *outage,
+                                    const struct lost_leader *former, struct text *text)
 {
     uint64_t usual_ns = distribution_median(&explain->page.scenario->fsync) *
-                        syncs_of_entries(&explain->cluster->nodes[episode->lost]->host);
-    const char *lost = name_of(explain, episode->lost);
+                        syncs_of_entries(&explain->cluster->nodes[outage->lost]->host);
+    const char *lost = name_of(explain, outage->lost);
     if (former->leads && raft_set_count(&former->hung) > 1) {
         text_add(text, "disk writes on ");
         names_text(explain, &former->hung, text);
@@ -106,37 +108,39 @@ static void slow_write_text(const struct explain *explain, const struct episode 
 
 /* Counts the trace events of one kind during the outage. Only events still in the ring buffer are
  * counted. */
-static uint32_t count_events_in_outage(const struct explain *explain, const struct episode *episode,
+static uint32_t count_events_in_outage(const struct explain *explain, const struct episode *outage,
                                        enum record_kind kind)
 {
     uint32_t count = 0;
     for (uint64_t i = 0; i < explain->watch->seen_count; i++) {
         const struct seen *seen = trace_event_at(explain->watch, i);
-        count += seen && seen->record.kind == kind && seen->record.at_ns >= episode->begin_ns &&
-                 seen->record.at_ns <= episode->end_ns;
+        count += seen && seen->record.kind == kind && seen->record.at_ns >= outage->begin_ns &&
+                 seen->record.at_ns <= outage->end_ns;
     }
     return count;
 }
 
-static void leadership_transfer_text(const struct explain *explain, const struct episode *episode,
-                                     const struct lost_leader *former, struct text *text)
+/* Appends a clause such as "n1 transferred leadership to n2". */
+static void append_leadership_transfer(const struct explain *explain, const struct episode *outage,
+                                       const struct lost_leader *former, struct text *text)
 {
-    const char *lost = name_of(explain, episode->lost),
+    const char *lost = name_of(explain, outage->lost),
                *transferee = name_of(explain, former->transferee);
-    const char *stop = deed_has_effect(fault_causing_outage(explain, episode), EFFECT(SHUTS_DOWN))
-                           ? "was shut down and "
-                           : "";
+    const char *stop =
+        fault_has_any_effect(fault_causing_outage(explain, outage), EFFECT(SHUTS_DOWN))
+            ? "was shut down and "
+            : "";
     if (former->transferee && scenario_is_kraft(explain->page.scenario))
         text_add(text, "%s %sresigned, naming %s as its preferred successor", lost, stop,
                  transferee);
     else if (!former->transferee)
         text_add(text, "%s %stransferred its leadership", lost, stop);
-    else if (episode->outcome == OUTCOME_ELECTED && episode->leader == former->transferee)
+    else if (outage->outcome == OUTCOME_ELECTED && outage->leader == former->transferee)
         text_add(text, "%s %stransferred leadership to %s", lost, stop, transferee);
     else
         text_add(text, "%s %sbegan to transfer leadership to %s, and accepted no commands %s", lost,
                  stop, transferee,
-                 count_events_in_outage(explain, episode, RECORD_TRANSFER_ABORTED)
+                 count_events_in_outage(explain, outage, RECORD_TRANSFER_ABORTED)
                      ? "until it aborted the transfer"
                      : "in the meantime");
 }
@@ -156,7 +160,7 @@ static const struct deed *fault_that_dropped(const struct cluster_state *cluster
 /* Returns the fault that dropped a message needed for the transfer, or NULL. It checks the request
  * to campaign first, then the votes, then the entries that the transferee needed to catch up. */
 static const struct deed *fault_dropping_transfer_message(const struct explain *explain,
-                                                          const struct episode *episode,
+                                                          const struct episode *outage,
                                                           uint32_t transferee)
 {
     const uint64_t steps[] = {RAFT_MSG_BIT(TIMEOUT_NOW) | RAFT_MSG_BIT(END_EPOCH),
@@ -170,13 +174,13 @@ static const struct deed *fault_dropping_transfer_message(const struct explain *
             const struct seen *seen = trace_event_at(explain->watch, i);
             const struct record *lost = seen ? &seen->record : NULL;
             if (!lost || lost->kind != RECORD_LOST || lost->detail != LOSS_PLAN ||
-                !(steps[step] >> lost->message & 1) || lost->at_ns < episode->begin_ns ||
-                lost->at_ns > episode->end_ns ||
+                !(steps[step] >> lost->message & 1) || lost->at_ns < outage->begin_ns ||
+                lost->at_ns > outage->end_ns ||
                 (lost->node != transferee && lost->peer != transferee))
                 continue;
-            const struct deed *deed = fault_that_dropped(explain->cluster, lost);
-            if (deed)
-                return deed;
+            const struct deed *fault = fault_that_dropped(explain->cluster, lost);
+            if (fault)
+                return fault;
         }
     return NULL;
 }
@@ -185,44 +189,48 @@ static const struct deed *fault_dropping_transfer_message(const struct explain *
  * always stop a transfer, such as a crash, and then for faults that only might, such as packet
  * loss. */
 static const struct deed *obstacle_to_transfer(const struct explain *explain,
-                                               const struct episode *episode, uint32_t transferee)
+                                               const struct episode *outage, uint32_t transferee)
 {
     const struct cluster_state *cluster = explain->cluster;
-    struct fault_query query = {.during = timespan_at(episode->begin_ns),
+    struct fault_query query = {.during = timespan_at(outage->begin_ns),
                                 .node = transferee,
-                                .from = episode->lost,
+                                .from = outage->lost,
                                 .to = transferee,
                                 .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES) |
                                            EFFECT(PAUSES) | EFFECT(HANGS_WRITES) |
                                            EFFECT(PARTITIONS) | EFFECT(CUTS_LINKS),
                                 .lasting = true};
     const struct deed *certain = fault_find(cluster, query);
-    certain = certain ? certain : fault_dropping_transfer_message(explain, episode, transferee);
+    certain = certain ? certain : fault_dropping_transfer_message(explain, outage, transferee);
     query.effects = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECTS_SEPARATING |
                     (EFFECTS_ON_SOME_LINKS & ~EFFECT(DROPS_MESSAGES)) | EFFECT(LOSES_PACKETS);
     return certain ? certain : fault_find(cluster, query);
 }
 
-void failed_transfer_text(const struct explain *explain, uint32_t at, struct text *text)
+/* If the outage was a failed leadership transfer, appends the fault that stopped the transfer and
+ * the number of dropped commands. */
+void failed_transfer_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    if (episode->cause != CAUSE_TRANSFER)
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->cause != CAUSE_TRANSFER)
         return;
-    uint32_t transferee = explain->watch->lost_leaders[at].transferee;
-    if (!transferee || episode->leader == transferee)
+    uint32_t transferee = explain->watch->lost_leaders[outage_index].transferee;
+    if (!transferee || outage->leader == transferee)
         return;
-    const struct deed *deed = obstacle_to_transfer(explain, episode, transferee);
-    if (deed) {
+    const struct deed *fault = obstacle_to_transfer(explain, outage, transferee);
+    if (fault) {
         text_add(text, " %s could not take over because of ", name_of(explain, transferee));
-        fault_phrase_text(explain, deed, text);
+        fault_phrase_text(explain, fault, text);
         text_add(text, ".");
     }
-    uint32_t dropped = count_events_in_outage(explain, episode, RECORD_PROPOSAL_DROPPED);
+    uint32_t dropped = count_events_in_outage(explain, outage, RECORD_PROPOSAL_DROPPED);
     if (dropped)
         text_add(text, " %s %s dropped.", short_count(dropped).text,
                  dropped == 1 ? "command was" : "commands were");
 }
 
+/* Appends a sentence for each simulated bug in the node's host, which is the application around the
+ * Raft library. */
 void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text)
 {
     static const char *const helps[] = {
@@ -230,78 +238,82 @@ void host_bugs_text(const struct explain *explain, uint32_t node, struct text *t
         HOST_FAULTS(X)
 #undef X
     };
-    uint32_t faults = explain->page.scenario->nodes[node].host.faults;
-    for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++)
-        if (faults >> fault & 1)
-            text_add(text, " The application has the simulated bug `%s` (%s).",
-                     host_fault_key(fault), helps[fault]);
+    uint32_t bugs = explain->page.scenario->nodes[node].host.faults;
+    for (enum host_fault bug = 0; bug < HOST_FAULT_COUNT; bug++)
+        if (bugs >> bug & 1)
+            text_add(text, " The application has the simulated bug `%s` (%s).", host_fault_key(bug),
+                     helps[bug]);
 }
 
 /* Returns a phrase for how the leader stalled, such as "stopped committing". */
-static const char *stalled_leader_phrase(const struct episode *episode)
+static const char *stalled_leader_phrase(const struct episode *outage)
 {
-    if (episode->awaited == AWAITED_APPLY)
+    if (outage->awaited == AWAITED_APPLY)
         return "stopped applying entries";
-    return episode->awaited == AWAITED_COMMIT ? "stopped committing"
-                                              : "stopped getting answers from a quorum";
+    return outage->awaited == AWAITED_COMMIT ? "stopped committing"
+                                             : "stopped getting answers from a quorum";
 }
 
-/* Returns a phrase for what happened to the follower whose failure cost the quorum. */
-static const char *follower_failure_phrase(const struct episode *episode,
+/* The leader stalled or lost its quorum because one follower failed. Returns a phrase for what
+ * happened to that follower, such as "was cut off". */
+static const char *follower_failure_phrase(const struct episode *outage,
                                            const struct lost_leader *former,
-                                           const struct deed *deed)
+                                           const struct deed *fault)
 {
-    if (deed_has_effect(deed, EFFECT(KILLS)))
-        return ending_words(process_ending_of_fault(deed))->past;
-    if (deed && deed->action->cause == CAUSE_ISOLATE)
+    if (fault_has_any_effect(fault, EFFECT(KILLS)))
+        return ending_words(process_ending_of_fault(fault))->past;
+    if (fault && fault->action->cause == CAUSE_ISOLATE)
         return "was cut off";
-    if (episode->awaited && former->by_up && deed)
-        return deed->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
+    if (outage->awaited && former->by_up && fault)
+        return fault->action->cause == CAUSE_DISK ? "waited for its disk" : "stopped responding";
     if (!former->by_up)
-        return deed_has_effect(deed, EFFECT(FAILS_WRITES))
+        return fault_has_any_effect(fault, EFFECT(FAILS_WRITES))
                    ? "could not write to its disk"
-                   : ending_words(process_ending_of_fault(deed))->past;
+                   : ending_words(process_ending_of_fault(fault))->past;
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
 /* Adds a clause such as "n1 lost its quorum when n2 crashed". */
-static void quorum_cause_text(const struct explain *explain, const struct episode *episode,
-                              const struct lost_leader *former, struct text *text)
+static void append_quorum_loss_cause(const struct explain *explain, const struct episode *outage,
+                                     const struct lost_leader *former, struct text *text)
 {
-    const struct deed *deed = fault_causing_outage(explain, episode);
-    text_add(text, "%s %s", name_of(explain, episode->lost),
-             episode->awaited ? stalled_leader_phrase(episode) : "lost its quorum");
-    if (deed_has_effect(deed, EFFECTS_ON_MEMBERS))
+    const struct deed *fault = fault_causing_outage(explain, outage);
+    text_add(text, "%s %s", name_of(explain, outage->lost),
+             outage->awaited ? stalled_leader_phrase(outage) : "lost its quorum");
+    if (fault_has_any_effect(fault, EFFECTS_ON_MEMBERS))
         text_add(text, " when the membership changed");
-    else if (episode->by)
-        text_add(text, " when %s %s", name_of(explain, episode->by),
-                 follower_failure_phrase(episode, former, deed));
+    else if (outage->by)
+        text_add(text, " when %s %s", name_of(explain, outage->by),
+                 follower_failure_phrase(outage, former, fault));
 }
 
-static void leader_down_text(const struct explain *explain, const struct episode *episode,
-                             struct text *text)
+/* Appends a clause that says why the leader's process ended, such as "n1 crashed". */
+static void append_why_leader_went_down(const struct explain *explain, const struct episode *outage,
+                                        struct text *text)
 {
-    const char *lost = name_of(explain, episode->lost);
-    const struct deed *deed = fault_causing_outage(explain, episode);
-    if (deed_has_effect(deed, EFFECT(FAILS_WRITES)))
+    const char *lost = name_of(explain, outage->lost);
+    const struct deed *fault = fault_causing_outage(explain, outage);
+    if (fault_has_any_effect(fault, EFFECT(FAILS_WRITES)))
         text_add(text, "%s stopped when a disk write failed", lost);
-    else if (episode->cause == CAUSE_REMOVAL)
+    else if (outage->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed and exited", lost);
     else
-        text_add(text, "%s %s", lost, ending_words(process_ending_of_fault(deed))->past);
+        text_add(text, "%s %s", lost, ending_words(process_ending_of_fault(fault))->past);
 }
 
-void wiped_disks_text(const struct explain *explain, uint32_t at, struct text *text)
+/* Appends a sentence if several disks were wiped during the outage. */
+void wiped_disks_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
-    const struct episode *episode = &explain->page.episodes[at];
+    const struct episode *outage = &explain->page.episodes[outage_index];
     const struct fault_query query = {
-        .during = timespan(episode->begin_ns,
-                           episode->begin_ns + outage_duration_ns(explain->run, episode)),
+        .during =
+            timespan(outage->begin_ns, outage->begin_ns + outage_duration_ns(explain->run, outage)),
         .effects = EFFECT(ERASES_DISK)};
     struct raft_set wiped = {{0}}, spared = explain->cluster->members.voters;
-    for (const struct deed *deed = NULL; at && (deed = fault_next(explain->cluster, &query, deed));)
-        if (!action_destroys(deed->action))
-            set_add_all(&wiped, &deed->hit);
+    for (const struct deed *fault = NULL;
+         outage_index && (fault = fault_next(explain->cluster, &query, fault));)
+        if (!action_destroys(fault->action))
+            set_add_all(&wiped, &fault->hit);
     set_remove_all(&spared, &wiped);
     if (raft_set_count(&wiped) < 2)
         return;
@@ -310,31 +322,33 @@ void wiped_disks_text(const struct explain *explain, uint32_t at, struct text *t
     text_add(text, " were wiped%s.", set_empty(&spared) ? ", so no voter kept its log" : "");
 }
 
-static void stalled_leader_text(const struct explain *explain, const struct episode *episode,
-                                const struct lost_leader *former, struct text *text)
+/* Appends a clause about a leader that stalled, such as "n1 stopped committing". */
+static void append_how_leader_stalled(const struct explain *explain, const struct episode *outage,
+                                      const struct lost_leader *former, struct text *text)
 {
-    const char *lost = name_of(explain, episode->lost);
+    const char *lost = name_of(explain, outage->lost);
     if (!former->up)
         text_add(text, "%s began to wait for a quorum, and later went down", lost);
     else
-        text_add(text, "%s %s%s", lost, stalled_leader_phrase(episode),
-                 episode->awaited == AWAITED_COMMIT && former->leads
+        text_add(text, "%s %s%s", lost, stalled_leader_phrase(outage),
+                 outage->awaited == AWAITED_COMMIT && former->leads
                      ? " although it was still the leader"
                      : "");
 }
 
-/* Returns a phrase for what happened to a leader that was up and not waiting for anything. */
-static const char *leader_failure_phrase(const struct episode *episode,
+/* Returns a phrase such as "stepped down" for a lost leader that was up, and was not stalled
+ * waiting for replies, a commit or its state machine. */
+static const char *leader_failure_phrase(const struct episode *outage,
                                          const struct lost_leader *former)
 {
-    enum cause cause = episode->cause;
+    enum cause cause = outage->cause;
     bool apart = cause == CAUSE_ISOLATE || cause == CAUSE_PARTITION;
     if (former->paused)
         return cause_info(CAUSE_PAUSE)->verb;
     if (!former->runs || former->silent)
         return cause == CAUSE_PAUSE ? "was blocked by slow processing" : "was blocked";
     if (cause == CAUSE_REMOVAL)
-        return episode->item ? "was removed by an operator" : cause_info(cause)->verb;
+        return outage->item ? "was removed by an operator" : cause_info(cause)->verb;
     if (!former->quorum)
         return apart ? cause_info(cause)->verb : "lost its quorum";
     if (former->quit)
@@ -346,67 +360,72 @@ static const char *leader_failure_phrase(const struct episode *episode,
 }
 
 /* Adds a clause that says how the leader was lost, such as "n1 crashed". It is based on the
- * leader's observed state, because episode->cause is only a guess at the responsible fault. */
-void cause_text(const struct explain *explain, uint32_t at, struct text *text)
+ * leader's observed state, because outage->cause is only a guess at the responsible fault. */
+void cause_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    if (episode->cause == CAUSE_START) {
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->cause == CAUSE_START) {
         text_add(text, "%s", cause_info(CAUSE_START)->clause);
         return;
     }
-    const struct lost_leader *former = &explain->watch->lost_leaders[at];
+    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     bool has_working_quorum = former->quorum && !raft_set_count(&former->hung);
-    bool writes = former->silent || raft_set_has(&former->hung, episode->lost);
-    if (episode->cause == CAUSE_DISK && former->up && writes)
-        slow_write_text(explain, episode, former, text);
-    else if (episode->cause == CAUSE_QUORUM && (episode->awaited || !has_working_quorum))
-        quorum_cause_text(explain, episode, former, text);
-    else if (episode->awaited)
-        stalled_leader_text(explain, episode, former, text);
+    bool writes = former->silent || raft_set_has(&former->hung, outage->lost);
+    if (outage->cause == CAUSE_DISK && former->up && writes)
+        append_slow_write_cause(explain, outage, former, text);
+    else if (outage->cause == CAUSE_QUORUM && (outage->awaited || !has_working_quorum))
+        append_quorum_loss_cause(explain, outage, former, text);
+    else if (outage->awaited)
+        append_how_leader_stalled(explain, outage, former, text);
     else if ((!former->up || (former->quit && !former->silent)) &&
-             episode->noticed_ns > episode->begin_ns)
-        text_add(text, "%s stopped working, and later %s down", name_of(explain, episode->lost),
+             outage->noticed_ns > outage->begin_ns)
+        text_add(text, "%s stopped working, and later %s down", name_of(explain, outage->lost),
                  former->up ? "stepped" : "went");
     else if (!former->up)
-        leader_down_text(explain, episode, text);
-    else if (episode->cause == CAUSE_CRASH &&
-             deed_has_effect(fault_causing_outage(explain, episode), EFFECT(SHUTS_DOWN)))
+        append_why_leader_went_down(explain, outage, text);
+    else if (outage->cause == CAUSE_CRASH &&
+             fault_has_any_effect(fault_causing_outage(explain, outage), EFFECT(SHUTS_DOWN)))
         text_add(text, "%s got SIGTERM and began to leave the cluster",
-                 name_of(explain, episode->lost));
-    else if (episode->cause == CAUSE_TRANSFER)
-        leadership_transfer_text(explain, episode, former, text);
+                 name_of(explain, outage->lost));
+    else if (outage->cause == CAUSE_TRANSFER)
+        append_leadership_transfer(explain, outage, former, text);
     else
-        text_add(text, "%s %s", name_of(explain, episode->lost),
-                 leader_failure_phrase(episode, former));
+        text_add(text, "%s %s", name_of(explain, outage->lost),
+                 leader_failure_phrase(outage, former));
 }
 
-bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t at)
+/* Returns true if the leader had stopped working, but its heartbeats kept followers from
+ * campaigning. */
+bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    const struct lost_leader *former = &explain->watch->lost_leaders[at];
-    return at && former->leads && !episode->campaign_count && episode->awaited != AWAITED_ANSWERS &&
-           former->heard_ns >= episode->begin_ns + outage_duration_ns(explain->run, episode) / 2;
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
+    return outage_index && former->leads && !outage->campaign_count &&
+           outage->awaited != AWAITED_ANSWERS &&
+           former->heard_ns >= outage->begin_ns + outage_duration_ns(explain->run, outage) / 2;
 }
 
 /* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
-uint32_t deposing_campaign(const struct explain *explain, uint32_t at)
+uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index)
 {
     const struct campaign *first =
-        at ? first_campaign_of_term(explain, explain->watch->lost_leaders[at].deposing_term) : NULL;
-    return first && first->at_ns <= explain->page.episodes[at].noticed_ns
+        outage_index ? first_campaign_of_term(
+                           explain, explain->watch->lost_leaders[outage_index].deposing_term)
+                     : NULL;
+    return first && first->at_ns <= explain->page.episodes[outage_index].noticed_ns
                ? (uint32_t)(first - explain->page.campaigns)
                : NO_CAMPAIGN;
 }
 
 /* Returns the candidate's first campaign since it started or last heard from a leader. */
-static uint32_t first_campaign_since_contact(const struct explain *explain, uint32_t at)
+static uint32_t first_campaign_since_contact(const struct explain *explain, uint32_t campaign_index)
 {
     const struct campaign *campaigns = explain->page.campaigns;
-    const struct campaign_start *start = &explain->watch->starts[at];
+    const struct campaign_start *start = &explain->watch->starts[campaign_index];
     uint64_t since_ns = start->heard ? start->heard_ns : start->started_ns;
-    uint32_t first = at;
-    for (uint32_t i = at; i-- > 0 && campaigns[i].at_ns >= since_ns;) {
-        if (campaigns[i].node != campaigns[at].node)
+    uint32_t first = campaign_index;
+    for (uint32_t i = campaign_index; i-- > 0 && campaigns[i].at_ns >= since_ns;) {
+        if (campaigns[i].node != campaigns[campaign_index].node)
             continue;
         if (campaigns[i].won && !campaigns[i].prevote)
             break;
@@ -415,11 +434,11 @@ static uint32_t first_campaign_since_contact(const struct explain *explain, uint
     return first;
 }
 
-/* Describes which node deposed the leader in outage `at`, and why that node campaigned. */
-void challenger_text(const struct explain *explain, uint32_t at, struct text *text)
+/* Appends which node deposed the leader in this outage, and why that node campaigned. */
+void challenger_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
-    uint32_t deposing = deposing_campaign(explain, at);
-    if (deposing == NO_CAMPAIGN || explain->page.episodes[at].awaited)
+    uint32_t deposing = deposing_campaign(explain, outage_index);
+    if (deposing == NO_CAMPAIGN || explain->page.episodes[outage_index].awaited)
         return;
     const struct campaign *campaign = &explain->page.campaigns[deposing];
     uint32_t first = first_campaign_since_contact(explain, deposing);
@@ -442,6 +461,8 @@ void challenger_text(const struct explain *explain, uint32_t at, struct text *te
 
 /* ---- all outages ---- */
 
+/* Appends a sentence about the most frequent cause of outages. Appends nothing unless that cause
+ * occurred at least three times. */
 void most_frequent_cause_text(const struct explain *explain, struct text *text)
 {
     enum { MANY = 3 };

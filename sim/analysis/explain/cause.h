@@ -8,25 +8,25 @@
 
 /* Adds a clause with the cause of an outage, such as "n1 crashed". It names the disk write,
  * follower or transfer target if one was involved. */
-void cause_text(const struct explain *explain, uint32_t episode, struct text *text);
+void cause_text(const struct explain *explain, uint32_t outage_index, struct text *text);
 /* Adds a sentence if several disks were wiped during the outage. */
-void wiped_disks_text(const struct explain *explain, uint32_t episode, struct text *text);
+void wiped_disks_text(const struct explain *explain, uint32_t outage_index, struct text *text);
 /* Returns true if the leader had stopped working, but its heartbeats kept followers from
  * campaigning. */
-bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t episode);
+bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index);
 /* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
-uint32_t deposing_campaign(const struct explain *explain, uint32_t episode);
+uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index);
 /* Describes which node deposed a working leader, and why that node campaigned. */
-void challenger_text(const struct explain *explain, uint32_t episode, struct text *text);
+void challenger_text(const struct explain *explain, uint32_t outage_index, struct text *text);
 /* Describes why a leadership transfer failed, and how many commands were dropped. */
-void failed_transfer_text(const struct explain *explain, uint32_t episode, struct text *text);
+void failed_transfer_text(const struct explain *explain, uint32_t outage_index, struct text *text);
 /* Describes the simulated bugs, if any, in the application that hosts the node's Raft library. */
 void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text);
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
 const struct deed *fault_causing_outage(const struct explain *explain,
-                                        const struct episode *episode);
+                                        const struct episode *outage);
 /* Names the injected fault or operator action that caused this outage, if there is one. */
-void episode_fault_text(const struct explain *explain, const struct episode *episode,
+void episode_fault_text(const struct explain *explain, const struct episode *outage,
                         struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
 void most_frequent_cause_text(const struct explain *explain, struct text *text);
@@ -43,19 +43,21 @@ void latency_text(const struct explain *explain, uint32_t finding, struct text *
 /* ---- too few voters (quorum.c) ---- */
 
 /* Returns the period without a quorum that best explains the outage, or NULL. */
-const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t episode);
+const struct no_quorum *quorum_loss_explaining(const struct explain *explain,
+                                               uint32_t outage_index);
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *quorum_missing_now(const struct explain *explain);
-/* Returns true if the quorum was missing only because of an unfinished membership change: a
- * majority of the committed voters was connected, but they still used other configurations. */
+/* Returns true if the quorum was missing only because of an unfinished membership change. A
+ * majority of the voters in the committed configuration was connected. But each voter counts by its
+ * own latest configuration, and none had a quorum there. */
 bool is_membership_unsettled(const struct no_quorum *missing);
 /* Returns how long no quorum was connected during the outage. */
-uint64_t quorum_missing_ns(const struct explain *explain, uint32_t episode);
+uint64_t quorum_missing_ns(const struct explain *explain, uint32_t outage_index);
 /* Describes a missing quorum, as in "Only n3 could respond. A quorum needs 2 of the voters (n1 and
  * n3)." Also says why the other voters were absent. Gives times if the quorum was missing for only
- * part of the outage. `episode` may be NO_EPISODE. */
-void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
-                 struct text *text);
+ * part of the outage. `outage_index` may be NO_EPISODE. */
+void quorum_text(const struct explain *explain, const struct no_quorum *missing,
+                 uint32_t outage_index, struct text *text);
 /* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing);
 
@@ -74,6 +76,7 @@ bool find_lost_durable_state(const struct explain *explain, struct forgotten *fo
 /* Adds a warning if a voter restarted without its stored entries, although no safety rule has been
  * broken. Returns false if it adds no warning. */
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines);
+/* Appends which vote or entry a node lost in a restart, and how that affected an election. */
 void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
                              struct text *text);
 

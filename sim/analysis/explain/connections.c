@@ -57,6 +57,7 @@ void delay_phrase_text(const struct explain *explain, const struct message_wait 
         text_add(text, " when its connection closed");
 }
 
+/* Appends a sentence about the delayed or lost message. Does nothing if `wait` is NULL. */
 void delayed_message_text(const struct explain *explain, const struct message_wait *wait,
                           struct text *text)
 {
@@ -71,8 +72,8 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
     text_add(text, ".");
 }
 
-/* Returns `wait`, or NULL if a network partition blocked the message until `until_ns`. Such a delay
- * needs no further explanation. */
+/* Filters out a message delay that needs no explanation. Returns NULL if a network partition
+ * blocked the message until `until_ns`, and `wait` otherwise. */
 const struct message_wait *unless_partitioned(const struct explain *explain,
                                               const struct message_wait *wait, uint64_t until_ns)
 {
@@ -82,8 +83,8 @@ const struct message_wait *unless_partitioned(const struct explain *explain,
                                       .from = wait->stall.node,
                                       .to = wait->stall.peer,
                                       .effects = EFFECT(PARTITIONS)};
-    const struct deed *deed = fault_find(explain->cluster, query);
-    return deed && fault_end_for_ns(explain->cluster, deed, &query) >= min_u64(until_ns, NS_MAX)
+    const struct deed *fault = fault_find(explain->cluster, query);
+    return fault && fault_end_for_ns(explain->cluster, fault, &query) >= min_u64(until_ns, NS_MAX)
                ? NULL
                : wait;
 }
@@ -102,34 +103,36 @@ const struct message_wait *delay_causing_campaign(const struct explain *explain,
         connections->channels[connections->channel_of[RAFT_MSG_HEARTBEAT]].mode == CHANNEL_CALLS;
     if (begun->trigger == TRIGGER_FORCED || begun->trigger == TRIGGER_TRANSFER)
         return NULL;
-    struct exchange exchange = {.node = start->leader,
-                                .peer = begun->node,
-                                .there = RAFT_MSG_BIT(HEARTBEAT),
-                                .back = RAFT_MSG_BIT(METADATA_FETCH) |
-                                        (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
-                                .from_ns = start->restart.at_ns,
-                                .to_ns = begun->at_ns};
-    const struct message_wait *heartbeat = find_delay_in_exchange(&explain->watch->waits, exchange);
-    exchange.there = RAFT_MSGS_OF_LEADER;
-    return heartbeat ? heartbeat : find_delay_in_exchange(&explain->watch->waits, exchange);
+    struct message_filter messages = {.node = start->leader,
+                                      .peer = begun->node,
+                                      .there = RAFT_MSG_BIT(HEARTBEAT),
+                                      .back = RAFT_MSG_BIT(METADATA_FETCH) |
+                                              (calls ? RAFT_MSG_BIT(HEARTBEAT_REPLY) : 0),
+                                      .from_ns = start->restart.at_ns,
+                                      .to_ns = begun->at_ns};
+    const struct message_wait *heartbeat =
+        find_worst_message_delay(&explain->watch->waits, messages);
+    messages.there = RAFT_MSGS_OF_LEADER;
+    return heartbeat ? heartbeat : find_worst_message_delay(&explain->watch->waits, messages);
 }
 
+/* Returns the delayed request or reply that explains why this voter's vote was missing, or NULL. */
 const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
                                                const struct watched_vote *ballot)
 {
     const struct campaign *begun = &explain->page.campaigns[campaign];
     uint64_t end_ns = begun->ended ? begun->ended_ns : explain->cluster->now_ns;
-    struct exchange exchange = {.node = begun->node,
-                                .peer = ballot->voter,
-                                .from_ns = ballot->sent_ns,
-                                .to_ns = min_u64(end_ns, ballot->heard_ns)};
-    exchange.there = begun->prevote ? RAFT_MSG_BIT(PREVOTE) : RAFT_MSG_BIT(VOTE);
+    struct message_filter messages = {.node = begun->node,
+                                      .peer = ballot->voter,
+                                      .from_ns = ballot->sent_ns,
+                                      .to_ns = min_u64(end_ns, ballot->heard_ns)};
+    messages.there = begun->prevote ? RAFT_MSG_BIT(PREVOTE) : RAFT_MSG_BIT(VOTE);
     if (ballot->answered_ns < end_ns)
-        exchange.back = begun->prevote ? RAFT_MSG_BIT(PREVOTE_REPLY) : RAFT_MSG_BIT(VOTE_REPLY);
-    if (ballot->arrived_ns < exchange.to_ns &&
-        ballot->arrived_ns - ballot->sent_ns < exchange.to_ns - ballot->arrived_ns)
-        exchange.there = 0; /* ignore the request: most of the delay came after it had arrived */
-    return find_delay_in_exchange(&explain->watch->waits, exchange);
+        messages.back = begun->prevote ? RAFT_MSG_BIT(PREVOTE_REPLY) : RAFT_MSG_BIT(VOTE_REPLY);
+    if (ballot->arrived_ns < messages.to_ns &&
+        ballot->arrived_ns - ballot->sent_ns < messages.to_ns - ballot->arrived_ns)
+        messages.there = 0; /* ignore the request: most of the delay came after it had arrived */
+    return find_worst_message_delay(&explain->watch->waits, messages);
 }
 
 /* Describes the message delay that kept a vote from arriving. When several messages are stuck on
@@ -152,22 +155,23 @@ void delayed_vote_text(const struct explain *explain, uint32_t campaign,
 
 /* ---- leaders ---- */
 
-struct found {
+struct found_delays {
     const struct message_wait *items[WAITS_SHOWN];
     uint32_t count;
 };
 
 /* Returns one delayed or lost message between the leader and each voter, for at most WAITS_SHOWN
  * voters. */
-static struct found delays_between_leader_and_voters(const struct explain *explain, uint32_t leader,
-                                                     uint64_t from_ns, uint64_t to_ns)
+static struct found_delays delays_between_leader_and_voters(const struct explain *explain,
+                                                            uint32_t leader, uint64_t from_ns,
+                                                            uint64_t to_ns)
 {
-    struct found found = {0};
+    struct found_delays found = {0};
     for (uint32_t id = 1; id <= explain->page.scenario->node_count && found.count < WAITS_SHOWN;
          id++) {
-        const struct message_wait *wait = find_delay_in_exchange(
-            &explain->watch->waits, (struct exchange){leader, id, RAFT_MSGS_OF_LEADER,
-                                                      RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
+        const struct message_wait *wait = find_worst_message_delay(
+            &explain->watch->waits, (struct message_filter){leader, id, RAFT_MSGS_OF_LEADER,
+                                                            RAFT_MSGS_OF_FOLLOWER, from_ns, to_ns});
         if (wait &&
             (is_voter(explain->cluster, id) || members_vote(&explain->page.scenario->members, id)))
             found.items[found.count++] = wait;
@@ -175,51 +179,59 @@ static struct found delays_between_leader_and_voters(const struct explain *expla
     return found;
 }
 
-/* Returns the delayed messages between the old leader and the voters as outage `at` began. */
-static struct found delays_of_lost_leader(const struct explain *explain, uint32_t at)
+/* Returns the messages between the old leader and the voters that were delayed at the start of the
+ * outage. */
+static struct found_delays delays_of_lost_leader(const struct explain *explain,
+                                                 uint32_t outage_index)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    uint64_t length_ns = outage_duration_ns(explain->run, episode);
-    if (!at || !explain->watch->lost_leaders[at].runs)
-        return (struct found){0};
-    if (episode->outcome != OUTCOME_RESUMED)
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    uint64_t length_ns = outage_duration_ns(explain->run, outage);
+    if (!outage_index || !explain->watch->lost_leaders[outage_index].runs)
+        return (struct found_delays){0};
+    if (outage->outcome != OUTCOME_RESUMED)
         length_ns = min_u64(length_ns, longest_timeout_ns(explain->page.scenario));
-    return delays_between_leader_and_voters(explain, episode->lost, episode->begin_ns,
-                                            episode->begin_ns + length_ns);
+    return delays_between_leader_and_voters(explain, outage->lost, outage->begin_ns,
+                                            outage->begin_ns + length_ns);
 }
 
-/* Returns the delayed messages that slowed the new leader's first commit in outage `at`. */
-static struct found delays_of_new_leader(const struct explain *explain, uint32_t at)
+/* Returns the delayed messages that slowed the new leader's first commit at the end of the
+ * outage. */
+static struct found_delays delays_of_new_leader(const struct explain *explain,
+                                                uint32_t outage_index)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    if (episode->outcome != OUTCOME_ELECTED ||
-        episode->end_ns - episode->elected_ns < explain->cluster->shortest_timeout_ns / 10)
-        return (struct found){0};
-    return delays_between_leader_and_voters(explain, episode->leader, episode->elected_ns,
-                                            episode->end_ns);
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->outcome != OUTCOME_ELECTED ||
+        outage->end_ns - outage->elected_ns < explain->cluster->shortest_timeout_ns / 10)
+        return (struct found_delays){0};
+    return delays_between_leader_and_voters(explain, outage->leader, outage->elected_ns,
+                                            outage->end_ns);
 }
 
-static void add_delay_lines(const struct explain *explain, struct found found, struct lines *lines)
+static void add_delay_lines(const struct explain *explain, struct found_delays found,
+                            struct lines *lines)
 {
     for (uint32_t i = 0; i < found.count; i++)
         delayed_message_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
 }
 
-void add_old_leader_delay_lines(const struct explain *explain, uint32_t episode,
+/* Adds a line for each delayed message between the old leader and a voter. Of the messages that a
+ * network partition blocked, lists only the first. */
+void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
-    struct found all = delays_of_lost_leader(explain, episode), kept = {0};
-    uint64_t end_ns = explain->page.episodes[episode].end_ns;
+    struct found_delays all = delays_of_lost_leader(explain, outage_index), kept = {0};
+    uint64_t end_ns = explain->page.episodes[outage_index].end_ns;
     for (uint32_t i = 0, partitioned = 0; i < all.count; i++)
         if (unless_partitioned(explain, all.items[i], end_ns) || !partitioned++)
             kept.items[kept.count++] = all.items[i];
     add_delay_lines(explain, kept, lines);
 }
 
-void add_new_leader_delay_lines(const struct explain *explain, uint32_t episode,
+/* Adds a line for each delayed message that slowed the new leader's first commit. */
+void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
-    add_delay_lines(explain, delays_of_new_leader(explain, episode), lines);
+    add_delay_lines(explain, delays_of_new_leader(explain, outage_index), lines);
 }
 
 /* ---- dials ---- */
@@ -236,43 +248,44 @@ static const struct deed *fault_blocking_dial(const struct explain *explain, uin
     return dialer && dialed ? fault_find(explain->cluster, query) : NULL;
 }
 
-static void nodes_or_all_text(const struct explain *explain, const struct raft_set *side,
-                              const char *all, struct text *text)
+/* Appends the nodes' names, or the phrase `all` if the set contains every node. */
+static void append_node_names_or_all(const struct explain *explain, const struct raft_set *nodes,
+                                     const char *all, struct text *text)
 {
-    if (raft_set_count(side) == explain->page.scenario->node_count)
+    if (raft_set_count(nodes) == explain->page.scenario->node_count)
         text_add(text, "%s", all);
     else
-        names_text(explain, side, text);
+        names_text(explain, nodes, text);
 }
 
 /* Adds a sentence such as "No node could dial any other node because ...". Returns false if no dial
  * fault explains the wait. */
-static bool dial_fault_text(const struct explain *explain, const struct message_wait *wait,
-                            struct text *text)
+static bool append_dial_fault(const struct explain *explain, const struct message_wait *wait,
+                              struct text *text)
 {
     if (!wait || (wait->stall.detail != STALL_DIAL && !is_dial_failure(wait->failure)))
         return false;
-    const struct deed *deed = fault_blocking_dial(explain, wait->dialer, dialed_node(wait),
-                                                  wait_sent_ns(wait), wait->stall.at_ns);
-    if (!deed)
+    const struct deed *fault = fault_blocking_dial(explain, wait->dialer, dialed_node(wait),
+                                                   wait_sent_ns(wait), wait->stall.at_ns);
+    if (!fault)
         return false;
-    bool all = raft_set_count(&deed->from) == explain->page.scenario->node_count;
+    bool all = raft_set_count(&fault->from) == explain->page.scenario->node_count;
     text_add(text, " ");
-    nodes_or_all_text(explain, &deed->from, "No node", text);
+    append_node_names_or_all(explain, &fault->from, "No node", text);
     text_add(text, all ? " could dial " : " could not dial ");
-    nodes_or_all_text(explain, &deed->to, "any other node", text);
-    text_add(text, "%s because %s", deed->both ? ", or vice versa," : "",
-             dial_failure_phrase(deed));
-    scenario_line_text(explain, deed->item + 1, text);
+    append_node_names_or_all(explain, &fault->to, "any other node", text);
+    text_add(text, "%s because %s", fault->both ? ", or vice versa," : "",
+             dial_failure_phrase(fault));
+    scenario_line_text(explain, fault->item + 1, text);
     text_add(text, ".");
     return true;
 }
 
-/* Explains how TCP affected the outage: describes the failed dials, or else the most relevant
+/* Appends sentences on how TCP affected the outage: the failed dials, or else the most relevant
  * message delay. */
-void connections_summary(const struct explain *explain, uint32_t episode, struct text *text)
+void connections_summary(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
-    const struct episode *outage = &explain->page.episodes[episode];
+    const struct episode *outage = &explain->page.episodes[outage_index];
     const struct message_wait *vote = NULL, *first = NULL;
     for (uint32_t i = outage->campaign_first; i < outage->campaign_first + outage->campaign_count;
          i++) {
@@ -280,16 +293,16 @@ void connections_summary(const struct explain *explain, uint32_t episode, struct
         for (uint32_t k = 0; k < start->count && !explain->page.campaigns[i].won; k++) {
             const struct message_wait *wait =
                 delay_blocking_vote(explain, i, &explain->watch->ballots[start->first + k]);
-            if (dial_fault_text(explain, wait, text))
+            if (append_dial_fault(explain, wait, text))
                 return;
             vote = longer_wait(vote, unless_partitioned(explain, wait, outage->end_ns));
         }
     }
     if (outage->campaign_count)
         first = delay_causing_campaign(explain, outage->campaign_first);
-    first = first ? first : delays_of_lost_leader(explain, episode).items[0];
-    first = first ? first : delays_of_new_leader(explain, episode).items[0];
-    if (!dial_fault_text(explain, first, text))
+    first = first ? first : delays_of_lost_leader(explain, outage_index).items[0];
+    first = first ? first : delays_of_new_leader(explain, outage_index).items[0];
+    if (!append_dial_fault(explain, first, text))
         delayed_message_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
     if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
         delayed_message_text(explain, vote, text);
@@ -299,8 +312,8 @@ void connections_summary(const struct explain *explain, uint32_t episode, struct
 
 /* Describes a connection failure, as in "n1 could not dial n2 and n3 (bad certificate), starting at
  * 1.000 s." */
-static void connection_failure_text(const struct explain *explain, const struct record *first,
-                                    struct text *text)
+static void append_connection_failure(const struct explain *explain, const struct record *first,
+                                      struct text *text)
 {
     const struct waits *waits = &explain->watch->waits;
     bool dials = is_dial_failure(first->detail);
@@ -316,13 +329,16 @@ static void connection_failure_text(const struct explain *explain, const struct 
     names_text(explain, &peers, text);
     text_add(text, " (%s), starting at %s.", record_detail_name(first),
              short_at(first->at_ns).text);
-    const struct deed *deed =
+    const struct deed *fault =
         fault_blocking_dial(explain, first->node, first->peer, first->at_ns, first->at_ns);
-    if (dials && deed)
-        likely_cause_text(explain, deed, NULL, text);
+    if (dials && fault)
+        likely_cause_text(explain, fault, NULL, text);
 }
 
-static void connection_failure_lines(const struct explain *explain, bool dials, struct lines *lines)
+/* Adds a line for each node and reason for which connections failed. If `dials` is true, lists
+ * failed attempts to connect; otherwise lists open connections that broke. */
+static void add_connection_failure_lines(const struct explain *explain, bool dials,
+                                         struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
     const char *label = dials ? "dials" : "closed";
@@ -334,7 +350,7 @@ static void connection_failure_lines(const struct explain *explain, bool dials, 
             *map_put(&reported, record->node, record->detail, i) != i)
             continue;
         if (count < WAITS_SHOWN)
-            connection_failure_text(explain, record, lines_add(lines, count ? "" : label));
+            append_connection_failure(explain, record, lines_add(lines, count ? "" : label));
         count++;
     }
     if (count > WAITS_SHOWN)
@@ -343,13 +359,14 @@ static void connection_failure_lines(const struct explain *explain, bool dials, 
     map_close(&reported);
 }
 
-/* Lists the dials and connections that failed during the run, and the longest message delay. */
+/* Adds lines for the dials and connections that failed during the run, and for the longest message
+ * delay. */
 void connection_lines(const struct explain *explain, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
     const struct message_wait *longest = NULL;
-    connection_failure_lines(explain, true, lines);
-    connection_failure_lines(explain, false, lines);
+    add_connection_failure_lines(explain, true, lines);
+    add_connection_failure_lines(explain, false, lines);
     for (size_t i = 0; i < waits->list_count; i++)
         for (size_t k = 0; k < waits->lists[i].count; k++)
             longest = longer_wait(longest, &waits->lists[i].items[k]);
@@ -357,6 +374,8 @@ void connection_lines(const struct explain *explain, struct lines *lines)
         delayed_message_text(explain, longest, lines_add(lines, "longest"));
 }
 
+/* Adds a line for each link on which TCP is delaying a message right now, and lines for the dials
+ * that have failed so far. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_SHOWN = 6 };
@@ -376,5 +395,5 @@ void add_current_delay_lines(const struct explain *explain, struct lines *lines)
     if (count > LINKS_SHOWN)
         text_add(lines_add(lines, ".."), "Messages are waiting on %s.",
                  format_count_of_others(count - LINKS_SHOWN, "link").text);
-    connection_failure_lines(explain, true, lines);
+    add_connection_failure_lines(explain, true, lines);
 }

@@ -11,6 +11,7 @@ const struct message_wait *delay_causing_campaign(const struct explain *explain,
 /* Returns the delayed request or reply that explains a missing vote, or NULL. */
 const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
                                                const struct watched_vote *ballot);
+/* Appends a sentence about the message delay, if any, that kept this voter's vote from arriving. */
 void delayed_vote_text(const struct explain *explain, uint32_t campaign,
                        const struct watched_vote *ballot, struct text *text);
 
@@ -28,13 +29,13 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
 
 /* Explains how TCP affected the outage: describes the failed connection attempts, or else the most
  * relevant message delay. */
-void connections_summary(const struct explain *explain, uint32_t episode, struct text *text);
-/* Both functions add one line per delayed message. The first lists the delays that cut the old
- * leader off from its followers. The second lists those that kept the new leader from
- * committing. */
-void add_old_leader_delay_lines(const struct explain *explain, uint32_t episode,
+void connections_summary(const struct explain *explain, uint32_t outage_index, struct text *text);
+/* Adds a line for each delayed message between the old leader and a voter at the start of the
+ * outage. */
+void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines);
-void add_new_leader_delay_lines(const struct explain *explain, uint32_t episode,
+/* Adds a line for each delayed message that slowed the new leader's first commit. */
+void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines);
 /* Lists the messages that are currently delayed, and the dials that have failed so far. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines);

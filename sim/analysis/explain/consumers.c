@@ -31,10 +31,10 @@ static uint64_t coordinator_wait_ns(const struct watch *watch, uint32_t client,
     return total_ns;
 }
 
-/* Ends the sentence. First adds a clause if the offsets partition has only one replica, or needs
- * all of its replicas in sync. */
-static void offsets_replicas_text(const struct explain *explain, uint32_t partition,
-                                  struct text *text)
+/* Ends the current sentence with a full stop. Before that, appends a clause if the offsets
+ * partition has only one replica, or needs all of its replicas in sync. */
+static void end_sentence_on_offsets_replicas(const struct explain *explain, uint32_t partition,
+                                             struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
@@ -48,8 +48,8 @@ static void offsets_replicas_text(const struct explain *explain, uint32_t partit
 
 /* Adds a sentence if the consumer is reading from a deposed leader. Until such a leader learns of
  * its successor, it answers fetches without an error. */
-static void stale_leader_text(const struct explain *explain, const struct consumer_flow *flow,
-                              struct text *text)
+static void append_client_on_stale_leader(const struct explain *explain,
+                                          const struct consumer_flow *flow, struct text *text)
 {
     const struct cluster_state *cluster = explain->cluster;
     uint32_t leader = partition_leader(cluster, flow->lag.partition);
@@ -62,8 +62,8 @@ static void stale_leader_text(const struct explain *explain, const struct consum
 
 /* Describes a period in which a consumer group received nothing. Adds nothing if the coordinator
  * was not to blame and producers waited about as long. */
-static void group_wait_text(const struct explain *explain, const struct service_wait *wait,
-                            struct text *text)
+static void append_group_wait(const struct explain *explain, const struct service_wait *wait,
+                              struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct consumer_flow *flow =
@@ -82,19 +82,19 @@ static void group_wait_text(const struct explain *explain, const struct service_
         text_add(text, "between %s and %s. ", short_at(wait->from_ns).text,
                  wait->open ? "the end" : short_at(wait->to_ns).text);
     if (wait->open)
-        stale_leader_text(explain, flow, text);
+        append_client_on_stale_leader(explain, flow, text);
     if (coordinator_ns < LONG_WAIT_NS)
         return;
     text_add(text, "It waited %s for its coordinator, the leader of %s",
              short_span(coordinator_ns).text,
              partition_name(scenario, plan->coordinator_partition).text);
-    offsets_replicas_text(explain, plan->coordinator_partition, text);
+    end_sentence_on_offsets_replicas(explain, plan->coordinator_partition, text);
 }
 
-/* Says how many offsets partitions were unavailable at the end, but only if clients went unserved.
- * Losing them can be harmless: a group without a coordinator keeps reading until a partition leader
- * changes. */
-static void offsets_unavailable_text(const struct explain *explain, struct text *text)
+/* Appends the number of unavailable partitions of the consumer offsets topic at the end of the run,
+ * but only if clients went unserved. An unavailable offsets partition can be harmless: a group
+ * without a coordinator keeps reading until a partition leader changes. */
+static void append_offsets_partitions_down(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct metadata_topic *offsets = scenario->offsets;
@@ -109,7 +109,7 @@ static void offsets_unavailable_text(const struct explain *explain, struct text 
 }
 
 /* Names the first group that was cut off from a coordinator for too long. */
-static void coordinator_unreachable_text(const struct explain *explain, struct text *text)
+static void append_coordinator_unreachable(const struct explain *explain, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct service *service = measures_service(explain->run->measures);
@@ -138,9 +138,9 @@ void consumers_summary(const struct explain *explain, struct text *text)
     const struct service_wait *wait =
         longest_consumer_wait(measures_service(explain->run->measures));
     if (wait)
-        group_wait_text(explain, wait, text);
+        append_group_wait(explain, wait, text);
     if (!explain->page.scenario->offsets)
         return;
-    coordinator_unreachable_text(explain, text);
-    offsets_unavailable_text(explain, text);
+    append_coordinator_unreachable(explain, text);
+    append_offsets_partitions_down(explain, text);
 }

@@ -7,9 +7,10 @@
 
 #define RESOLUTION_NS (20 * NS_PER_MS)
 
+/* The progress of one Kafka record. A partition's unacknowledged records form a linked list. */
 struct pending_record {
     uint64_t sent_ns;
-    uint32_t next; /* the partition's next record; 0 if there is none yet */
+    uint32_t next; /* the number of the next record in the list; 0 if there is none yet */
     uint16_t broker, stage;
 };
 
@@ -18,7 +19,8 @@ struct pending_queue {
     struct delivery now;
 };
 
-static struct pending_record *pending_record_at(struct deliveries *all, uint64_t record)
+/* Returns the table entry of the Kafka record with this number. Grows the table if needed. */
+static struct pending_record *get_or_add_pending_record(struct deliveries *all, uint64_t record)
 {
     static const struct row_type type = {.size = sizeof(struct pending_record)};
     return packed_at_or_grow(&all->records, &type, record - 1);
@@ -48,20 +50,21 @@ static uint16_t followers_behind(const struct cluster_state *cluster, uint32_t b
     return behind;
 }
 
-/* Works out why a Kafka record is stuck while its broker handles a record of partition `ahead`.
- * That other record may be waiting for a follower that is in the ISR of both partitions. The stuck
- * record then counts as waiting for the follower, not as queued. */
-static void set_stage_at_broker(const struct cluster_state *cluster, struct delivery *now,
-                                uint32_t ahead)
+/* Sets now->stage to what a stuck Kafka record is waiting for at its broker, such as the disk or a
+ * follower. The broker is busy with a record of `busy_partition`, which may be the stuck record's
+ * own partition. If that work waits for a follower that is in the ISR of both partitions, the stuck
+ * record counts as waiting for the follower, not as queued. */
+static void classify_wait_at_broker(const struct cluster_state *cluster, struct delivery *now,
+                                    uint32_t busy_partition)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct replica *own = broker_replica(cluster, now->broker, now->partition);
-    uint16_t behind = followers_behind(cluster, now->broker, ahead);
+    uint16_t behind = followers_behind(cluster, now->broker, busy_partition);
     uint32_t follower = RAFT_NONE;
-    if (ahead == now->partition)
+    if (busy_partition == now->partition)
         now->behind = behind;
     for (uint16_t set = behind; set; set &= (uint16_t)(set - 1)) {
-        follower = metadata_replica(layout, ahead, (uint32_t)__builtin_ctz(set));
+        follower = metadata_replica(layout, busy_partition, (uint32_t)__builtin_ctz(set));
         if (own && own->leads)
             now->behind |= own->leadership->isr & metadata_bit(layout, now->partition, follower);
     }
@@ -69,11 +72,11 @@ static void set_stage_at_broker(const struct cluster_state *cluster, struct deli
         now->stage = DELIVERY_REPLICATING;
     } else if (!behind && cluster->brokers->items[now->broker].disk.count) {
         now->stage = DELIVERY_STORING;
-    } else if (ahead == now->partition) {
+    } else if (busy_partition == now->partition) {
         now->stage = DELIVERY_RECEIVED;
     } else {
         now->stage = DELIVERY_QUEUED;
-        now->ahead = ahead;
+        now->ahead = busy_partition;
         now->follower = follower;
     }
 }
@@ -86,7 +89,7 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     uint32_t oldest = all->pending[partition].oldest;
     if (!oldest)
         return now;
-    const struct pending_record *record = pending_record_at(all, oldest);
+    const struct pending_record *record = get_or_add_pending_record(all, oldest);
     now.client = produced_at(cluster->brokers, oldest)->client;
     now.sent_ns = record->sent_ns;
     now.broker = record->broker;
@@ -103,13 +106,14 @@ static struct delivery current_delivery(struct deliveries *all, const struct clu
     else if (!cluster->nodes[now.broker]->running)
         now.stage = DELIVERY_RECEIVED;
     else
-        set_stage_at_broker(cluster, &now,
-                            produced_at(cluster->brokers, blockage.request->awaited)->partition);
+        classify_wait_at_broker(
+            cluster, &now, produced_at(cluster->brokers, blockage.request->awaited)->partition);
     return now;
 }
 
-/* Refreshes where the partition's oldest Kafka record is waiting. If that has changed, stores the
- * period that just ended, unless it was very short. */
+/* Checks where the partition's oldest unacknowledged Kafka record is waiting now, such as in the
+ * producer or at the broker's disk. If that place has changed, stores the wait that just ended,
+ * unless it was shorter than RESOLUTION_NS. */
 static void update_delivery_stage(struct deliveries *all, const struct cluster_state *cluster,
                                   uint32_t partition)
 {
@@ -128,31 +132,32 @@ static void update_delivery_stage(struct deliveries *all, const struct cluster_s
 static void enqueue_pending_record(struct deliveries *all, struct pending_queue *queue,
                                    uint32_t record)
 {
-    pending_record_at(all, record)->stage = DELIVERY_UNSENT;
+    get_or_add_pending_record(all, record)->stage = DELIVERY_UNSENT;
     if (queue->oldest)
-        pending_record_at(all, queue->newest)->next = record;
+        get_or_add_pending_record(all, queue->newest)->next = record;
     else
         queue->oldest = record;
     queue->newest = record;
 }
 
-/* Removes an acknowledged or expired Kafka record from its partition's queue. The request of an
- * expired record is still in flight, so the producer's next record takes over its delivery
- * stage. */
+/* Removes an acknowledged or expired Kafka record from its partition's queue. An expired record's
+ * request may still be in flight and hold up the producer's next record. So the next record
+ * inherits the expired record's broker, send time and stage, unless it was sent at least as
+ * recently. */
 static void dequeue_finished_record(struct deliveries *all, const struct cluster_state *cluster,
                                     const struct record *outcome)
 {
     struct pending_queue *queue = &all->pending[outcome->index];
-    struct pending_record done = *pending_record_at(all, outcome->value);
+    struct pending_record done = *get_or_add_pending_record(all, outcome->value);
     uint32_t next = produced_at(cluster->brokers, outcome->value)->next;
     if (outcome->kind == RECORD_PRODUCE_GIVEN_UP && next &&
-        pending_record_at(all, next)->sent_ns < done.sent_ns) {
-        done.next = pending_record_at(all, next)->next;
-        *pending_record_at(all, next) = done;
+        get_or_add_pending_record(all, next)->sent_ns < done.sent_ns) {
+        done.next = get_or_add_pending_record(all, next)->next;
+        *get_or_add_pending_record(all, next) = done;
     }
-    pending_record_at(all, outcome->value)->stage = DELIVERY_NONE;
-    while (queue->oldest && !pending_record_at(all, queue->oldest)->stage)
-        queue->oldest = pending_record_at(all, queue->oldest)->next;
+    get_or_add_pending_record(all, outcome->value)->stage = DELIVERY_NONE;
+    while (queue->oldest && !get_or_add_pending_record(all, queue->oldest)->stage)
+        queue->oldest = get_or_add_pending_record(all, queue->oldest)->next;
 }
 
 static void update_stage_from_message(struct pending_record *pending, const struct record *message)
@@ -177,7 +182,7 @@ static void observe_produce_event(void *state, const struct cluster_state *clust
 {
     struct deliveries *all = state;
     if (record->kind == RECORD_SENT || record->kind == RECORD_DELIVERED)
-        update_stage_from_message(pending_record_at(all, record->value), record);
+        update_stage_from_message(get_or_add_pending_record(all, record->value), record);
     else if (record->kind != RECORD_PRODUCED)
         dequeue_finished_record(all, cluster, record);
     else if (produced_at(cluster->brokers, record->value)->acks != ACKS_NONE)
@@ -193,14 +198,14 @@ static void track_metadata_request(void *state, const struct cluster_state *clus
     struct deliveries *all = state;
     if (cluster->scenario->clients[record->index - 1].kind != CLIENT_PRODUCES)
         return;
-    struct leader_lookup last = all->lookups[record->index - 1];
+    struct metadata_request last = all->lookups[record->index - 1];
     if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_METADATA_REPLY)
         all->lookups[record->index - 1].broker = 0;
     if (record->kind != RECORD_SENT || record->message != RAFT_MSG_METADATA ||
         record->value == last.number)
         return;
-    all->lookups[record->index - 1] = (struct leader_lookup){record->at_ns, 0, record->value,
-                                                             (uint32_t)record->index, record->peer};
+    all->lookups[record->index - 1] = (struct metadata_request){
+        record->at_ns, 0, record->value, (uint32_t)record->index, record->peer};
     uint64_t due_ns = last.from_ns + cluster->scenario->clients[record->index - 1].timeout_ns;
     if (!last.broker || record->at_ns < due_ns || record->at_ns > due_ns + BACKOFF_MAX_S * NS_PER_S)
         return;
@@ -209,8 +214,9 @@ static void track_metadata_request(void *state, const struct cluster_state *clus
     all->lookups[all->lookup_count++] = last;
 }
 
-/* Updates each partition's delivery stage by polling, because no trace event reports a follower's
- * progress. Polls less often when there are many partitions. */
+/* Rechecks where each partition's oldest unacknowledged Kafka record is waiting. Polling is needed
+ * because no trace event reports a follower's progress. Polls less often when there are many
+ * partitions. */
 static void poll_partitions(void *state, const struct cluster_state *cluster,
                             const struct record *record)
 {
@@ -227,6 +233,8 @@ static void poll_partitions(void *state, const struct cluster_state *cluster,
     }
 }
 
+/* Discards the previous run's data, and starts tracking Kafka records if the scenario has
+ * topics. */
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster)
 {
     deliveries_close(all);
@@ -260,11 +268,13 @@ void deliveries_close(struct deliveries *all)
     *all = (struct deliveries){0};
 }
 
-const struct leader_lookup *find_timed_out_lookup(const struct deliveries *all,
-                                                  const struct delivery *stuck)
+/* Returns the producer's first metadata request that timed out while the record was stuck, or NULL.
+ * Only requests that timed out have a nonzero to_ns. */
+const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
+                                                               const struct delivery *stuck)
 {
     for (size_t i = 0; i < all->lookup_count; i++) {
-        const struct leader_lookup *one = &all->lookups[i];
+        const struct metadata_request *one = &all->lookups[i];
         if (one->to_ns && one->client == stuck->client && one->from_ns >= stuck->from_ns &&
             one->to_ns <= stuck->to_ns)
             return one;
@@ -272,8 +282,12 @@ const struct leader_lookup *find_timed_out_lookup(const struct deliveries *all,
     return NULL;
 }
 
-struct delivery longest_delivery_stage(const struct deliveries *all, uint32_t partition,
-                                       uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns)
+/* Returns where the partition's Kafka records were stuck longest between the two times, such as at
+ * the broker's disk. Sums separate waits at the same place, and stores the largest sum in
+ * *total_ns. */
+struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
+                                                 uint64_t from_ns, uint64_t to_ns,
+                                                 uint64_t *total_ns)
 {
     struct map totals = {0}, firsts = {0};
     struct delivery longest = {.from_ns = from_ns, .to_ns = to_ns};

@@ -6,6 +6,7 @@
 #include "sim/base/packed.h"
 #include "sim/cluster/stream.h"
 
+/* Where a Kafka record is waiting on its way from the producer to an acknowledgement. */
 enum delivery_stage {
     DELIVERY_NONE,        /* no record is waiting */
     DELIVERY_UNSENT,      /* the producer has not sent the record */
@@ -19,8 +20,8 @@ enum delivery_stage {
     DELIVERY_REFUSED      /* the producer has received an error, and not yet retried */
 };
 
-/* A period in which a partition's oldest unacknowledged Kafka record stayed at one delivery
- * stage. */
+/* A period in which a partition's oldest unacknowledged Kafka record waited at one place, such as
+ * the broker's disk. */
 struct delivery {
     uint64_t from_ns, to_ns;
     uint64_t sent_ns; /* when the latest attempt was sent */
@@ -38,16 +39,19 @@ static inline bool is_same_delivery_stage(const struct delivery *a, const struct
            a->behind == b->behind && a->follower == b->follower;
 }
 
-/* A producer's request for metadata. */
-struct leader_lookup {
-    uint64_t from_ns, to_ns; /* when this request was sent, and when the next request was sent */
+/* A producer's request for metadata, by which it looks up partition leaders. */
+struct metadata_request {
+    /* from_ns: when the request was sent. to_ns: if the request timed out, when the producer sent
+     * its next metadata request; otherwise 0. */
+    uint64_t from_ns, to_ns;
     uint64_t number;
     uint32_t client, broker; /* broker is 0 once the request has been answered */
 };
 
 /* The observer's state. A zeroed struct is empty. */
 struct deliveries {
-    struct delivery *items; /* ordered by end time; very short periods are left out */
+    /* the finished waits of Kafka records, ordered by end time; those under 20 ms are left out */
+    struct delivery *items;
     size_t count, room;
     /* the delivery state of each Kafka record, indexed by its number - 1 */
     struct packed records;
@@ -55,7 +59,7 @@ struct deliveries {
     uint64_t next_poll_ns;
     /* The first entries hold each client's latest metadata request, at index client - 1. All
      * requests that timed out are appended after them. */
-    struct leader_lookup *lookups;
+    struct metadata_request *lookups;
     size_t lookup_count, lookup_room;
 };
 
@@ -63,14 +67,15 @@ struct deliveries {
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster);
 void deliveries_close(struct deliveries *all);
 
-/* Returns the delivery stage at which the partition's records were stuck longest in [from_ns,
- * to_ns]. The result runs from the first to the last instant at that stage, so it may contain gaps.
- * *total_ns gets the time without those gaps. */
-struct delivery longest_delivery_stage(const struct deliveries *all, uint32_t partition,
-                                       uint64_t from_ns, uint64_t to_ns, uint64_t *total_ns);
+/* Returns where the partition's Kafka records were stuck longest in [from_ns, to_ns], such as at
+ * the broker's disk. The result runs from the start of the first wait there to the end of the last,
+ * so it may contain gaps. *total_ns gets the time without those gaps. */
+struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
+                                                 uint64_t from_ns, uint64_t to_ns,
+                                                 uint64_t *total_ns);
 
 /* Returns the first metadata request that timed out while the record was stuck, or NULL. */
-const struct leader_lookup *find_timed_out_lookup(const struct deliveries *all,
-                                                  const struct delivery *stuck);
+const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
+                                                               const struct delivery *stuck);
 
 #endif

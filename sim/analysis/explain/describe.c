@@ -11,44 +11,52 @@
 #include "sim/observe/judge/holdup.h"
 #include "sim/scenario/epochs.h"
 
-static struct explain make_explain(const struct explained_run *told)
+/* Returns the context that the explanation functions need, with the outages and campaigns
+ * loaded. */
+static struct explain create_explain_context(const struct explained_run *explained)
 {
-    struct explain explain = explain_of(told->report, told->watch, NULL);
+    struct explain explain = explain_of(explained->report, explained->watch, NULL);
     reload_outages_and_campaigns(&explain);
     return explain;
 }
 
-void describe_run(const struct explained_run *told, struct text *text)
+/* Appends a summary of the run in a few sentences. */
+void describe_run(const struct explained_run *explained, struct text *text)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     summary_text(&explain, text);
 }
 
-void describe_episode_cause(const struct explained_run *told, uint32_t episode, struct text *text)
+/* Appends a clause with the cause of the outage. Appends nothing for the startup election. */
+void describe_episode_cause(const struct explained_run *explained, uint32_t outage_index,
+                            struct text *text)
 {
-    struct explain explain = make_explain(told);
-    if (!episode)
+    struct explain explain = create_explain_context(explained);
+    if (!outage_index)
         return;
-    const struct lost_leader *former = &told->watch->lost_leaders[episode];
+    const struct lost_leader *former = &explained->watch->lost_leaders[outage_index];
     const struct campaign *first =
         first_campaign_of_term(&explain, former->rival ? former->rival_term : former->term);
-    cause_text(&explain, episode, text);
-    if (explain.page.episodes[episode].cause == CAUSE_UNPLANNED && !former->leads && first)
+    cause_text(&explain, outage_index, text);
+    if (explain.page.episodes[outage_index].cause == CAUSE_UNPLANNED && !former->leads && first)
         text_add_translated(text, explain.page.scenario, ": %s campaigned in term %" PRIu64,
                             name_of(&explain, first->node), first->term);
 }
 
-void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text)
+/* Appends the votes that the campaign got and missed, and how it ended. */
+void describe_campaign(const struct explained_run *explained, uint32_t campaign, struct text *text)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     campaign_text(&explain, campaign, text);
 }
 
-uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campaign)
+/* Returns when the candidate's wait for a leader began before this campaign. Returns UINT64_MAX if
+ * the campaign was forced, or followed another campaign of the same node. */
+uint64_t last_leader_contact_ns(const struct explained_run *explained, uint32_t campaign)
 {
     const struct campaign *campaigns;
-    const struct campaign_start *start = &told->watch->starts[campaign];
-    measures_campaigns(told->report->run->measures, &campaigns);
+    const struct campaign_start *start = &explained->watch->starts[campaign];
+    measures_campaigns(explained->report->run->measures, &campaigns);
     if (is_forced(&campaigns[campaign]) || start->restart.how == RESTART_CAMPAIGN)
         return UINT64_MAX;
     /* If the node led after it last heard from a leader, its wait began only when it stepped
@@ -60,10 +68,12 @@ uint64_t last_leader_contact_ns(const struct explained_run *told, uint32_t campa
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
-void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campaign,
+/* Appends a clause about the message delay, if any, that kept the candidate from hearing its
+ * leader. */
+void describe_delayed_heartbeat(const struct explained_run *explained, uint32_t campaign,
                                 struct text *text)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     const struct message_wait *wait = delay_causing_campaign(&explain, campaign);
     if (!wait)
         return;
@@ -72,55 +82,60 @@ void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campa
 }
 
 /* Describes one trace event in a sentence. */
-void describe_run_record(const struct explained_run *told, const struct record *record,
+void describe_run_record(const struct explained_run *explained, const struct record *record,
                          struct text *text)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     trace_event_text(&explain, record, text);
 }
 
-size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX])
+size_t find_violation_evidence(const struct explained_run *explained,
+                               struct record found[EVIDENCE_MAX])
 {
-    const struct judge *judge = &told->report->run->cluster->stream->judge;
-    return judge->broken ? evidence_find(told->watch->evidence, judge, found) : 0;
+    const struct judge *judge = &explained->report->run->cluster->stream->judge;
+    return judge->broken ? evidence_find(explained->watch->evidence, judge, found) : 0;
 }
 
 /* Returns the explanation of one outage as JSON paragraphs. */
-cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode)
+cJSON *episode_paragraphs(const struct explained_run *explained, uint32_t outage_index)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     struct lines lines = {0};
-    episode_lines(&explain, episode, &lines);
+    episode_lines(&explain, outage_index, &lines);
     return lines_to_json(&lines);
 }
 
-cJSON *violation_paragraphs(const struct explained_run *told)
+/* Returns the explanation of the broken safety rule as JSON paragraphs. */
+cJSON *violation_paragraphs(const struct explained_run *explained)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     struct lines lines = {0};
     violation_lines(&explain, &lines);
     return lines_to_json(&lines);
 }
 
 /* Returns the overview of the run's partitions as JSON paragraphs. */
-cJSON *partition_paragraphs(const struct explained_run *told)
+cJSON *partition_paragraphs(const struct explained_run *explained)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     struct lines lines = {0};
     partition_lines(&explain, &lines);
     return lines_to_json(&lines);
 }
 
-static void append_outage_paragraphs(void *list, const char *title, struct lines *lines)
+/* Converts the lines to JSON paragraphs, and appends them to the JSON array `list` as one element.
+ * This is a callback for describe_partition_outages. */
+static void append_lines_to_json_list(void *list, const char *title, struct lines *lines)
 {
     (void)title;
     cJSON_AddItemToArray(list, lines_to_json(lines));
 }
 
-cJSON *partition_outage_paragraphs(const struct explained_run *told)
+/* Returns a JSON array with one list of paragraphs for each of the worst partition outages. */
+cJSON *partition_outage_paragraphs(const struct explained_run *explained)
 {
-    struct explain explain = make_explain(told);
+    struct explain explain = create_explain_context(explained);
     cJSON *list = cJSON_CreateArray();
-    describe_partition_outages(&explain, append_outage_paragraphs, list);
+    describe_partition_outages(&explain, append_lines_to_json_list, list);
     return list;
 }

@@ -12,16 +12,17 @@ enum { FAULTS_NAMED_MAX = 3 };
 
 /* Names the lasting faults that match the query, as in "The problem coincided with the crash of n2
  * (line 6, from 0.100 s)." */
-static void coinciding_faults_text(const struct explain *explain, struct fault_query query,
-                                   struct text *text)
+static void append_coinciding_faults(const struct explain *explain, struct fault_query query,
+                                     struct text *text)
 {
     uint32_t count = 0;
     query.lasting = true;
-    for (const struct deed *deed = NULL; (deed = fault_previous(explain->cluster, &query, deed));) {
-        if (is_fault_already_named(explain, deed) || count++ >= FAULTS_NAMED_MAX)
+    for (const struct deed *fault = NULL;
+         (fault = fault_previous(explain->cluster, &query, fault));) {
+        if (is_fault_already_named(explain, fault) || count++ >= FAULTS_NAMED_MAX)
             continue;
         text_add(text, count == 1 ? "The problem coincided with " : " and ");
-        fault_with_times_text(explain, deed, &query, text);
+        fault_with_times_text(explain, fault, &query, text);
     }
     if (count > FAULTS_NAMED_MAX)
         text_add(text, ", plus %s", format_count_of_others(count - FAULTS_NAMED_MAX, "fault").text);
@@ -34,16 +35,18 @@ static void coinciding_faults_text(const struct explain *explain, struct fault_q
 /* Names the faults that were in effect during the harm. A harm that lasts to the end of the run
  * (HARM_STATE) has a known start, so only faults from then on count. For other harms, the faults of
  * the whole run count. */
-static void faults_during_harm_text(const struct explain *explain, enum harm_id id,
-                                    struct text *text)
+static void append_faults_during_harm(const struct explain *explain, enum harm_id id,
+                                      struct text *text)
 {
     uint64_t length_ns = explain->run->account.signs[id].length_ns;
     uint64_t from_ns = harm_at(id)->kind == HARM_STATE ? explain->run->simulated_ns - length_ns : 0;
-    coinciding_faults_text(explain, (struct fault_query){.during = timespan_since(from_ns)}, text);
+    append_coinciding_faults(explain, (struct fault_query){.during = timespan_since(from_ns)},
+                             text);
 }
 
-/* Explains a data loss: names the nodes that lost their disks or never restart. */
-static void stranded_data_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Appends why data was lost: names the nodes that lost their disks or never restart. */
+static void append_data_loss_cause(const struct explain *explain, enum harm_id id,
+                                   struct text *text)
 {
     const struct fault_query down = {.running = true,
                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
@@ -68,36 +71,36 @@ static void stranded_data_text(const struct explain *explain, enum harm_id id, s
         names_text(explain, &gone, text);
     }
     text_add(text, ", and no other node has that data. ");
-    coinciding_faults_text(explain, down, text);
+    append_coinciding_faults(explain, down, text);
 }
 
 /* ---- clients that wait ---- */
 
-/* Returns the last outage that began at or before `at_ns`. The leader that ended this outage was
- * working at `at_ns`, or was the next to work. */
+/* Returns the last outage that began at or before `at_ns`. Its `leader` field tells which node was
+ * the leader at `at_ns` or, if there was none, which node led next. */
 static const struct episode *last_outage_begun_by(const struct explain *explain, uint64_t at_ns)
 {
-    uint32_t at = explain->page.episode_count - 1;
-    while (at > 0 && explain->page.episodes[at].begin_ns > at_ns)
-        at--;
-    return &explain->page.episodes[at];
+    uint32_t outage_index = explain->page.episode_count - 1;
+    while (outage_index > 0 && explain->page.episodes[outage_index].begin_ns > at_ns)
+        outage_index--;
+    return &explain->page.episodes[outage_index];
 }
 
 /* Returns true if the outage's new leader was still holding back commands at `at_ns` (the option
  * new_leader_waits), because a voter was down, paused or cut off. */
-static bool was_holding_commands(const struct explain *explain, const struct episode *episode,
+static bool was_holding_commands(const struct explain *explain, const struct episode *outage,
                                  uint64_t at_ns)
 {
     const struct raft_set *voters = &explain->cluster->members.voters;
-    struct fault_query missing = {.during = timespan_at(episode->end_ns),
+    struct fault_query missing = {.during = timespan_at(outage->end_ns),
                                   .effects =
                                       EFFECT(KEEPS_DOWN) | EFFECT(PAUSES) | EFFECT(PARTITIONS)};
-    uint64_t hold_ns = explain->cluster->nodes[episode->leader]->host.takeover_ns;
-    if (episode->outcome != OUTCOME_ELECTED || at_ns < episode->end_ns ||
-        at_ns >= episode->end_ns + hold_ns)
+    uint64_t hold_ns = explain->cluster->nodes[outage->leader]->host.takeover_ns;
+    if (outage->outcome != OUTCOME_ELECTED || at_ns < outage->end_ns ||
+        at_ns >= outage->end_ns + hold_ns)
         return false;
     while ((missing.node = raft_set_next(voters, missing.node)))
-        if (missing.node != episode->leader && fault_find(explain->cluster, missing))
+        if (missing.node != outage->leader && fault_find(explain->cluster, missing))
             return true;
     return false;
 }
@@ -116,8 +119,8 @@ static const struct deed *fault_covering_wait(const struct explain *explain,
 /* Explains why the client got no answer: a problem of the leader, or of the nodes that the client
  * uses. `joint` is the text that precedes the reason. Adds nothing and returns false if the reason
  * is unknown. */
-static bool wait_cause_text(const struct explain *explain, const struct service_wait *wait,
-                            const char *joint, struct text *text)
+static bool append_wait_cause(const struct explain *explain, const struct service_wait *wait,
+                              const char *joint, struct text *text)
 {
     static const struct {
         uint64_t effects;
@@ -139,8 +142,8 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
     const struct client_plan *plan = &explain->page.scenario->clients[wait->flow.number - 1];
     struct raft_set leader = {{0}};
     uint64_t middle_ns = wait->from_ns + (wait->to_ns - wait->from_ns) / 2;
-    const struct episode *episode = last_outage_begun_by(explain, middle_ns);
-    uint32_t id = episode->leader;
+    const struct episode *outage = last_outage_begun_by(explain, middle_ns);
+    uint32_t id = outage->leader;
     if (!id || plan->kind == CLIENT_PRODUCES)
         return false;
     raft_set_add(&leader, id);
@@ -156,7 +159,7 @@ static bool wait_cause_text(const struct explain *explain, const struct service_
         text_add(text, "%s", causes[i].after);
         return true;
     }
-    if (wait->flow.kind == FLOW_READS || !was_holding_commands(explain, episode, middle_ns))
+    if (wait->flow.kind == FLOW_READS || !was_holding_commands(explain, outage, middle_ns))
         return false;
     text_add(text, "%sthe new leader %s delayed commands while it waited for a missing server",
              joint, name_of(explain, id));
@@ -168,20 +171,20 @@ void long_wait_headline(const struct explain *explain, const struct service_wait
                         struct text *text)
 {
     long_wait_text(explain->run, wait, text);
-    wait_cause_text(explain, wait, ": ", text);
+    append_wait_cause(explain, wait, ": ", text);
 }
 
-/* Describes a client's long wait in full sentences, and names the faults in effect. */
+/* Appends full sentences on a client's long wait, and names the faults in effect. */
 void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
                        struct text *text)
 {
     text_add(text, "Client %u completed no %s between %s and %s", wait->flow.number,
              wait->flow.kind == FLOW_READS ? "reads" : "commands", short_at(wait->from_ns).text,
              short_at(wait->to_ns).text);
-    if (!wait_cause_text(explain, wait, ", because ", text))
+    if (!append_wait_cause(explain, wait, ", because ", text))
         text_add(text, ", although there was a leader for most of that time");
     text_add(text, ". ");
-    coinciding_faults_text(
+    append_coinciding_faults(
         explain, (struct fault_query){.during = timespan(wait->from_ns, wait->to_ns)}, text);
     text_add(text, " ");
 }
@@ -193,7 +196,9 @@ static uint64_t client_waiting_since_ns(const struct explain *explain, uint32_t 
                    flow_waits_since_ns(&view, (struct flow_id){client, FLOW_READS}));
 }
 
-static void unserved_client_text(const struct explain *explain, uint32_t client, struct text *text)
+/* Appends since when the client has completed no request, and the reason if it is known. */
+static void append_unserved_client(const struct explain *explain, uint32_t client,
+                                   struct text *text)
 {
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
     uint64_t since_ns = client_waiting_since_ns(explain, client);
@@ -212,15 +217,18 @@ static void unserved_client_text(const struct explain *explain, uint32_t client,
             text_add(text, ", which %s down", raft_set_count(&plan->near) == 1 ? "is" : "are");
     }
     if (running || !plan->placed)
-        wait_cause_text(explain,
-                        &(struct service_wait){.from_ns = since_ns,
-                                               .to_ns = explain->run->simulated_ns,
-                                               .flow = {client, FLOW_COMMANDS}},
-                        ". The requests stalled because ", text);
+        append_wait_cause(explain,
+                          &(struct service_wait){.from_ns = since_ns,
+                                                 .to_ns = explain->run->simulated_ns,
+                                                 .flow = {client, FLOW_COMMANDS}},
+                          ". The requests stalled because ", text);
     text_add(text, ". ");
 }
 
-static void clients_unserved_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Describes the client that has waited longest, unless its wait is of ordinary length. Then names
+ * the faults that were in effect. */
+static void describe_longest_unserved_client(const struct explain *explain, enum harm_id id,
+                                             struct text *text)
 {
     uint32_t longest = 0;
     uint64_t first_ns = NS_MAX;
@@ -231,13 +239,15 @@ static void clients_unserved_text(const struct explain *explain, enum harm_id id
     }
     if (longest &&
         explain->run->simulated_ns - first_ns >= explain->run->account.signs[id].ordinary_ns)
-        unserved_client_text(explain, longest, text);
-    faults_during_harm_text(explain, id, text);
+        append_unserved_client(explain, longest, text);
+    append_faults_during_harm(explain, id, text);
 }
 
 /* ---- other harms ---- */
 
-static void followers_behind_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Appends since when a node has been behind in applying entries, and names the faults in effect. */
+static void append_followers_behind(const struct explain *explain, enum harm_id id,
+                                    struct text *text)
 {
     const struct harm_sign *sign = &explain->run->account.signs[id];
     struct short_text since = short_at(explain->run->simulated_ns - sign->length_ns);
@@ -247,10 +257,12 @@ static void followers_behind_text(const struct explain *explain, enum harm_id id
     else
         text_add(text, "Since %s, some committed entries have not been applied on any node. ",
                  since.text);
-    faults_during_harm_text(explain, id, text);
+    append_faults_during_harm(explain, id, text);
 }
 
-static void apply_stall_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Describes a period in which a node's state machine applied no entries. */
+static void describe_state_machine_stall(const struct explain *explain, enum harm_id id,
+                                         struct text *text)
 {
     const struct apply_stalls stalls = apply_stalls_of(explain->run->measures, explain->cluster);
     const struct timespan during = timespan(stalls.from_ns, stalls.from_ns + stalls.length_ns - 1);
@@ -261,14 +273,16 @@ static void apply_stall_text(const struct explain *explain, enum harm_id id, str
         "Heartbeats continue during such a stall, so it does not trigger an election.",
         short_at(stalls.from_ns).text, short_at(stalls.from_ns + stalls.length_ns).text,
         name_of(explain, stalls.node));
-    if (longest_unexplained_wait(
-            explain->run)) /* the long wait's own text already names the faults */
+    /* If a client waited long, long_wait_summary names the faults, so do not repeat them. */
+    if (longest_unexplained_wait(explain->run))
         return;
     text_add(text, " ");
-    coinciding_faults_text(explain, (struct fault_query){.during = during}, text);
+    append_coinciding_faults(explain, (struct fault_query){.during = during}, text);
 }
 
-static void term_churn_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Explains why the term rose so often: names the node that campaigned most, and the faults in
+ * effect. */
+static void append_term_churn(const struct explain *explain, enum harm_id id, struct text *text)
 {
     uint32_t most = 0, most_count = 0, made_up = 0;
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++) {
@@ -289,16 +303,19 @@ static void term_churn_text(const struct explain *explain, enum harm_id id, stru
                  "%s of those campaigns started when %s caught up on timer ticks that it had "
                  "missed while it was blocked. ",
                  short_count(made_up).text, name_of(explain, most));
-    faults_during_harm_text(explain, id, text);
+    append_faults_during_harm(explain, id, text);
 }
 
-static void fault_not_fired_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Appends why one of the scenario's actions never took effect. */
+static void append_why_fault_never_fired(const struct explain *explain, enum harm_id id,
+                                         struct text *text)
 {
-    uint32_t at = explain->run->account.signs[id].subject;
-    const struct item *item = &explain->page.scenario->items[at];
-    text_add(text, "The action \"%s\"", item->action->name);
-    scenario_line_text(explain, at + 1, text);
-    if (item->chaos || fault_find(explain->run->cluster, (struct fault_query){.item = at + 1}))
+    uint32_t entry_index = explain->run->account.signs[id].subject;
+    const struct item *entry = &explain->page.scenario->items[entry_index];
+    text_add(text, "The action \"%s\"", entry->action->name);
+    scenario_line_text(explain, entry_index + 1, text);
+    if (entry->chaos ||
+        fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1}))
         text_add(text, " was not tested because it had nothing to act on.");
     else
         text_add(text, " had not started when the run ended at %s.",
@@ -314,8 +331,8 @@ static bool most_terms_began_in_outages(const struct run *run)
     return in_outages * 2 > count;
 }
 
-/* Returns true if a section on leaders, partitions, records or snapshots already explains the
- * harm. */
+/* Returns true if the explanation already covers this harm in its text on leaders, partitions,
+ * Kafka records or snapshots. */
 static bool is_harm_explained_elsewhere(const struct explain *explain, enum harm_id id)
 {
     const uint32_t always = HARM_BIT(safety) | HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
@@ -335,32 +352,35 @@ static bool is_harm_explained_elsewhere(const struct explain *explain, enum harm
     return harms_have(always, id);
 }
 
-/* Describes a harm with its entry in `sentences`. For a harm without an entry, just names the
- * faults that were in effect. */
-static void harm_details_text(const struct explain *explain, enum harm_id id, struct text *text)
+/* Appends the details of a harm, by calling its function in the table `sentences`. For a harm
+ * without such a function, just names the faults that were in effect. */
+static void append_harm_details(const struct explain *explain, enum harm_id id, struct text *text)
 {
     static void (*const sentences[HARM_COUNT])(const struct explain *, enum harm_id,
                                                struct text *) = {
-        [HARM_data_lost] = stranded_data_text,
-        [HARM_clients_unserved] = clients_unserved_text,
-        [HARM_followers_behind] = followers_behind_text,
-        [HARM_term_churn] = term_churn_text,
-        [HARM_fault_not_fired] = fault_not_fired_text,
-        [HARM_apply_stalled] = apply_stall_text,
+        [HARM_data_lost] = append_data_loss_cause,
+        [HARM_clients_unserved] = describe_longest_unserved_client,
+        [HARM_followers_behind] = append_followers_behind,
+        [HARM_term_churn] = append_term_churn,
+        [HARM_fault_not_fired] = append_why_fault_never_fired,
+        [HARM_apply_stalled] = describe_state_machine_stall,
     };
-    (sentences[id] ? sentences[id] : faults_during_harm_text)(explain, id, text);
+    (sentences[id] ? sentences[id] : append_faults_during_harm)(explain, id, text);
 }
 
+/* Appends the details of the run's most serious harm. Appends nothing if there was no harm, or if
+ * the explanation covers it elsewhere. */
 void worst_harm_summary(const struct explain *explain, struct text *text)
 {
     enum harm_id id = account_most_serious(&explain->run->account);
     if (id == HARM_COUNT || is_harm_explained_elsewhere(explain, id))
         return;
-    harm_details_text(explain, id, text);
+    append_harm_details(explain, id, text);
     text_add(text, " ");
 }
 
-/* Describes each harm other than the most serious, unless another section covers it. */
+/* Appends sentences on each harm other than the most serious. Skips the harms that the explanation
+ * covers elsewhere, such as in its text on outages. */
 void lesser_harms_summary(const struct explain *explain, struct text *text)
 {
     const struct account *account = &explain->run->account;
@@ -371,6 +391,6 @@ void lesser_harms_summary(const struct explain *explain, struct text *text)
         text_add(text, " Also, ");
         account_harm_text(explain->run, id, text);
         text_add(text, ". ");
-        harm_details_text(explain, id, text);
+        append_harm_details(explain, id, text);
     }
 }

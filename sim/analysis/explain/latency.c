@@ -14,6 +14,8 @@ static bool is_latency_metric(const char *metric)
     return false;
 }
 
+/* Returns the index in run->findings of the first failed latency check, but only if all failed
+ * checks are latency checks. Returns UINT32_MAX otherwise, and if no check failed. */
 uint32_t find_failed_latency_check(const struct run *run)
 {
     uint32_t found = UINT32_MAX;
@@ -61,8 +63,9 @@ static struct round_trips round_trips_of(const struct explain *explain,
 
 /* ---- finding the leader ---- */
 
-/* Returns the node that led longest in the expectation's window, and sets *since_ns to when it
- * began to lead. */
+/* Returns the node that led longest without interruption in a time window of the scenario, and sets
+ * *since_ns to when it began to lead. `window` is 1 + an index in scenario->windows, or 0 for the
+ * whole run. */
 static uint32_t longest_leader_in_window(const struct explain *explain, uint32_t window,
                                          uint64_t *since_ns)
 {
@@ -71,35 +74,35 @@ static uint32_t longest_leader_in_window(const struct explain *explain, uint32_t
     uint64_t high_ns = window ? page->scenario->windows[window - 1].to_ns : NS_MAX;
     uint32_t found = 0;
     for (uint32_t i = 0; i < page->episode_count; i++) {
-        const struct episode *episode = &page->episodes[i];
+        const struct episode *outage = &page->episodes[i];
         uint64_t to_ns = i + 1 < page->episode_count ? page->episodes[i + 1].begin_ns
                                                      : page->report->run->simulated_ns;
-        uint64_t from_ns = episode->end_ns > low_ns ? episode->end_ns : low_ns;
+        uint64_t from_ns = outage->end_ns > low_ns ? outage->end_ns : low_ns;
         to_ns = to_ns < high_ns ? to_ns : high_ns;
-        if (episode->outcome == OUTCOME_OPEN || to_ns <= from_ns || to_ns - from_ns <= longest_ns)
+        if (outage->outcome == OUTCOME_OPEN || to_ns <= from_ns || to_ns - from_ns <= longest_ns)
             continue;
         longest_ns = to_ns - from_ns;
-        found = episode->leader;
-        *since_ns = episode->end_ns;
+        found = outage->leader;
+        *since_ns = outage->end_ns;
     }
     return found;
 }
 
 /* ---- in words ---- */
 
-static void round_trips_text(const struct round_trips *trips, struct text *text)
+static void append_round_trips(const struct round_trips *trips, struct text *text)
 {
     text_add(text, "%s to the clients and %s to a quorum", short_span(trips->client_ns).text,
              short_span(trips->quorum_ns).text);
 }
 
-/* Explains a failed latency check with the leader's round-trip times. Also names a better placed
- * leader, if there is one. */
-void latency_text(const struct explain *explain, uint32_t at, struct text *text)
+/* Appends an explanation of the failed latency check run->findings[finding_index], with the
+ * leader's round-trip times. Also names a better placed leader, if there is one. */
+void latency_text(const struct explain *explain, uint32_t finding_index, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
     const struct raft_set *voters = &explain->cluster->members.voters;
-    const struct expectation_result *finding = &explain->run->findings[at];
+    const struct expectation_result *finding = &explain->run->findings[finding_index];
     uint64_t since_ns = 0;
     uint32_t leader = longest_leader_in_window(explain, finding->expectation->window, &since_ns),
              best = leader;
@@ -118,10 +121,10 @@ void latency_text(const struct explain *explain, uint32_t at, struct text *text)
     }
     text_add(text, " %s had been the leader since %s. Its round-trip time is ",
              name_of(explain, leader), short_at(since_ns).text);
-    round_trips_text(&trips, text);
+    append_round_trips(&trips, text);
     if (best != leader) {
         text_add(text, ". From %s it would be ", name_of(explain, best));
-        round_trips_text(&best_trips, text);
+        append_round_trips(&best_trips, text);
     }
     uint64_t write_ns =
         distribution_median(&scenario->fsync) * syncs_of_entries(&scenario->nodes[leader].host);

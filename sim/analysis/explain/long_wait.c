@@ -4,12 +4,12 @@
 
 static uint64_t leaderless_ns_during(const struct run *run, const struct service_wait *wait)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
     uint64_t sum_ns = 0;
-    for (uint32_t i = 0; i < count && episodes[i].begin_ns < wait->to_ns; i++) {
-        uint64_t from_ns = max_u64(episodes[i].begin_ns, wait->from_ns);
-        sum_ns += max_u64(min_u64(episodes[i].end_ns, wait->to_ns), from_ns) - from_ns;
+    for (uint32_t i = 0; i < count && outages[i].begin_ns < wait->to_ns; i++) {
+        uint64_t from_ns = max_u64(outages[i].begin_ns, wait->from_ns);
+        sum_ns += max_u64(min_u64(outages[i].end_ns, wait->to_ns), from_ns) - from_ns;
     }
     return sum_ns;
 }
@@ -32,6 +32,7 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 
+/* Returns the longest client wait that a missing leader does not explain, or NULL. */
 const struct service_wait *longest_unexplained_wait(const struct run *run)
 {
     const struct service *service = measures_service(run->measures);
@@ -44,6 +45,7 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
     return longest;
 }
 
+/* Appends a clause about the wait, such as "the client was not served for 2 min". */
 void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
 {
     flow_text(run->scenario, wait->flow, text);

@@ -5,9 +5,10 @@
 #include "sim/observe/measure/service.h"
 #include "sim/observe/run/state.h"
 
-/* Returns the longest client wait (for a command or a read) that has no obvious explanation, or
- * NULL. A wait is explained if there was no leader, or if it is already reported as
- * clients-unserved. Producers are skipped, because their waits are reported per partition. */
+/* Returns the longest client wait (for a command or a read) that was much longer than the time
+ * without a leader, or NULL. Skips a wait that lasts to the end of the run, if the run already has
+ * the harm for unserved clients. Also skips producers, because their waits are reported per
+ * partition. */
 const struct service_wait *longest_unexplained_wait(const struct run *run);
 /* Adds a clause about the wait, such as "the client was not served for 2 min". */
 void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text);

@@ -46,7 +46,9 @@ void track_durable_state(struct watch *watch, const struct cluster_state *cluste
 
 /* ---- finding the data loss that broke a safety rule ---- */
 
-/* Returns the last committed entry that is missing from the leader's log, or 0. */
+/* Returns the index of the last committed entry that is missing from the leader's log, or 0. Only
+ * entries committed before the leader's term count, because Raft guarantees that a new leader has
+ * those. */
 static uint64_t last_commit_missing_from_log(const struct cluster_state *cluster, uint32_t leader)
 {
     const struct chains *chains = chains_of(cluster);
@@ -87,6 +89,8 @@ static bool find_double_vote(const struct explain *explain, struct forgotten *fo
     return false;
 }
 
+/* Checks whether the safety violation happened because a node restarted without a vote or an entry
+ * that it had stored, and then voted. If so, fills in `forgotten` and returns true. */
 bool find_lost_durable_state(const struct explain *explain, struct forgotten *forgotten)
 {
     const struct watch *watch = explain->watch;
@@ -125,24 +129,27 @@ static const struct deed *fault_before_restart(const struct explain *explain,
     return fault_find(explain->cluster, query);
 }
 
-/* Returns the fault that made the disk lose data, or NULL. A disk fault counts only if it was in
- * effect when the process ended, or later. The exception is a fault that damages unsynced writes,
- * which acts at the next crash. */
+/* Returns the fault that made the node's disk lose data, or NULL. Looks first for a disk fault that
+ * was in effect between the end of the old process and the restart. Failing that, takes the node's
+ * last fault that damages unsynced writes, however old: such a fault does nothing until the node
+ * next crashes. */
 static const struct deed *fault_causing_disk_data_loss(const struct explain *explain,
                                                        const struct memory_loss *loss)
 {
     const struct deed *ended = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     uint64_t ended_ns = ended ? ended->began_ns : 0;
-    const struct deed *deed =
+    const struct deed *fault =
         fault_before_restart(explain, loss, ended_ns, EFFECT(FAKES_DURABILITY));
-    deed = deed ? deed : fault_before_restart(explain, loss, ended_ns, EFFECTS_ON_WRITES);
-    return deed ? deed : fault_before_restart(explain, loss, 0, EFFECT(DAMAGES_PENDING));
+    fault = fault ? fault : fault_before_restart(explain, loss, ended_ns, EFFECTS_ON_WRITES);
+    return fault ? fault : fault_before_restart(explain, loss, 0, EFFECT(DAMAGES_PENDING));
 }
 
-static void durability_advice_text(const struct explain *explain, const struct memory_loss *loss,
-                                   struct text *text)
+/* Appends a sentence on how to recover from the lost votes or entries, or on why Raft needs
+ * them. */
+static void append_durability_advice(const struct explain *explain, const struct memory_loss *loss,
+                                     struct text *text)
 {
-    const struct deed *deed = fault_causing_disk_data_loss(explain, loss);
+    const struct deed *fault = fault_causing_disk_data_loss(explain, loss);
     const struct deed *wipe = fault_before_restart(explain, loss, loss->at_ns, EFFECT(ERASES_DISK));
     struct raft_set spared = explain->cluster->members.voters;
     if (wipe)
@@ -157,13 +164,15 @@ static void durability_advice_text(const struct explain *explain, const struct m
         return;
     }
     text_add(text, " Raft requires that votes and stored entries survive a restart");
-    if (deed) {
+    if (fault) {
         text_add(text, ", but they were lost because of ");
-        fault_phrase_text(explain, deed, text);
+        fault_phrase_text(explain, fault, text);
     }
     text_add(text, ".");
 }
 
+/* Adds a warning and returns true if a voter restarted without its stored entries, although no
+ * safety rule has been broken. */
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
 {
     const struct watch *watch = explain->watch;
@@ -177,17 +186,18 @@ bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
                  "At %s %s came back as a voter without entries that it had stored. Its vote could "
                  "elect a leader that lacks committed writes.",
                  short_at(loss->at_ns).text, name_of(explain, loss->node));
-        durability_advice_text(explain, loss, text);
+        append_durability_advice(explain, loss, text);
         return true;
     }
     return false;
 }
 
+/* Appends which vote or entry the node lost in its restart, and how that affected an election. */
 void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
                              struct text *text)
 {
     const struct memory_loss *loss = forgotten->loss;
-    const struct deed *deed = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
+    const struct deed *fault = fault_before_restart(explain, loss, 0, EFFECTS_ENDING_PROCESS);
     const char *node = name_of(explain, loss->node), *leader = name_of(explain, forgotten->leader);
     if (forgotten->entry)
         text_add(text, "%s had stored entry %" PRIu64, node, forgotten->entry);
@@ -196,9 +206,9 @@ void lost_durable_state_text(const struct explain *explain, const struct forgott
                             loss->before.term);
     text_add(text, ", but restarted without that %s at %s", forgotten->entry ? "entry" : "vote",
              short_at(loss->at_ns).text);
-    if (deed) {
+    if (fault) {
         text_add(text, ", after ");
-        fault_phrase_text(explain, deed, text);
+        fault_phrase_text(explain, fault, text);
     }
     if (forgotten->leader == loss->node && !forgotten->entry)
         text_add_translated(text, explain->page.scenario,
@@ -211,5 +221,5 @@ void lost_durable_state_text(const struct explain *explain, const struct forgott
     else
         text_add_translated(text, explain->page.scenario, ". So it voted for %s in the same term.",
                             leader);
-    durability_advice_text(explain, loss, text);
+    append_durability_advice(explain, loss, text);
 }

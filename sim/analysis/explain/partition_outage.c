@@ -19,7 +19,8 @@ struct outage_context {
     const struct isr_history *isr;
     /* the partition's leader and ISR just before the outage; NULL if it had none yet */
     const struct isr_change *before;
-    const struct deed *last_named; /* the fault that was named last */
+    /* the fault that the text blamed most recently, so that it is not blamed twice in a row */
+    const struct deed *last_named;
 };
 
 /* Returns Kafka's name for a setting if the scenario uses KRaft's rules, and otherwise raftsim's
@@ -45,7 +46,7 @@ struct raft_set replicas_of(const struct explain *explain, uint32_t partition, u
 }
 
 /* Lists the brokers in a bit mask of replicas, as in "b1, b2 and b3". */
-static void replica_names_text(const struct outage_context *ctx, uint16_t set, struct text *text)
+static void append_replica_names(const struct outage_context *ctx, uint16_t set, struct text *text)
 {
     struct raft_set nodes = replicas_of(ctx->explain, ctx->outage->partition, set);
     names_text(ctx->explain, &nodes, text);
@@ -71,32 +72,34 @@ static uint32_t controller_that_fenced(const struct outage_context *ctx, uint32_
 
 /* Adds a sentence that names the fault as the likely cause, unless it would repeat the previous
  * such sentence. */
-static void blame_fault_once(struct outage_context *ctx, struct node_fault fault, struct text *text)
+static void blame_fault_once(struct outage_context *ctx, struct blamed_fault blamed,
+                             struct text *text)
 {
-    if (!fault.deed || fault.deed == ctx->last_named)
+    if (!blamed.fault || blamed.fault == ctx->last_named)
         return;
-    ctx->last_named = fault.deed;
-    node_fault_text(ctx->explain, &fault, text);
+    ctx->last_named = blamed.fault;
+    append_blame_sentence(ctx->explain, &blamed, text);
 }
 
 /* ---- connections ---- */
 
-/* Selects the broker's heartbeats to the controller during the session timeout before `at_ns`. */
-static struct exchange heartbeats_before(const struct outage_context *ctx, uint32_t broker,
-                                         uint64_t at_ns)
+/* Returns a filter for the broker's heartbeats to the controller during the session timeout before
+ * `at_ns`. */
+static struct message_filter select_heartbeats_before(const struct outage_context *ctx,
+                                                      uint32_t broker, uint64_t at_ns)
 {
     uint64_t session_ns = min_u64(at_ns, ctx->explain->page.scenario->elector_options.timeout_ns);
-    return heartbeat_exchange(broker, controller_that_fenced(ctx, broker, at_ns),
-                              timespan(at_ns - session_ns, at_ns));
+    return select_broker_heartbeats(broker, controller_that_fenced(ctx, broker, at_ns),
+                                    timespan(at_ns - session_ns, at_ns));
 }
 
 /* Explains why no heartbeat of the broker arrived before its session expired at `at_ns`. */
-static void missing_heartbeat_text(const struct outage_context *ctx, uint32_t broker,
-                                   uint64_t at_ns, struct text *text)
+static void append_why_heartbeat_was_missing(const struct outage_context *ctx, uint32_t broker,
+                                             uint64_t at_ns, struct text *text)
 {
     const struct explain *explain = ctx->explain;
-    const struct message_wait *wait =
-        find_delay_in_exchange(&explain->watch->waits, heartbeats_before(ctx, broker, at_ns));
+    const struct message_wait *wait = find_worst_message_delay(
+        &explain->watch->waits, select_heartbeats_before(ctx, broker, at_ns));
     delayed_message_text(explain,
                          is_brief(explain) ? unless_partitioned(explain, wait, at_ns) : wait, text);
 }
@@ -118,9 +121,9 @@ static const struct isr_change *last_isr_transition(const struct outage_context 
     return change;
 }
 
-/* Adds the reason why a replica left the ISR in this change. */
-static void isr_exit_reason_text(const struct outage_context *ctx, const struct isr_change *change,
-                                 struct text *text)
+/* Appends the reason why a replica left the ISR in this change. */
+static void append_why_replica_left_isr(const struct outage_context *ctx,
+                                        const struct isr_change *change, struct text *text)
 {
     const struct explain *explain = ctx->explain;
     if (change->reason == METADATA_FENCED)
@@ -139,19 +142,19 @@ static void isr_exit_reason_text(const struct outage_context *ctx, const struct 
         return;
     uint64_t lag_ns = explain->page.scenario->elector_options.lag_ns;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct episode *episode = &explain->page.episodes[i];
-        if (episode->end_ns > ctx->outage->from_ns + lag_ns && episode->end_ns <= change->at_ns &&
-            change->at_ns - episode->end_ns < lag_ns) {
+        const struct episode *outage = &explain->page.episodes[i];
+        if (outage->end_ns > ctx->outage->from_ns + lag_ns && outage->end_ns <= change->at_ns &&
+            change->at_ns - outage->end_ns < lag_ns) {
             text_add(text, ". The ISR could not shrink until a controller was available, at %s",
-                     short_at(episode->end_ns).text);
+                     short_at(outage->end_ns).text);
             return;
         }
     }
 }
 
 /* Describes when and why each out-of-sync replica left the ISR. */
-static void out_of_sync_replicas_text(struct outage_context *ctx, const struct isr_change *change,
-                                      struct text *text)
+static void append_out_of_sync_replicas(struct outage_context *ctx, const struct isr_change *change,
+                                        struct text *text)
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     for (uint16_t out = (uint16_t)(all & ~change->isr); out; out &= (uint16_t)(out - 1)) {
@@ -160,18 +163,19 @@ static void out_of_sync_replicas_text(struct outage_context *ctx, const struct i
         const struct isr_change *left = last_isr_transition(ctx, change, position);
         text_add(text, " %s left the ISR at %s because ", name_of(ctx->explain, broker),
                  short_at(left->at_ns).text);
-        isr_exit_reason_text(ctx, left, text);
+        append_why_replica_left_isr(ctx, left, text);
         text_add(text, ".");
         uint64_t lag_ns = min_u64(left->at_ns, ctx->explain->page.scenario->elector_options.lag_ns);
-        struct exchange missed = {.node = broker, .from_ns = left->at_ns, .to_ns = left->at_ns};
+        struct message_filter missed = {
+            .node = broker, .from_ns = left->at_ns, .to_ns = left->at_ns};
         if (left->reason == METADATA_FENCED)
-            missed = heartbeats_before(ctx, broker, left->at_ns);
+            missed = select_heartbeats_before(ctx, broker, left->at_ns);
         else if (left->reason == METADATA_ISR_SHRINK)
-            missed = replication_exchange(broker, left->agreed,
-                                          timespan(left->at_ns - lag_ns, left->at_ns));
+            missed = select_replication_messages(broker, left->agreed,
+                                                 timespan(left->at_ns - lag_ns, left->at_ns));
         delayed_message_text(ctx->explain,
-                             find_delay_in_exchange(&ctx->explain->watch->waits, missed), text);
-        blame_fault_once(ctx, fault_delaying_exchange(ctx->explain, missed), text);
+                             find_worst_message_delay(&ctx->explain->watch->waits, missed), text);
+        blame_fault_once(ctx, fault_delaying_messages(ctx->explain, missed), text);
     }
 }
 
@@ -189,22 +193,22 @@ static void add_isr_line(struct outage_context *ctx, struct lines *lines)
         latest_ns = at_ns > latest_ns ? at_ns : latest_ns;
     }
     if (!out && metadata_count(all) == 1) {
-        replica_names_text(ctx, all, text);
+        append_replica_names(ctx, all, text);
         text_add(text, " was the only replica (replication factor 1).");
         return;
     }
     if (!out) {
         text_add(text, "All replicas (");
-        replica_names_text(ctx, all, text);
+        append_replica_names(ctx, all, text);
         text_add(text, ") had been in sync since %s.", short_at(latest_ns).text);
         return;
     }
     text_add(text, "Of the replicas ");
-    replica_names_text(ctx, all, text);
+    append_replica_names(ctx, all, text);
     text_add(text, change->isr ? ", only " : ", none");
-    replica_names_text(ctx, change->isr, text);
+    append_replica_names(ctx, change->isr, text);
     text_add(text, " %s in sync.", was_or_were(change->isr));
-    out_of_sync_replicas_text(ctx, change, text);
+    append_out_of_sync_replicas(ctx, change, text);
 }
 
 /* ---- a partition without a leader ---- */
@@ -228,27 +232,27 @@ static uint16_t replicas_down_at(const struct outage_context *ctx, uint64_t at_n
 /* Returns true if the controller moved the partition to another broker because its leader was
  * shutting down. */
 static bool was_handed_over_on_shutdown(const struct explain *explain,
-                                        const struct partition_episode *episode)
+                                        const struct partition_episode *failover)
 {
     const struct isr_history *isr = explain->watch->brokers.isr;
     const struct isr_change *first = NULL;
     for (const struct isr_change *change =
-             isr_at(isr, episode->partition, min_u64(episode->end_ns, NS_MAX));
-         change && change->at_ns >= episode->begin_ns; change = isr_before(isr, change))
-        first = change->agreed != episode->lost ? change : first;
+             isr_at(isr, failover->partition, min_u64(failover->end_ns, NS_MAX));
+         change && change->at_ns >= failover->begin_ns; change = isr_before(isr, change))
+        first = change->agreed != failover->lost ? change : first;
     return first && first->agreed && first->reason == METADATA_SHUTDOWN;
 }
 
-/* Describes how many of its partitions a broker handed over after SIGTERM. */
-static void shutdown_text(const struct outage_context *ctx, struct text *text)
+/* Appends how many of its partitions a broker handed over after SIGTERM. */
+static void append_shutdown_handover(const struct outage_context *ctx, struct text *text)
 {
     const struct explain *explain = ctx->explain;
-    const struct partition_episode *episode = ctx->outage->episode, *all;
+    const struct partition_episode *failover = ctx->outage->episode, *all;
     const struct deed *stop =
-        fault_that_ended_process(explain->cluster, episode->lost, episode->begin_ns);
+        fault_that_ended_process(explain->cluster, failover->lost, failover->begin_ns);
     uint32_t count = measures_partitions(explain->run->measures, &all), led = 0, moved = 0;
     for (uint32_t i = 0; i < count; i++) {
-        if (all[i].lost != episode->lost || all[i].cause == PARTITION_LOST_START ||
+        if (all[i].lost != failover->lost || all[i].cause == PARTITION_LOST_START ||
             fault_that_ended_process(explain->cluster, all[i].lost, all[i].begin_ns) != stop)
             continue;
         led++;
@@ -261,21 +265,23 @@ static void shutdown_text(const struct outage_context *ctx, struct text *text)
                  led);
     else
         text_add(text, "got SIGTERM but could not hand over any partition");
-    if (was_handed_over_on_shutdown(explain, episode) || !ctx->before)
+    if (was_handed_over_on_shutdown(explain, failover) || !ctx->before)
         return;
-    uint16_t others = ctx->before->isr & (uint16_t)~metadata_bit(&explain->page.scenario->layout,
-                                                                 episode->partition, episode->lost);
-    struct short_text name = partition_name(explain->page.scenario, episode->partition);
+    uint16_t others =
+        ctx->before->isr & (uint16_t)~metadata_bit(&explain->page.scenario->layout,
+                                                   failover->partition, failover->lost);
+    struct short_text name = partition_name(explain->page.scenario, failover->partition);
     if (!others && ctx->topic->replication_factor == 1)
         text_add(text, ". %s has no other replica (replication factor 1)", name.text);
     else if (!others)
         text_add(text, ". No other replica of %s was in sync", name.text);
-    else if (!(others & ~replicas_down_at(ctx, episode->begin_ns)))
+    else if (!(others & ~replicas_down_at(ctx, failover->begin_ns)))
         text_add(text, ". The other in-sync replicas of %s were down or shutting down", name.text);
 }
 
-/* Adds what happened to the leader. The caller has already added the leader's name. */
-static void leader_failure_text(const struct outage_context *ctx, struct text *text)
+/* Appends why the broker stopped leading, such as "crashed" or "gave leadership back to the
+ * preferred replica". The caller has already appended the broker's name. */
+static void append_why_leadership_ended(const struct outage_context *ctx, struct text *text)
 {
     static const char *const words[PARTITION_CAUSE_COUNT] = {
         [PARTITION_LOST_START] = "had no leader yet",
@@ -290,29 +296,30 @@ static void leader_failure_text(const struct outage_context *ctx, struct text *t
         [PARTITION_LOST_UNPLANNED] = "stepped down",
     };
     const struct cluster_state *cluster = ctx->explain->cluster;
-    const struct partition_episode *episode = ctx->outage->episode;
-    const struct fault_query pause = {
-        .during = timespan_at(episode->begin_ns), .node = episode->lost, .effects = EFFECT(PAUSES)};
-    if (episode->cause == PARTITION_LOST_STOP)
-        shutdown_text(ctx, text);
-    else if (episode->cause == PARTITION_LOST_CRASH)
-        text_add(text, "%s", ending_words(ending_of_broker(cluster, episode))->past);
-    else if (episode->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
+    const struct partition_episode *failover = ctx->outage->episode;
+    const struct fault_query pause = {.during = timespan_at(failover->begin_ns),
+                                      .node = failover->lost,
+                                      .effects = EFFECT(PAUSES)};
+    if (failover->cause == PARTITION_LOST_STOP)
+        append_shutdown_handover(ctx, text);
+    else if (failover->cause == PARTITION_LOST_CRASH)
+        text_add(text, "%s", ending_words(ending_of_broker(cluster, failover))->past);
+    else if (failover->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
         text_add(text, "was paused");
-    else if (episode->outcome == PARTITION_KEPT)
+    else if (failover->outcome == PARTITION_KEPT)
         text_add(text, "was re-elected while it was still the leader");
     else
-        text_add(text, "%s", words[episode->cause]);
+        text_add(text, "%s", words[failover->cause]);
 }
 
-/* Adds a sentence, and returns true, if the partition stayed leaderless because there was no
+/* Appends a sentence and returns true if the partition stayed leaderless because there was no
  * controller. */
-bool no_controller_text(const struct explain *explain, const struct partition_episode *episode,
+bool no_controller_text(const struct explain *explain, const struct partition_episode *failover,
                         struct text *text)
 {
     const struct episode *last = &explain->page.episodes[explain->page.episode_count - 1];
-    bool decided = episode->decided_ns != UINT64_MAX && episode->decided_ns >= episode->begin_ns;
-    if (episode->outcome != PARTITION_OPEN || decided || last->outcome != OUTCOME_OPEN ||
+    bool decided = failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
+    if (failover->outcome != PARTITION_OPEN || decided || last->outcome != OUTCOME_OPEN ||
         !has_controller(explain->run))
         return false;
     text_add(
@@ -325,42 +332,43 @@ bool no_controller_text(const struct explain *explain, const struct partition_ep
 static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
-    const struct partition_episode *episode = ctx->outage->episode;
+    const struct partition_episode *failover = ctx->outage->episode;
     const struct isr_change *change = ctx->before, *before = change;
-    struct text *text = lines_add(lines, episode->lost ? "lost" : "at first");
-    if (!episode->lost) {
+    struct text *text = lines_add(lines, failover->lost ? "lost" : "at first");
+    if (!failover->lost) {
         text_add(text, "The partition never had a leader.");
         return;
     }
-    while (before && before->leader != episode->lost)
+    while (before && before->leader != failover->lost)
         before = isr_before(ctx->isr, before);
-    for (; before && before->leader == episode->lost; before = isr_before(ctx->isr, before))
+    for (; before && before->leader == failover->lost; before = isr_before(ctx->isr, before))
         change = before;
     if (change)
-        text_add(text, "%s had been the leader since %s. ", name_of(explain, episode->lost),
+        text_add(text, "%s had been the leader since %s. ", name_of(explain, failover->lost),
                  short_at(change->at_ns).text);
-    text_add(text, "At %s %s ", short_at(episode->begin_ns).text, name_of(explain, episode->lost));
-    leader_failure_text(ctx, text);
+    text_add(text, "At %s %s ", short_at(failover->begin_ns).text,
+             name_of(explain, failover->lost));
+    append_why_leadership_ended(ctx, text);
     text_add(text, ".");
-    uint64_t seen_ns = partition_cause_is_fault(episode->cause) && episode->elected_ns < NS_MAX
-                           ? episode->elected_ns
-                           : episode->begin_ns;
-    struct node_fault fault = fault_delaying_exchange(
-        explain,
-        heartbeat_exchange(episode->lost, controller_that_fenced(ctx, episode->lost, seen_ns),
-                           timespan_at(episode->begin_ns)));
-    if (episode->cause == PARTITION_LOST_CRASH || episode->cause == PARTITION_LOST_STOP)
-        fault = (struct node_fault){
-            .deed = fault_that_ended_process(explain->cluster, episode->lost, episode->begin_ns),
-            .query = {.node = episode->lost}};
-    if (fault.deed && episode->cause == PARTITION_LOST_CRASH) {
-        ctx->last_named = fault.deed;
-        cite_fault_line(explain, fault.deed, text);
+    uint64_t seen_ns = partition_cause_is_fault(failover->cause) && failover->elected_ns < NS_MAX
+                           ? failover->elected_ns
+                           : failover->begin_ns;
+    struct blamed_fault blamed = fault_delaying_messages(
+        explain, select_broker_heartbeats(failover->lost,
+                                          controller_that_fenced(ctx, failover->lost, seen_ns),
+                                          timespan_at(failover->begin_ns)));
+    if (failover->cause == PARTITION_LOST_CRASH || failover->cause == PARTITION_LOST_STOP)
+        blamed = (struct blamed_fault){
+            .fault = fault_that_ended_process(explain->cluster, failover->lost, failover->begin_ns),
+            .query = {.node = failover->lost}};
+    if (blamed.fault && failover->cause == PARTITION_LOST_CRASH) {
+        ctx->last_named = blamed.fault;
+        cite_fault_line(explain, blamed.fault, text);
     }
-    blame_fault_once(ctx, fault, text);
+    blame_fault_once(ctx, blamed, text);
     if (partition_failover_exceeds_outage(ctx->outage))
         text_add(text, " %s kept working as leader until at least %s.",
-                 name_of(explain, episode->lost),
+                 name_of(explain, failover->lost),
                  short_at(ctx->outage->to_ns - ctx->outage->length_ns).text);
 }
 
@@ -378,8 +386,8 @@ static const struct fencing *fencing_of_lost_leader(const struct outage_context 
 
 /* Adds a hint to check the controller, if the controller fenced all other brokers at once although
  * they were running. */
-static void all_fenced_text(const struct explain *explain, const struct fencing *fencing,
-                            struct text *text)
+static void append_hint_if_all_fenced(const struct explain *explain, const struct fencing *fencing,
+                                      struct text *text)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
     uint64_t near_ns = explain->page.scenario->elector_options.heartbeat_ns;
@@ -417,7 +425,7 @@ static void add_session_expiry_line(const struct outage_context *ctx, const stru
         text_add(text,
                  "%s became the controller at %s, which restarted every broker's session timeout.",
                  controller, short_at(fencing->controller_elected_ns).text);
-    missing_heartbeat_text(ctx, fencing->broker, fencing->at_ns, text);
+    append_why_heartbeat_was_missing(ctx, fencing->broker, fencing->at_ns, text);
     const struct elector_options *options = &explain->page.scenario->elector_options;
     text_add(text, " A broker session expires after %s (%s)",
              short_duration(options->timeout_ns).text,
@@ -432,7 +440,7 @@ static void add_session_expiry_line(const struct outage_context *ctx, const stru
                  " %s had restarted at %s, but a broker cannot register until its old session has "
                  "expired.",
                  broker, short_at(fencing->started_ns).text);
-    all_fenced_text(explain, fencing, text);
+    append_hint_if_all_fenced(explain, fencing, text);
 }
 
 /* Returns the metadata change that left the partition without a leader after the fencing, or
@@ -463,8 +471,8 @@ static const struct record *first_replica_start(const struct outage_context *ctx
 
 /* Adds a sentence and returns true if the partition has several replicas and all were down at
  * `at_ns`. */
-static bool all_replicas_down_text(const struct outage_context *ctx, uint64_t at_ns,
-                                   struct text *text)
+static bool append_all_replicas_down(const struct outage_context *ctx, uint64_t at_ns,
+                                     struct text *text)
 {
     uint16_t all = metadata_all(&ctx->explain->page.scenario->layout, ctx->outage->partition);
     if (metadata_count(all) == 1 || replicas_down_at(ctx, at_ns) != all)
@@ -472,7 +480,7 @@ static bool all_replicas_down_text(const struct outage_context *ctx, uint64_t at
     const struct record *back = first_replica_start(ctx, at_ns);
     if (!back) {
         text_add(text, " All replicas were down: ");
-        replica_names_text(ctx, all, text);
+        append_replica_names(ctx, all, text);
         text_add(text, ".");
         return true;
     }
@@ -496,12 +504,12 @@ static void add_no_successor_line(const struct outage_context *ctx, const struct
     uint16_t may = after->isr | after->elr;
     struct text *text = lines_add(lines, "nobody");
     text_add(text, "No replica could take over.");
-    if (all_replicas_down_text(ctx, after->at_ns, text))
+    if (append_all_replicas_down(ctx, after->at_ns, text))
         return;
     if (may) {
         bool itself = may == metadata_bit(layout, ctx->outage->partition, fencing->broker);
         text_add(text, " Only ");
-        replica_names_text(ctx, may, text);
+        append_replica_names(ctx, may, text);
         text_add(text, "%s %s in the ISR%s%s.", itself ? " itself" : "", was_or_were(may),
                  after->elr ? " or among the eligible leader replicas (ELR)" : "",
                  itself ? "" : ", but had no broker session");
@@ -519,26 +527,27 @@ static void add_no_successor_line(const struct outage_context *ctx, const struct
 static void add_outage_end_line(const struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
-    const struct partition_episode *episode = ctx->outage->episode;
+    const struct partition_episode *failover = ctx->outage->episode;
     struct text *text = lines_add(lines, "ended");
-    const char *leader = name_of(explain, episode->leader);
-    if (episode->outcome == PARTITION_OPEN) {
+    const char *leader = name_of(explain, failover->leader);
+    if (failover->outcome == PARTITION_OPEN) {
         bool decided =
-            episode->decided_ns != UINT64_MAX && episode->decided_ns >= episode->begin_ns;
+            failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
         text_add(text, "The outage lasted until the end of the run.");
-        if (!no_controller_text(explain, episode, text) && !decided && !fencing_of_lost_leader(ctx))
-            text_add(text, has_controller(explain->run) && partition_cause_is_fault(episode->cause)
+        if (!no_controller_text(explain, failover, text) && !decided &&
+            !fencing_of_lost_leader(ctx))
+            text_add(text, has_controller(explain->run) && partition_cause_is_fault(failover->cause)
                                ? " The controller had not yet fenced the old leader."
                                : " No new leader was chosen.");
         return;
     }
-    if (episode->outcome == PARTITION_RESUMED) {
+    if (failover->outcome == PARTITION_RESUMED) {
         text_add(text, "%s resumed as leader before a replacement was chosen.", leader);
         return;
     }
-    const struct isr_change *is = isr_at(ctx->isr, ctx->outage->partition, episode->end_ns);
+    const struct isr_change *is = isr_at(ctx->isr, ctx->outage->partition, failover->end_ns);
     const struct isr_change *elected = is;
-    for (; is && is->agreed == episode->leader; is = isr_before(ctx->isr, is))
+    for (; is && is->agreed == failover->leader; is = isr_before(ctx->isr, is))
         elected = is->metadata ? is : elected;
     if (!elected)
         return;
@@ -548,9 +557,9 @@ static void add_outage_end_line(const struct outage_context *ctx, struct lines *
     else if (elected->reason == METADATA_UNFENCED)
         text_add(text, ", as soon as it was back");
     text_add(text, ".");
-    if (episode->end_ns > elected->at_ns + NS_PER_MS)
+    if (failover->end_ns > elected->at_ns + NS_PER_MS)
         text_add(text, " %s took over at %s, when it received the metadata update.", leader,
-                 short_at(episode->end_ns).text);
+                 short_at(failover->end_ns).text);
 }
 
 /* ---- a leader, but no acknowledgements ---- */
@@ -583,8 +592,8 @@ static bool leader_or_min_isr_differs(const struct outage_context *ctx, const st
 }
 
 /* Describes when and why the replica left the ISR, if it had left by `to_ns`. */
-static void left_isr_text(const struct outage_context *ctx, uint32_t position, uint64_t to_ns,
-                          struct text *text)
+static void append_when_replica_left_isr(const struct outage_context *ctx, uint32_t position,
+                                         uint64_t to_ns, struct text *text)
 {
     const struct isr_change *change = isr_at(ctx->isr, ctx->outage->partition, to_ns);
     if (!change || change->isr & metadata_at(position))
@@ -593,75 +602,77 @@ static void left_isr_text(const struct outage_context *ctx, uint32_t position, u
     text_add(text, " %s left the ISR at %s because ",
              name_of(ctx->explain, broker_at_position(ctx, position)),
              short_at(change->at_ns).text);
-    isr_exit_reason_text(ctx, change, text);
+    append_why_replica_left_isr(ctx, change, text);
     text_add(text, ".");
 }
 
-/* A part of an outage, with the reason why nothing was acknowledged during it. */
-struct outage_stretch {
+/* A period within a partition outage, and the reason why no write was acknowledged during it. */
+struct stall_period {
     uint64_t from_ns, to_ns;
     const struct isr_change *change; /* the partition's state at from_ns */
     uint32_t leader;                 /* 0 if there was no leader */
     struct delivery delivery;        /* where records were stuck longest */
     uint64_t length_ns;              /* how long they were stuck there */
     bool too_few;                    /* the ISR was below its minimum size */
-    struct node_fault fault;
+    struct blamed_fault blamed;
     const char *leader_state; /* describes the fault if it is on the leader itself; else NULL */
 };
 
-static struct exchange replica_fetch_exchange(const struct outage_context *ctx,
-                                              const struct outage_stretch *stretch,
-                                              uint32_t position)
+/* Returns a filter for the replication messages between the leader and the follower at `position`
+ * in the replica list, while the Kafka record was stuck. */
+static struct message_filter select_follower_messages(const struct outage_context *ctx,
+                                                      const struct stall_period *period,
+                                                      uint32_t position)
 {
-    return replication_exchange(broker_at_position(ctx, position), stretch->leader,
-                                timespan(stretch->delivery.from_ns, stretch->delivery.to_ns));
+    return select_replication_messages(broker_at_position(ctx, position), period->leader,
+                                       timespan(period->delivery.from_ns, period->delivery.to_ns));
 }
 
 /* Returns the fault that most likely delayed the messages that the stuck Kafka record was waiting
  * for. */
-static struct node_fault fault_delaying_stuck_record(const struct outage_context *ctx,
-                                                     const struct outage_stretch *stretch)
+static struct blamed_fault fault_delaying_stuck_record(const struct outage_context *ctx,
+                                                       const struct stall_period *period)
 {
     const struct explain *explain = ctx->explain;
-    const struct delivery *stuck = &stretch->delivery;
-    struct node_fault fault = {0};
-    struct exchange exchange = {
+    const struct delivery *stuck = &period->delivery;
+    struct blamed_fault blamed = {0};
+    struct message_filter messages = {
         .node = stuck->broker,
         .there = stuck->stage == DELIVERY_REPLIED ? RAFT_MSG_BIT(PRODUCE_REPLY) : 0,
         .back = stuck->stage == DELIVERY_SENT ? RAFT_MSG_BIT(PRODUCE) : 0,
         .from_ns = min_u64(stuck->from_ns, stuck->sent_ns),
         .to_ns = stuck->to_ns};
     if (stuck->broker)
-        fault = fault_delaying_client(explain, stuck->client, exchange);
+        blamed = fault_delaying_client(explain, stuck->client, messages);
     if (stuck->follower)
-        fault = likelier_fault(
-            fault, fault_delaying_exchange(
-                       explain, replication_exchange(stuck->follower, stuck->broker,
-                                                     timespan(stuck->from_ns, stuck->to_ns))));
-    if (stuck->broker == stretch->leader) {
+        blamed = likelier_fault(
+            blamed, fault_delaying_messages(explain, select_replication_messages(
+                                                         stuck->follower, stuck->broker,
+                                                         timespan(stuck->from_ns, stuck->to_ns))));
+    if (stuck->broker == period->leader) {
         for (uint16_t set = stuck->behind; set; set &= (uint16_t)(set - 1))
-            fault = likelier_fault(
-                fault,
-                fault_delaying_exchange(
-                    explain, replica_fetch_exchange(ctx, stretch, (uint32_t)__builtin_ctz(set))));
+            blamed = likelier_fault(
+                blamed,
+                fault_delaying_messages(
+                    explain, select_follower_messages(ctx, period, (uint32_t)__builtin_ctz(set))));
     } else if (stuck->stage == DELIVERY_UNSENT || stuck->stage == DELIVERY_REFUSED) {
-        exchange = (struct exchange){
+        messages = (struct message_filter){
             0,           0, RAFT_MSG_BIT(METADATA_REPLY), RAFT_MSG_BIT(METADATA), stuck->from_ns,
             stuck->to_ns};
-        while ((exchange.node = raft_set_next(&explain->page.scenario->brokers, exchange.node)))
-            fault = likelier_fault(fault, fault_delaying_client(explain, stuck->client, exchange));
+        while ((messages.node = raft_set_next(&explain->page.scenario->brokers, messages.node)))
+            blamed =
+                likelier_fault(blamed, fault_delaying_client(explain, stuck->client, messages));
     }
-    return fault;
+    return blamed;
 }
 
 /* Returns a phrase for how a fault on the leader delayed its work, such as "it was paused". Returns
  * NULL if the fault does not explain the delay. */
-static const char *leader_fault_phrase(const struct outage_stretch *stretch,
-                                       const struct deed *fault)
+static const char *leader_fault_phrase(const struct stall_period *period, const struct deed *fault)
 {
-    bool is_blocked = !stretch->change->leader;
+    bool is_blocked = !period->change->leader;
     if (action_does(fault->action, EFFECT(SLOWS_STEPS)) &&
-        stretch->delivery.stage != DELIVERY_REPLIED)
+        period->delivery.stage != DELIVERY_REPLIED)
         return "it was slow";
     if (is_blocked && action_does(fault->action, EFFECT(PAUSES)))
         return "it was paused";
@@ -672,46 +683,46 @@ static const char *leader_fault_phrase(const struct outage_stretch *stretch,
 
 /* Works out why the partition acknowledged no writes in this period, and which fault is to
  * blame. */
-static struct outage_stretch find_stall_reason(const struct outage_context *ctx, uint64_t from_ns,
-                                               uint64_t to_ns)
+static struct stall_period find_stall_reason(const struct outage_context *ctx, uint64_t from_ns,
+                                             uint64_t to_ns)
 {
     uint32_t partition = ctx->outage->partition;
-    struct outage_stretch stretch = {.from_ns = from_ns,
-                                     .to_ns = to_ns,
-                                     .change = isr_at(ctx->isr, partition, from_ns),
-                                     .length_ns = to_ns - from_ns};
-    stretch.leader = stretch.change ? acting_leader(ctx, stretch.change) : 0;
-    if (!stretch.leader)
-        return stretch;
-    stretch.delivery = longest_delivery_stage(&ctx->explain->watch->brokers.deliveries, partition,
-                                              from_ns, to_ns, &stretch.length_ns);
-    const struct delivery *stuck = &stretch.delivery;
-    stretch.too_few = stuck->broker == stretch.leader && is_under_min_isr(ctx, stretch.change) &&
-                      ctx->explain->page.scenario->clients[stuck->client - 1].acks == ACKS_ALL &&
-                      (stuck->stage == DELIVERY_REFUSED || stuck->stage == DELIVERY_RECEIVED ||
-                       stuck->stage == DELIVERY_QUEUED);
-    if (stretch.too_few || !stuck->stage) {
-        stretch.length_ns = to_ns - from_ns;
-        return stretch;
+    struct stall_period period = {.from_ns = from_ns,
+                                  .to_ns = to_ns,
+                                  .change = isr_at(ctx->isr, partition, from_ns),
+                                  .length_ns = to_ns - from_ns};
+    period.leader = period.change ? acting_leader(ctx, period.change) : 0;
+    if (!period.leader)
+        return period;
+    period.delivery = find_where_records_stuck_longest(
+        &ctx->explain->watch->brokers.deliveries, partition, from_ns, to_ns, &period.length_ns);
+    const struct delivery *stuck = &period.delivery;
+    period.too_few = stuck->broker == period.leader && is_under_min_isr(ctx, period.change) &&
+                     ctx->explain->page.scenario->clients[stuck->client - 1].acks == ACKS_ALL &&
+                     (stuck->stage == DELIVERY_REFUSED || stuck->stage == DELIVERY_RECEIVED ||
+                      stuck->stage == DELIVERY_QUEUED);
+    if (period.too_few || !stuck->stage) {
+        period.length_ns = to_ns - from_ns;
+        return period;
     }
-    stretch.fault = fault_delaying_stuck_record(ctx, &stretch);
-    struct node_fault own = fault_delaying_exchange(
-        ctx->explain,
-        (struct exchange){.node = stuck->broker, .from_ns = stuck->from_ns, .to_ns = stuck->to_ns});
-    if (!own.deed || own.weight <= stretch.fault.weight)
-        return stretch;
-    if (stuck->broker == stretch.leader)
-        stretch.leader_state = leader_fault_phrase(&stretch, own.deed);
-    bool is_on_disk = action_does(own.deed->action, EFFECTS_DELAYING_WRITES);
-    if (stretch.leader_state ||
-        (is_on_disk ? stuck->stage == DELIVERY_STORING : stuck->broker != stretch.leader))
-        stretch.fault = own;
-    return stretch;
+    period.blamed = fault_delaying_stuck_record(ctx, &period);
+    struct blamed_fault own = fault_delaying_messages(
+        ctx->explain, (struct message_filter){
+                          .node = stuck->broker, .from_ns = stuck->from_ns, .to_ns = stuck->to_ns});
+    if (!own.fault || own.weight <= period.blamed.weight)
+        return period;
+    if (stuck->broker == period.leader)
+        period.leader_state = leader_fault_phrase(&period, own.fault);
+    bool is_on_disk = action_does(own.fault->action, EFFECTS_DELAYING_WRITES);
+    if (period.leader_state ||
+        (is_on_disk ? stuck->stage == DELIVERY_STORING : stuck->broker != period.leader))
+        period.blamed = own;
+    return period;
 }
 
 /* Adds a clause saying that the producer was still using a broker that is not the leader. */
-static void stale_leader_text(const struct explain *explain, const struct delivery *stuck,
-                              struct text *text)
+static void append_client_on_stale_leader(const struct explain *explain,
+                                          const struct delivery *stuck, struct text *text)
 {
     uint64_t timeout_ns = explain->page.scenario->clients[stuck->client - 1].timeout_ns;
     if (stuck->stage != DELIVERY_REFUSED && stuck->sent_ns <= stuck->from_ns &&
@@ -726,9 +737,9 @@ static void stale_leader_text(const struct explain *explain, const struct delive
 
 /* Gives the reason for a write stall, as in "n1 was the leader, but it could not store records." If
  * that reason covers less than 90 % of `whole_ns`, also says how long it applied. */
-static void write_stall_reason_text(const struct outage_context *ctx,
-                                    const struct outage_stretch *stretch, uint64_t whole_ns,
-                                    struct text *text)
+static void append_write_stall_reason(const struct outage_context *ctx,
+                                      const struct stall_period *period, uint64_t whole_ns,
+                                      struct text *text)
 {
     static const char *const words[] = {
         [DELIVERY_NONE] = "no record was acknowledged",
@@ -742,26 +753,26 @@ static void write_stall_reason_text(const struct outage_context *ctx,
         [DELIVERY_REFUSED] = "it had rejected the producer's last request",
     };
     const struct explain *explain = ctx->explain;
-    const struct delivery *stuck = &stretch->delivery;
-    if (stretch->leader && ctx->outage->alike)
-        text_add(text, "%s was the leader of %s, but ", name_of(explain, stretch->leader),
+    const struct delivery *stuck = &period->delivery;
+    if (period->leader && ctx->outage->alike)
+        text_add(text, "%s was the leader of %s, but ", name_of(explain, period->leader),
                  partition_name(explain->page.scenario, ctx->outage->partition).text);
-    else if (stretch->leader)
-        text_add(text, "%s was the leader, but ", name_of(explain, stretch->leader));
-    if (stretch->length_ns < whole_ns - whole_ns / 10)
-        text_add(text, "for %s of that time ", short_span(stretch->length_ns).text);
-    if (!stretch->leader) {
+    else if (period->leader)
+        text_add(text, "%s was the leader, but ", name_of(explain, period->leader));
+    if (period->length_ns < whole_ns - whole_ns / 10)
+        text_add(text, "for %s of that time ", short_span(period->length_ns).text);
+    if (!period->leader) {
         text_add(text, "there was no leader");
-    } else if (stretch->too_few) {
+    } else if (period->too_few) {
         text_add(text, "only ");
-        replica_names_text(ctx, stretch->change->isr, text);
-        text_add(text, " %s in the ISR, and %s is %u", was_or_were(stretch->change->isr),
+        append_replica_names(ctx, period->change->isr, text);
+        text_add(text, " %s in the ISR, and %s is %u", was_or_were(period->change->isr),
                  setting_name(explain, "min.insync.replicas", "min_insync_replicas"),
                  ctx->topic->min_insync);
-    } else if (stretch->leader_state) {
-        text_add(text, "%s", stretch->leader_state);
-    } else if (stuck->broker && stuck->broker != stretch->leader) {
-        stale_leader_text(explain, stuck, text);
+    } else if (period->leader_state) {
+        text_add(text, "%s", period->leader_state);
+    } else if (stuck->broker && stuck->broker != period->leader) {
+        append_client_on_stale_leader(explain, stuck, text);
     } else if (stuck->stage == DELIVERY_QUEUED) {
         text_add(text, "the producer's connection to it was held up by %s",
                  partition_name(explain->page.scenario, stuck->ahead).text);
@@ -769,8 +780,8 @@ static void write_stall_reason_text(const struct outage_context *ctx,
             text_add(text, ", which waited for %s", name_of(explain, stuck->follower));
     } else if (stuck->behind) {
         text_add(text, "it waited for ");
-        replica_names_text(ctx, stuck->behind, text);
-        if (stuck->behind & ~stretch->change->isr)
+        append_replica_names(ctx, stuck->behind, text);
+        if (stuck->behind & ~period->change->isr)
             text_add(text, ", which it counted as in sync");
         else
             text_add(text, ", which %s still in the ISR", was_or_were(stuck->behind));
@@ -781,49 +792,50 @@ static void write_stall_reason_text(const struct outage_context *ctx,
 }
 
 /* Returns a bit mask of the followers that the leader was waiting for during this stall. */
-static uint16_t awaited_followers(const struct outage_stretch *stretch)
+static uint16_t awaited_followers(const struct stall_period *period)
 {
-    return stretch->delivery.broker == stretch->leader && !stretch->leader_state
-               ? stretch->delivery.behind
+    return period->delivery.broker == period->leader && !period->leader_state
+               ? period->delivery.behind
                : 0;
 }
 
-/* Describes the longest message delay between the leader and the followers that it waited for. */
-static void fetch_delay_text(const struct outage_context *ctx, const struct outage_stretch *stretch,
-                             struct text *text)
+/* Appends a sentence on the longest message delay between the leader and the followers that it
+ * waited for. */
+static void append_longest_replication_delay(const struct outage_context *ctx,
+                                             const struct stall_period *period, struct text *text)
 {
     const struct message_wait *longest = NULL;
-    for (uint16_t set = awaited_followers(stretch); set; set &= (uint16_t)(set - 1))
+    for (uint16_t set = awaited_followers(period); set; set &= (uint16_t)(set - 1))
         longest = longer_wait(
-            longest, find_delay_in_exchange(
+            longest, find_worst_message_delay(
                          &ctx->explain->watch->waits,
-                         replica_fetch_exchange(ctx, stretch, (uint32_t)__builtin_ctz(set))));
+                         select_follower_messages(ctx, period, (uint32_t)__builtin_ctz(set))));
     delayed_message_text(ctx->explain, longest, text);
 }
 
 /* If records were waiting for the leader's disk, explains why the controller did not react. */
-static void hung_disk_text(const struct outage_context *ctx, const struct outage_stretch *stretch,
-                           struct text *text)
+static void explain_unnoticed_hung_disk(const struct outage_context *ctx,
+                                        const struct stall_period *period, struct text *text)
 {
-    if (stretch->delivery.stage == DELIVERY_STORING &&
-        stretch->delivery.broker == stretch->change->leader)
+    if (period->delivery.stage == DELIVERY_STORING &&
+        period->delivery.broker == period->change->leader)
         text_add(text,
                  " The controller did not notice the problem, because broker heartbeats do not use "
                  "the data "
                  "disk. The controller will not elect another replica until %s is stopped.",
-                 name_of(ctx->explain, stretch->leader));
+                 name_of(ctx->explain, period->leader));
 }
 
-/* Adds a sentence if the producer's metadata request for the new leader also timed out, which cost
- * it a second timeout. */
-static void failed_lookup_text(const struct outage_context *ctx,
-                               const struct outage_stretch *stretch, struct text *text)
+/* Appends a sentence if the producer's metadata request for the new leader also timed out, which
+ * cost the producer a second timeout. */
+static void append_metadata_request_timeout(const struct outage_context *ctx,
+                                            const struct stall_period *period, struct text *text)
 {
     const struct explain *explain = ctx->explain;
-    const struct delivery *stuck = &stretch->delivery;
-    const struct leader_lookup *lookup =
-        find_timed_out_lookup(&explain->watch->brokers.deliveries, stuck);
-    if (!lookup || stuck->broker == stretch->leader)
+    const struct delivery *stuck = &period->delivery;
+    const struct metadata_request *lookup =
+        find_timed_out_metadata_request(&explain->watch->brokers.deliveries, stuck);
+    if (!lookup || stuck->broker == period->leader)
         return;
     text_add(text,
              " The producer looks up the leader after a request fails or times out. At %s it asked "
@@ -833,19 +845,20 @@ static void failed_lookup_text(const struct outage_context *ctx,
              setting_name(explain, "request.timeout.ms", "produce.timeout"));
 }
 
-/* Names one other partition that stalled only as a side effect: its records were queued behind
- * other partitions' records for most of this period. */
-static void indirectly_stalled_text(const struct outage_context *ctx,
-                                    const struct outage_stretch *stretch, struct text *text)
+/* Appends a sentence about one more partition, if any, that stalled only as a side effect. For most
+ * of this period, that partition's records were waiting for space in the producer's buffer or for a
+ * shared connection. */
+static void append_side_effect_stall(const struct outage_context *ctx,
+                                     const struct stall_period *period, struct text *text)
 {
     const struct scenario *scenario = ctx->explain->page.scenario;
     const struct deliveries *all = &ctx->explain->watch->brokers.deliveries;
     for (size_t i = 0; ctx->outage->alike && i < all->count; i++) {
         const struct delivery *one = &all->items[i];
         if ((one->stage != DELIVERY_QUEUED && one->stage != DELIVERY_BLOCKED) ||
-            one->stage == stretch->delivery.stage || one->partition == ctx->outage->partition ||
-            min_u64(one->to_ns, stretch->to_ns) <=
-                max_u64(one->from_ns, stretch->from_ns) + (stretch->to_ns - stretch->from_ns) / 2)
+            one->stage == period->delivery.stage || one->partition == ctx->outage->partition ||
+            min_u64(one->to_ns, period->to_ns) <=
+                max_u64(one->from_ns, period->from_ns) + (period->to_ns - period->from_ns) / 2)
             continue;
         text_add(text, " Meanwhile %s waited ", partition_name(scenario, one->partition).text);
         if (one->stage == DELIVERY_BLOCKED)
@@ -858,42 +871,44 @@ static void indirectly_stalled_text(const struct outage_context *ctx,
     }
 }
 
-static void add_stall_period_line(struct outage_context *ctx, const struct outage_stretch *stretch,
+static void add_stall_period_line(struct outage_context *ctx, const struct stall_period *period,
                                   struct lines *lines)
 {
-    struct text *text = lines_add(lines, short_at(stretch->from_ns).text);
-    text_add(text, "For %s, ", short_span(stretch->to_ns - stretch->from_ns).text);
-    write_stall_reason_text(ctx, stretch, stretch->to_ns - stretch->from_ns, text);
-    failed_lookup_text(ctx, stretch, text);
+    struct text *text = lines_add(lines, short_at(period->from_ns).text);
+    text_add(text, "For %s, ", short_span(period->to_ns - period->from_ns).text);
+    append_write_stall_reason(ctx, period, period->to_ns - period->from_ns, text);
+    append_metadata_request_timeout(ctx, period, text);
     if (is_brief(ctx->explain))
         return;
-    if (stretch->too_few)
-        out_of_sync_replicas_text(ctx, stretch->change, text);
-    else if (!awaited_followers(stretch))
-        blame_fault_once(ctx, stretch->fault, text);
-    hung_disk_text(ctx, stretch, text);
-    fetch_delay_text(ctx, stretch, text);
-    for (uint16_t set = awaited_followers(stretch); set; set &= (uint16_t)(set - 1)) {
+    if (period->too_few)
+        append_out_of_sync_replicas(ctx, period->change, text);
+    else if (!awaited_followers(period))
+        blame_fault_once(ctx, period->blamed, text);
+    explain_unnoticed_hung_disk(ctx, period, text);
+    append_longest_replication_delay(ctx, period, text);
+    for (uint16_t set = awaited_followers(period); set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         blame_fault_once(
             ctx,
-            fault_delaying_exchange(ctx->explain, replica_fetch_exchange(ctx, stretch, position)),
+            fault_delaying_messages(ctx->explain, select_follower_messages(ctx, period, position)),
             text);
-        left_isr_text(ctx, position, stretch->to_ns, text);
+        append_when_replica_left_isr(ctx, position, period->to_ns, text);
     }
-    indirectly_stalled_text(ctx, stretch, text);
+    append_side_effect_stall(ctx, period, text);
 }
 
-/* Returns how long a part of the outage must be to get its own description: 5 % of the outage. */
+/* Returns how long a period within the outage must be to get its own description: 5 % of the
+ * outage. */
 static uint64_t min_described_duration_ns(const struct partition_outage *outage)
 {
     return (outage->to_ns - outage->from_ns) / 20;
 }
 
-/* Returns when the partition's records began to wait at a different delivery stage, or `to_ns` if
- * they never did. Ignores brief stages. */
-static uint64_t delivery_stage_end_ns(const struct outage_context *ctx, uint64_t from_ns,
-                                      uint64_t to_ns)
+/* Returns the first time after `from_ns` at which the partition's records got stuck at a new place,
+ * such as at a follower instead of the leader's disk. Returns `to_ns` if the place never changed.
+ * Ignores brief waits. */
+static uint64_t next_stuck_place_change_ns(const struct outage_context *ctx, uint64_t from_ns,
+                                           uint64_t to_ns)
 {
     const struct deliveries *all = &ctx->explain->watch->brokers.deliveries;
     const struct delivery *first = NULL;
@@ -921,52 +936,54 @@ static uint64_t stall_reason_end_ns(const struct outage_context *ctx, uint64_t f
     for (; last && last->at_ns > from_ns; last = isr_before(ctx->isr, last))
         if (leader_or_min_isr_differs(ctx, last, first))
             to_ns = last->at_ns;
-    return first && first->leader ? delivery_stage_end_ns(ctx, from_ns, to_ns) : to_ns;
+    return first && first->leader ? next_stuck_place_change_ns(ctx, from_ns, to_ns) : to_ns;
 }
 
-/* Returns true if two consecutive parts of an outage have the same cause and can be merged. A
- * leader whose disk hangs soon blocks completely; that is still the same cause. */
-static bool has_same_reason(const struct outage_stretch *a, const struct outage_stretch *b)
+/* Returns true if two consecutive periods of an outage have the same cause and can be merged. For
+ * example, a hung disk first delays the leader's writes and later blocks the whole leader; both
+ * periods have the same cause. */
+static bool has_same_reason(const struct stall_period *a, const struct stall_period *b)
 {
-    if (a->leader != b->leader || a->too_few != b->too_few || a->fault.deed != b->fault.deed)
+    if (a->leader != b->leader || a->too_few != b->too_few || a->blamed.fault != b->blamed.fault)
         return false;
     return b->leader_state || is_same_delivery_stage(&a->delivery, &b->delivery);
 }
 
-/* Returns the part of the outage that begins at `from_ns` and lasts until the cause changes. */
-static struct outage_stretch same_cause_period_from(const struct outage_context *ctx,
+/* Returns the period of the outage that begins at `from_ns` and lasts until the cause changes. */
+static struct stall_period stall_period_starting_at(const struct outage_context *ctx,
                                                     uint64_t from_ns)
 {
-    struct outage_stretch stretch =
-        find_stall_reason(ctx, from_ns, stall_reason_end_ns(ctx, from_ns));
-    while (stretch.to_ns < ctx->outage->to_ns) {
-        struct outage_stretch next =
-            find_stall_reason(ctx, stretch.to_ns, stall_reason_end_ns(ctx, stretch.to_ns));
-        if (!has_same_reason(&stretch, &next))
+    struct stall_period period = find_stall_reason(ctx, from_ns, stall_reason_end_ns(ctx, from_ns));
+    while (period.to_ns < ctx->outage->to_ns) {
+        struct stall_period next =
+            find_stall_reason(ctx, period.to_ns, stall_reason_end_ns(ctx, period.to_ns));
+        if (!has_same_reason(&period, &next))
             break;
-        stretch.to_ns = next.to_ns;
-        stretch.length_ns += next.length_ns;
+        period.to_ns = next.to_ns;
+        period.length_ns += next.length_ns;
     }
-    return stretch;
+    return period;
 }
 
 static void add_write_stall_lines(struct outage_context *ctx, struct lines *lines)
 {
-    for (struct outage_stretch stretch = {.to_ns = ctx->outage->from_ns};
-         stretch.to_ns < ctx->outage->to_ns;) {
-        stretch = same_cause_period_from(ctx, stretch.to_ns);
-        if (stretch.to_ns - stretch.from_ns >= min_described_duration_ns(ctx->outage))
-            add_stall_period_line(ctx, &stretch, lines);
+    for (struct stall_period period = {.to_ns = ctx->outage->from_ns};
+         period.to_ns < ctx->outage->to_ns;) {
+        period = stall_period_starting_at(ctx, period.to_ns);
+        if (period.to_ns - period.from_ns >= min_described_duration_ns(ctx->outage))
+            add_stall_period_line(ctx, &period, lines);
     }
 }
 
-static struct outage_stretch longest_stall_period(const struct outage_context *ctx)
+/* Splits the outage into periods that each have one cause, and returns the period in which records
+ * were stuck longest. */
+static struct stall_period longest_stall_period(const struct outage_context *ctx)
 {
-    struct outage_stretch longest = same_cause_period_from(ctx, ctx->outage->from_ns);
-    for (struct outage_stretch stretch = longest; stretch.to_ns < ctx->outage->to_ns;) {
-        stretch = same_cause_period_from(ctx, stretch.to_ns);
-        if (stretch.length_ns > longest.length_ns)
-            longest = stretch;
+    struct stall_period longest = stall_period_starting_at(ctx, ctx->outage->from_ns);
+    for (struct stall_period period = longest; period.to_ns < ctx->outage->to_ns;) {
+        period = stall_period_starting_at(ctx, period.to_ns);
+        if (period.length_ns > longest.length_ns)
+            longest = period;
     }
     return longest;
 }
@@ -974,8 +991,8 @@ static struct outage_stretch longest_stall_period(const struct outage_context *c
 /* ---- one outage ---- */
 
 /* Names the affected partitions, as in "orders/3 and 3 other partitions". */
-static void partition_names_text(const struct explain *explain,
-                                 const struct partition_outage *outage, struct text *text)
+static void append_partition_names(const struct explain *explain,
+                                   const struct partition_outage *outage, struct text *text)
 {
     text_add(text, "%s", partition_name(explain->page.scenario, outage->partition).text);
     if (outage->alike)
@@ -983,10 +1000,10 @@ static void partition_names_text(const struct explain *explain,
 }
 
 /* Adds a title for the outage, such as "orders/3 had no leader for 7.96 s". */
-static void outage_title_text(const struct explain *explain, const struct partition_outage *outage,
-                              struct text *text)
+static void append_outage_title(const struct explain *explain,
+                                const struct partition_outage *outage, struct text *text)
 {
-    partition_names_text(explain, outage, text);
+    append_partition_names(explain, outage, text);
     if (partition_failover_exceeds_outage(outage) && !outage->open)
         text_add(text, " got a new leader after %s",
                  short_span(outage->to_ns - outage->from_ns).text);
@@ -1026,6 +1043,8 @@ static struct outage_context outage_context_of(const struct explain *explain,
         .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
 }
 
+/* Passes a title and the explanation of each of the worst partition outages to the callback
+ * `tell`. */
 void describe_partition_outages(const struct explain *explain,
                                 void (*tell)(void *context, const char *title, struct lines *lines),
                                 void *context)
@@ -1037,7 +1056,7 @@ void describe_partition_outages(const struct explain *explain,
         struct outage_context ctx = outage_context_of(explain, outage);
         struct lines lines = {0};
         struct text title = {0};
-        outage_title_text(explain, outage, &title);
+        append_outage_title(explain, outage, &title);
         text_add(&title, " (%s to %s)", short_at(outage->from_ns).text,
                  short_at(outage->to_ns).text);
         add_partition_outage_lines(&ctx, &lines);
@@ -1047,13 +1066,14 @@ void describe_partition_outages(const struct explain *explain,
     }
 }
 
-/* Lists the few events that determined the length of a partition outage. */
+/* Adds a line, labelled with its time, for each of the few events that determined the length of a
+ * partition outage. */
 void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
                         struct lines *lines)
 {
     struct outage_context ctx = outage_context_of(explain, outage);
-    const struct partition_episode *episode = outage->episode;
-    if (!episode) {
+    const struct partition_episode *failover = outage->episode;
+    if (!failover) {
         add_write_stall_lines(&ctx, lines);
         if (lines->count == 1) /* drop a one-line timeline: it would repeat the summary */
             lines_close(lines);
@@ -1072,11 +1092,11 @@ void partition_timeline(const struct explain *explain, const struct partition_ou
                  "%s became the controller.", controller);
     struct text *text = lines_add(lines, short_at(fencing->at_ns).text);
     text_add(text, "%s fenced %s, whose session had expired.", controller, broker);
-    all_fenced_text(explain, fencing, text);
-    if (episode->outcome != PARTITION_OPEN)
-        text_add(lines_add(lines, short_at(episode->end_ns).text), "%s %s as leader of %s.",
-                 name_of(explain, episode->leader),
-                 episode->leader == episode->lost ? "resumed" : "took over",
+    append_hint_if_all_fenced(explain, fencing, text);
+    if (failover->outcome != PARTITION_OPEN)
+        text_add(lines_add(lines, short_at(failover->end_ns).text), "%s %s as leader of %s.",
+                 name_of(explain, failover->leader),
+                 failover->leader == failover->lost ? "resumed" : "took over",
                  partition_name(explain->page.scenario, outage->partition).text);
 }
 
@@ -1089,25 +1109,25 @@ bool partition_headline(const struct explain *explain, uint64_t least_ns, struct
     if (!count || outages[0].length_ns <= least_ns)
         return false;
     if (text)
-        outage_title_text(explain, &outages[0], text);
+        append_outage_title(explain, &outages[0], text);
     return true;
 }
 
 /* Summarizes the loss of a partition leader and its cause, beginning like "At 20.105 s n2 crashed.
  * orders/1 had no leader for 7.819 s." */
-static void lost_leader_summary(const struct outage_context *ctx, struct text *text)
+static void append_leader_loss_summary(const struct outage_context *ctx, struct text *text)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_outage *outage = ctx->outage;
-    const struct partition_episode *episode = outage->episode;
-    const struct fencing *fencing = episode->lost ? fencing_of_lost_leader(ctx) : NULL;
-    if (episode->lost) {
-        text_add(text, "At %s %s ", short_at(episode->begin_ns).text,
-                 name_of(explain, episode->lost));
-        leader_failure_text(ctx, text);
+    const struct partition_episode *failover = outage->episode;
+    const struct fencing *fencing = failover->lost ? fencing_of_lost_leader(ctx) : NULL;
+    if (failover->lost) {
+        text_add(text, "At %s %s ", short_at(failover->begin_ns).text,
+                 name_of(explain, failover->lost));
+        append_why_leadership_ended(ctx, text);
         text_add(text, ". ");
     }
-    partition_names_text(explain, outage, text);
+    append_partition_names(explain, outage, text);
     if (partition_failover_exceeds_outage(outage) && !outage->open)
         text_add(text, " got a new leader after %s, including %s without a working leader.",
                  short_span(outage->to_ns - outage->from_ns).text,
@@ -1115,13 +1135,13 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
     else
         text_add(text, " had no leader for %s%s.", short_span(outage->length_ns).text,
                  outage->open ? ", until the end of the run" : "");
-    no_controller_text(explain, episode, text);
+    no_controller_text(explain, failover, text);
     if (!fencing || fencing->reason != METADATA_FENCED)
         return;
     const char *timeout = setting_name(explain, "broker.session.timeout.ms", "elector.timeout");
     struct short_text length = short_duration(explain->page.scenario->elector_options.timeout_ns);
     const struct isr_change *nobody = leaderless_change_after(ctx, fencing);
-    if (nobody && all_replicas_down_text(ctx, nobody->at_ns, text))
+    if (nobody && append_all_replicas_down(ctx, nobody->at_ns, text))
         return;
     if (nobody)
         text_add(text, ctx->topic->replication_factor == 1
@@ -1131,19 +1151,19 @@ static void lost_leader_summary(const struct outage_context *ctx, struct text *t
         text_add(
             text,
             " %s had just become the controller, which restarted %s's session timeout of %s (%s).",
-            name_of(explain, fencing->controller), name_of(explain, episode->lost), length.text,
+            name_of(explain, fencing->controller), name_of(explain, failover->lost), length.text,
             timeout);
     else
         text_add(text,
                  " The controller could not elect a new leader until %s's session expired, %s "
                  "after its last heartbeat (%s).",
-                 name_of(explain, episode->lost),
+                 name_of(explain, failover->lost),
                  short_span(fencing->at_ns - fencing->heard_ns).text, timeout);
-    missing_heartbeat_text(ctx, fencing->broker, fencing->at_ns, text);
+    append_why_heartbeat_was_missing(ctx, fencing->broker, fencing->at_ns, text);
 }
 
-/* Describes the worst partition outage. Returns how many partitions lost their leader in it, or
- * UINT32_MAX if no outage lasted longer than `least_ns`. */
+/* Appends a description of the worst partition outage. Returns how many partitions lost their
+ * leader in it, or UINT32_MAX if no outage lasted longer than `least_ns`. */
 uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
                                   struct text *text)
 {
@@ -1153,12 +1173,12 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
         return UINT32_MAX;
     struct outage_context ctx = outage_context_of(explain, &outages[0]);
     if (outages[0].episode) {
-        lost_leader_summary(&ctx, text);
+        append_leader_loss_summary(&ctx, text);
         return outages[0].alike + 1;
     }
-    struct outage_stretch stretch = longest_stall_period(&ctx);
+    struct stall_period period = longest_stall_period(&ctx);
     text_add(text, "Writes to ");
-    partition_names_text(explain, &outages[0], text);
+    append_partition_names(explain, &outages[0], text);
     struct lines timeline = {0};
     if (is_brief(explain) && partitions_are_worst(explain))
         partition_timeline(explain, &outages[0], &timeline);
@@ -1166,15 +1186,15 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
         text_add(text, " stalled from %s to %s.", short_at(outages[0].from_ns).text,
                  short_at(outages[0].to_ns).text);
     } else {
-        text_add(text, stretch.leader ? " stalled for %s. " : " stalled for %s: ",
+        text_add(text, period.leader ? " stalled for %s. " : " stalled for %s: ",
                  short_span(outages[0].length_ns).text);
-        write_stall_reason_text(&ctx, &stretch, outages[0].length_ns, text);
-        failed_lookup_text(&ctx, &stretch, text);
+        append_write_stall_reason(&ctx, &period, outages[0].length_ns, text);
+        append_metadata_request_timeout(&ctx, &period, text);
     }
     lines_close(&timeline);
-    blame_fault_once(&ctx, stretch.fault, text);
+    blame_fault_once(&ctx, period.blamed, text);
     if (is_brief(explain))
-        hung_disk_text(&ctx, &stretch, text);
-    fetch_delay_text(&ctx, &stretch, text);
+        explain_unnoticed_hung_disk(&ctx, &period, text);
+    append_longest_replication_delay(&ctx, &period, text);
     return 0;
 }

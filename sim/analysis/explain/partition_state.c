@@ -38,17 +38,18 @@ static const char *why_not_leading(const struct cluster_state *cluster, uint32_t
     return replica && replica->leads ? NULL : "has not taken over yet";
 }
 
-static void list_troubled_partition(struct troubled *troubled, uint32_t partition)
+/* Adds the partition to those that will be listed by name, unless that list is full. */
+static void add_partition_to_name_list(struct troubled *unhealthy, uint32_t partition)
 {
-    if (troubled->named < TROUBLED_NAMED)
-        troubled->partitions[troubled->named++] = partition;
+    if (unhealthy->named < UNHEALTHY_NAMED_MAX)
+        unhealthy->partitions[unhealthy->named++] = partition;
 }
 
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
 {
-    struct troubled troubled = {.named = 0}, rest = {.named = 0};
+    struct troubled unhealthy = {.named = 0}, rest = {.named = 0};
     if (!cluster->brokers)
-        return troubled;
+        return unhealthy;
     const struct metadata_partition *partitions = newest_metadata(cluster);
     if (!partitions)
         return (struct troubled){.leaderless = data_partition_count(cluster->scenario)};
@@ -56,26 +57,28 @@ struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
         if (is_offsets_partition(cluster->scenario, i))
             continue;
         if (!partitions[i].leader || why_not_leading(cluster, i, partitions[i].leader)) {
-            troubled.leaderless++;
-            list_troubled_partition(&troubled, i);
+            unhealthy.leaderless++;
+            add_partition_to_name_list(&unhealthy, i);
         } else if (partitions[i].has_isr && partitions[i].replicas & ~partitions[i].isr) {
-            troubled.under_replicated++;
-            list_troubled_partition(&rest, i);
+            unhealthy.under_replicated++;
+            add_partition_to_name_list(&rest, i);
         }
     }
     for (uint32_t i = 0; i < rest.named; i++)
-        list_troubled_partition(&troubled, rest.partitions[i]);
-    return troubled;
+        add_partition_to_name_list(&unhealthy, rest.partitions[i]);
+    return unhealthy;
 }
 
-void unhealthy_partitions_text(const struct cluster_state *cluster, const struct troubled *troubled,
-                               struct text *text)
+/* Appends a sentence with the numbers of leaderless and under-replicated partitions. */
+void unhealthy_partitions_text(const struct cluster_state *cluster,
+                               const struct troubled *unhealthy, struct text *text)
 {
     text_add(text, "The cluster has %s: %u leaderless and %u under-replicated.",
              short_counted(data_partition_count(cluster->scenario), "partition").text,
-             troubled->leaderless, troubled->under_replicated);
+             unhealthy->leaderless, unhealthy->under_replicated);
 }
 
+/* Appends the partition's leader and ISR, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
 void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
                           struct text *text)
 {

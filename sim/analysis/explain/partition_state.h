@@ -6,14 +6,15 @@
 #include "sim/base/text.h"
 #include "sim/cluster/state.h"
 
-enum { TROUBLED_NAMED = 6 };
+enum { UNHEALTHY_NAMED_MAX = 6 };
 
+/* The unhealthy partitions: those that are leaderless or under-replicated. */
 struct troubled {
     uint32_t leaderless;       /* partitions that no running broker leads */
     uint32_t under_replicated; /* partitions with a leader, but with a replica outside the ISR */
     uint32_t named;
     /* the partitions to list by name, leaderless ones first; `named` is their count */
-    uint32_t partitions[TROUBLED_NAMED];
+    uint32_t partitions[UNHEALTHY_NAMED_MAX];
 };
 
 /* Returns the number of partitions for which the node acts as leader. */
@@ -22,8 +23,8 @@ uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id);
  * applied. */
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster);
 /* Adds a sentence with the numbers of leaderless and under-replicated partitions. */
-void unhealthy_partitions_text(const struct cluster_state *cluster, const struct troubled *troubled,
-                               struct text *text);
+void unhealthy_partitions_text(const struct cluster_state *cluster,
+                               const struct troubled *unhealthy, struct text *text);
 /* Describes one partition, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
 void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
                           struct text *text);

@@ -7,13 +7,14 @@
 #include "sim/observe/measure/partition_outage.h"
 
 /* Adds a sentence on how often and how long partitions had no leader, if any lost its leader.
- * `told` is the number of leader losses that the text already describes, or UINT32_MAX if the text
- * is empty. */
-void partitions_summary(const struct explain *explain, uint32_t told, struct text *text);
+ * `described_count` is the number of leader losses that the text already describes, or UINT32_MAX
+ * if the text is empty. */
+void partitions_summary(const struct explain *explain, uint32_t described_count, struct text *text);
+/* Adds lines on the partition leader elections that the worst outages do not already cover. */
 void partition_lines(const struct explain *explain, struct lines *lines);
 enum { PARTITION_OUTAGES_SHOWN = 3 };
 /* Calls `tell` with a title and description for each of the worst partition outages. The callback
- * may take over the lines (partition_outage.c). */
+ * may free or empty `lines`. Any lines that remain are freed after it returns. */
 void describe_partition_outages(const struct explain *explain,
                                 void (*tell)(void *context, const char *title, struct lines *lines),
                                 void *context);
@@ -27,9 +28,9 @@ bool partition_headline(const struct explain *explain, uint64_t least_ns, struct
  * their leader in it, or UINT32_MAX if no outage took longer than `least_ns`. */
 uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
                                   struct text *text);
-/* Adds a sentence if the partition stayed leaderless to the end because there was no controller to
- * elect a leader. Returns false otherwise. */
-bool no_controller_text(const struct explain *explain, const struct partition_episode *episode,
+/* Appends a sentence and returns true if the partition stayed leaderless to the end because there
+ * was no controller to elect a leader. In all other cases, appends nothing and returns false. */
+bool no_controller_text(const struct explain *explain, const struct partition_episode *failover,
                         struct text *text);
 /* Returns the brokers at the given positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions);

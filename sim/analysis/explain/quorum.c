@@ -19,38 +19,39 @@ static struct raft_set linked_nodes(const struct cluster_state *cluster, uint32_
 }
 
 /* Fills in which nodes are up, and which voters are running, paused or blocked by a disk write. */
-static void classify_nodes(const struct cluster_state *cluster, struct no_quorum *now)
+static void classify_nodes(const struct cluster_state *cluster, struct no_quorum *state)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         const struct node_state *node = cluster->nodes[id];
-        /* a node that exited after its removal counts as up */
+        /* A node that exited because it was removed did not fail, so do not report it as down. */
         if (node->running || world_of(cluster)->nodes[id].exited)
-            raft_set_add(&now->up, id);
+            raft_set_add(&state->up, id);
         if (!is_voter(cluster, id) || !node->running)
             continue;
         if (!node->held)
-            raft_set_add(&now->running, id);
+            raft_set_add(&state->running, id);
         else if (node_is_paused(node))
-            raft_set_add(&now->paused, id);
+            raft_set_add(&state->paused, id);
         else if (node->disk.hung && (node->disk.holds_node || node->blocked))
-            raft_set_add(&now->writing, id);
+            raft_set_add(&state->writing, id);
     }
 }
 
-/* Returns true if some voter can reach a quorum of its own configuration; episode->quorum_ns uses
- * the same test. Otherwise stores in `now` the best connected voter and the nodes that it
- * reaches. */
-static bool can_any_voter_reach_quorum(const struct cluster_state *cluster, struct no_quorum *now)
+/* Returns true if some running voter can reach a quorum of its own configuration. The outage
+ * metrics define a connected quorum in the same way. If no voter can, stores in `state` the best
+ * connected voter and the nodes that it reaches. */
+static bool can_any_voter_reach_quorum(const struct cluster_state *cluster, struct no_quorum *state)
 {
-    for (uint32_t id = raft_set_next(&now->running, 0); id; id = raft_set_next(&now->running, id)) {
+    for (uint32_t id = raft_set_next(&state->running, 0); id;
+         id = raft_set_next(&state->running, id)) {
         if (health_has_quorum(cluster, id))
             return true;
-        struct raft_set reached = linked_nodes(cluster, id, &now->running);
-        if (raft_set_count(&reached) <= raft_set_count(&now->most))
+        struct raft_set reached = linked_nodes(cluster, id, &state->running);
+        if (raft_set_count(&reached) <= raft_set_count(&state->most))
             continue;
-        now->most = reached;
-        now->hub = id;
-        now->near = linked_nodes(cluster, id, &now->up);
+        state->most = reached;
+        state->hub = id;
+        state->near = linked_nodes(cluster, id, &state->up);
     }
     return false;
 }
@@ -91,6 +92,7 @@ static void track_membership_changes(struct watch *watch, const struct cluster_s
     }
 }
 
+/* Tracks membership changes and hung disk writes, and flags events that may change the quorum. */
 void observe_quorum_event(struct watch *watch, const struct cluster_state *cluster,
                           const struct record *record)
 {
@@ -139,27 +141,29 @@ const struct no_quorum *quorum_missing_now(const struct explain *explain)
     return watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
 }
 
-/* Returns how much of outage `at` lies between the two times. */
-static uint64_t episode_overlap_ns(const struct explain *explain, uint32_t at, uint64_t from_ns,
-                                   uint64_t to_ns)
+/* Returns how much of the outage lies between the two times. */
+static uint64_t outage_overlap_ns(const struct explain *explain, uint32_t outage_index,
+                                  uint64_t from_ns, uint64_t to_ns)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    from_ns = max_u64(from_ns, episode->begin_ns);
-    to_ns = min_u64(to_ns, episode->begin_ns + outage_duration_ns(explain->run, episode));
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    from_ns = max_u64(from_ns, outage->begin_ns);
+    to_ns = min_u64(to_ns, outage->begin_ns + outage_duration_ns(explain->run, outage));
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
-/* Returns how long no quorum was connected during outage `at`. */
-uint64_t quorum_missing_ns(const struct explain *explain, uint32_t at)
+/* Returns how long no quorum was connected during the outage. */
+uint64_t quorum_missing_ns(const struct explain *explain, uint32_t outage_index)
 {
     uint64_t all_ns = 0;
     for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++)
-        all_ns += episode_overlap_ns(explain, at, explain->watch->no_quorums[i].since_ns,
-                                     explain->watch->no_quorums[i].to_ns);
+        all_ns += outage_overlap_ns(explain, outage_index, explain->watch->no_quorums[i].since_ns,
+                                    explain->watch->no_quorums[i].to_ns);
     return all_ns;
 }
 
-/* Returns when the quorum loss that includes `missing` ended, or NONE_NS if it never did. */
+/* Returns when a quorum was next connected after the period `missing`, or NONE_NS if that never
+ * happened. One quorum loss can consist of several consecutive periods, which share their
+ * from_ns. */
 static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_quorum *missing)
 {
     const struct no_quorum *end = watch->no_quorums + watch->no_quorum_count;
@@ -168,17 +172,18 @@ static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_qu
     return missing->to_ns;
 }
 
-/* Finds the longest quorum loss during outage `at`. The voters' state may change during one loss,
- * so this returns the state that lasted longest. Returns NULL if there was no loss. */
-static const struct no_quorum *longest_quorum_loss(const struct explain *explain, uint32_t at)
+/* Returns the longest period of the outage's longest quorum loss, or NULL if the quorum was never
+ * lost. A quorum loss is split into a new period whenever the voters' state changes. */
+static const struct no_quorum *longest_quorum_loss(const struct explain *explain,
+                                                   uint32_t outage_index)
 {
     const struct no_quorum *all = explain->watch->no_quorums, *found = NULL;
     uint64_t longest_ns = 0, state_ns = 0, whole_ns = 0;
     for (uint32_t i = 0; i < explain->watch->no_quorum_count; i++) {
         if (i == 0 || all[i].from_ns != all[i - 1].from_ns)
-            whole_ns = episode_overlap_ns(explain, at, all[i].from_ns,
-                                          quorum_regained_ns(explain->watch, &all[i]));
-        uint64_t part_ns = episode_overlap_ns(explain, at, all[i].since_ns, all[i].to_ns);
+            whole_ns = outage_overlap_ns(explain, outage_index, all[i].from_ns,
+                                         quorum_regained_ns(explain->watch, &all[i]));
+        uint64_t part_ns = outage_overlap_ns(explain, outage_index, all[i].since_ns, all[i].to_ns);
         if (whole_ns < longest_ns || (whole_ns == longest_ns && part_ns <= state_ns))
             continue;
         found = &all[i];
@@ -188,21 +193,22 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
     return found;
 }
 
-/* Returns the period without a quorum that explains outage `at`, or NULL. For an outage that never
- * ended, that is the current period, if it has lasted an election timeout. Otherwise it is the
- * longest period, if the quorum was missing for at least a quarter of the outage. */
-const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t at)
+/* Returns the period without a quorum that explains the outage, or NULL if a missing quorum does
+ * not explain it. If the outage never ended, and the ongoing period without a quorum has lasted an
+ * election timeout, returns that period. Otherwise the quorum must have been missing for at least a
+ * quarter of the outage, and longest_quorum_loss picks the period. */
+const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t outage_index)
 {
     enum { PART = 4 };
-    const struct episode *episode = &explain->page.episodes[at];
+    const struct episode *outage = &explain->page.episodes[outage_index];
     const struct no_quorum *now = quorum_missing_now(explain);
-    if (now && episode->outcome == OUTCOME_OPEN &&
-        episode_overlap_ns(explain, at, now->since_ns, NONE_NS) >=
+    if (now && outage->outcome == OUTCOME_OPEN &&
+        outage_overlap_ns(explain, outage_index, now->since_ns, NONE_NS) >=
             longest_timeout_ns(explain->page.scenario))
         return now;
     bool explains =
-        quorum_missing_ns(explain, at) * PART >= outage_duration_ns(explain->run, episode);
-    return explains ? longest_quorum_loss(explain, at) : NULL;
+        quorum_missing_ns(explain, outage_index) * PART >= outage_duration_ns(explain->run, outage);
+    return explains ? longest_quorum_loss(explain, outage_index) : NULL;
 }
 
 /* ---- in words ---- */
@@ -227,17 +233,19 @@ static const struct deed *action_removing_voter(const struct explain *explain,
     const struct membership *joined =
         last_membership_change(explain->watch, removal->node, removal->at_ns,
                                (uint32_t)(removal - explain->watch->memberships));
-    const struct deed *deed =
+    const struct deed *operator_action =
         fault_find(cluster, (struct fault_query){.during = timespan_until(removal->at_ns),
                                                  .node = removal->node,
                                                  .effects = EFFECTS_ON_MEMBERS});
-    return deed && (!joined || deed->began_ns >= joined->at_ns) ? deed : NULL;
+    return operator_action && (!joined || operator_action->began_ns >= joined->at_ns)
+               ? operator_action
+               : NULL;
 }
 
-/* Adds a sentence if the quorum size grew because of voters that joined after the latest removal or
- * demotion. */
-static void quorum_growth_text(const struct explain *explain, const struct no_quorum *missing,
-                               struct text *text)
+/* Appends a sentence if new voters raised the quorum size, such as from 2 to 3. Counts only the
+ * voters that joined since a node last stopped being a voter. */
+static void append_quorum_growth(const struct explain *explain, const struct no_quorum *missing,
+                                 struct text *text)
 {
     const struct membership *all = explain->watch->memberships;
     struct raft_set joined = {{0}};
@@ -260,10 +268,10 @@ static void quorum_growth_text(const struct explain *explain, const struct no_qu
 }
 
 /* Adds a clause that says how and why the node stopped being a voter. */
-static void removal_reason_text(const struct explain *explain, const struct membership *removal,
-                                struct text *text)
+static void append_removal_reason(const struct explain *explain, const struct membership *removal,
+                                  struct text *text)
 {
-    const struct deed *deed = action_removing_voter(explain, removal);
+    const struct deed *operator_action = action_removing_voter(explain, removal);
     if (removal->departure == DEPARTURE_LEAVES) {
         text_add(text, ", when it left the cluster after SIGTERM (stop_leaves)");
     } else if (removal->departure == DEPARTURE_DEAD) {
@@ -273,17 +281,17 @@ static void removal_reason_text(const struct explain *explain, const struct memb
         if (after_ns)
             text_add(text, " after at least %s without contact", short_duration(after_ns).text);
         text_add(text, " (remove_dead_after)");
-    } else if (deed) {
+    } else if (operator_action) {
         text_add(text, ", when an operator %s",
                  removal->member ? "made it a learner" : "removed it");
-        scenario_line_text(explain, deed->item + 1, text);
+        scenario_line_text(explain, operator_action->item + 1, text);
     }
 }
 
 /* Names the last voters that were removed or demoted, because their votes might have made a
  * quorum. */
-static void removed_voters_text(const struct explain *explain, const struct no_quorum *missing,
-                                struct text *text)
+static void append_removed_voters(const struct explain *explain, const struct no_quorum *missing,
+                                  struct text *text)
 {
     enum { SHOWN_MAX = 2 };
     const struct watch *watch = explain->watch;
@@ -298,7 +306,7 @@ static void removed_voters_text(const struct explain *explain, const struct no_q
         described++;
         text_add(text, " %s stopped being a voter at %s", name_of(explain, removal->node),
                  short_at(removal->at_ns).text);
-        removal_reason_text(explain, removal, text);
+        append_removal_reason(explain, removal, text);
         text_add(text, ".");
         if (raft_set_has(&missing->near, removal->node) && with * 2 > voters)
             text_add(text, " Otherwise, %u of %u voters would have formed a quorum.", with, voters);
@@ -319,11 +327,12 @@ enum absent {
 
 struct absence {
     enum absent how;
-    const struct deed *deed; /* NULL if no action of the scenario caused it */
+    const struct deed *fault; /* NULL if no action of the scenario caused it */
 };
 
-/* Returns the effects that can cause this kind of absence. `how` must not be ABSENT_CUT. */
-static uint64_t effects_of_absence(enum absent how)
+/* Returns the fault effects (a mask of EFFECT bits) that can make a voter absent in this way, such
+ * as PAUSES for ABSENT_PAUSED. `how` must not be ABSENT_CUT. */
+static uint64_t effects_causing_absence(enum absent how)
 {
     must(how != ABSENT_CUT);
     return how == ABSENT_DOWN      ? EFFECTS_ENDING_PROCESS
@@ -346,7 +355,7 @@ static const struct deed *fault_causing_absence(const struct explain *explain,
             timespan(missing->since_ns - min_u64(missing->since_ns, late_ns), missing->since_ns)};
     if (how != ABSENT_CUT) {
         query.node = voter;
-        query.effects = effects_of_absence(how);
+        query.effects = effects_causing_absence(how);
         return fault_find(cluster, query);
     }
     query = (struct fault_query){.during = query.during,
@@ -354,10 +363,10 @@ static const struct deed *fault_causing_absence(const struct explain *explain,
                                  .to = missing->hub,
                                  .both = true,
                                  .kinds = raft_message_kinds()};
-    for (const struct deed *deed = NULL;
-         missing->hub && (deed = fault_previous(cluster, &query, deed));)
-        if (deed->turns)
-            return deed;
+    for (const struct deed *fault = NULL;
+         missing->hub && (fault = fault_previous(cluster, &query, fault));)
+        if (fault->turns)
+            return fault;
     return NULL;
 }
 
@@ -373,10 +382,10 @@ static struct absence absence_of(const struct explain *explain, const struct no_
                       : raft_set_has(&missing->paused, id)  ? ABSENT_PAUSED
                       : raft_set_has(&missing->writing, id) ? ABSENT_WRITING
                                                             : ABSENT_SLOW;
-    const struct deed *deed = fault_causing_absence(explain, missing, id, how);
-    if (how == ABSENT_DOWN && !deed && node->panicked)
+    const struct deed *fault = fault_causing_absence(explain, missing, id, how);
+    if (how == ABSENT_DOWN && !fault && node->panicked)
         how = node->led_on ? ABSENT_LED_ON : ABSENT_PANICKED;
-    return (struct absence){how, deed};
+    return (struct absence){how, fault};
 }
 
 static const char *absence_phrase(enum absent how)
@@ -395,8 +404,8 @@ static const char *absence_phrase(enum absent how)
 }
 
 /* Explains why each voter was missing, as in "n2 and n3 were down because of a crash (line 20)." */
-static void absent_voters_text(const struct explain *explain, const struct no_quorum *missing,
-                               struct text *text)
+static void append_why_voters_were_absent(const struct explain *explain,
+                                          const struct no_quorum *missing, struct text *text)
 {
     struct raft_set described = missing->most;
     const struct raft_set *voters = &missing->members.voters;
@@ -408,13 +417,13 @@ static void absent_voters_text(const struct explain *explain, const struct no_qu
         for (uint32_t other = id; other; other = raft_set_next(voters, other)) {
             struct absence its = absence_of(explain, missing, other);
             if (raft_set_has(&described, other) || its.how != absence.how ||
-                its.deed != absence.deed)
+                its.fault != absence.fault)
                 continue;
             raft_set_add(&alike, other);
             raft_set_add(&described, other);
         }
-        /* If no two voters are connected, say that all were cut off from each other, not from one
-         * of them. */
+        /* If no two voters are connected, write "n1, n2 and n3 were cut off from each other"
+         * instead of "n2 and n3 were cut off from n1". */
         bool all_apart = absence.how == ABSENT_CUT && raft_set_count(&missing->most) == 1 &&
                          raft_set_count(&alike) + 1 == raft_set_count(&missing->running);
         if (all_apart)
@@ -426,15 +435,18 @@ static void absent_voters_text(const struct explain *explain, const struct no_qu
         if (absence.how == ABSENT_CUT && missing->hub)
             text_add(text, " from %s", all_apart ? "each other" : name_of(explain, missing->hub));
         if (absence.how == ABSENT_DOWN || absence.how == ABSENT_CUT)
-            because_of_fault_text(explain, absence.deed, text);
-        else if (absence.deed)
-            scenario_line_text(explain, absence.deed->item + 1, text);
+            because_of_fault_text(explain, absence.fault, text);
+        else if (absence.fault)
+            scenario_line_text(explain, absence.fault->item + 1, text);
         text_add(text, ".");
     }
 }
 
-static void cannot_vote_text(const struct explain *explain, const struct raft_set *nodes,
-                             const char *one, const char *many, struct text *text)
+/* Appends "NAMES PHRASE and cannot vote.", where PHRASE is `one` for a single node and `many` for
+ * several. Appends nothing for an empty set. */
+static void append_nodes_that_cannot_vote(const struct explain *explain,
+                                          const struct raft_set *nodes, const char *one,
+                                          const char *many, struct text *text)
 {
     if (!raft_set_count(nodes))
         return;
@@ -445,8 +457,8 @@ static void cannot_vote_text(const struct explain *explain, const struct raft_se
 
 /* Names the servers that were up but could not vote, because they were learners or never joined.
  * Brokers are skipped because they are not meant to vote. */
-static void non_voters_text(const struct explain *explain, const struct no_quorum *missing,
-                            struct text *text)
+static void append_non_voters(const struct explain *explain, const struct no_quorum *missing,
+                              struct text *text)
 {
     const struct watch *watch = explain->watch;
     struct raft_set learners = {{0}}, non_members = {{0}};
@@ -459,10 +471,10 @@ static void non_voters_text(const struct explain *explain, const struct no_quoru
                  !last_membership_change(watch, id, missing->since_ns, watch->membership_count))
             raft_set_add(&non_members, id);
     }
-    cannot_vote_text(explain, &learners, "was up, but is a learner", "were up, but are learners",
-                     text);
-    cannot_vote_text(explain, &non_members, "was up, but is not a member",
-                     "were up, but are not members", text);
+    append_nodes_that_cannot_vote(explain, &learners, "was up, but is a learner",
+                                  "were up, but are learners", text);
+    append_nodes_that_cannot_vote(explain, &non_members, "was up, but is not a member",
+                                  "were up, but are not members", text);
 }
 
 /* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
@@ -471,8 +483,9 @@ uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_
     return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
 }
 
-static void slow_writes_text(const struct explain *explain, const struct no_quorum *missing,
-                             struct text *text)
+/* Appends the duration of the longest disk write, if a voter was blocked by disk writes. */
+static void append_slowest_disk_write(const struct explain *explain,
+                                      const struct no_quorum *missing, struct text *text)
 {
     uint64_t longest_ns = quorum_slowest_write_ns(explain, missing);
     if (longest_ns)
@@ -480,12 +493,12 @@ static void slow_writes_text(const struct explain *explain, const struct no_quor
                  short_span(longest_ns).text);
 }
 
-static bool is_much_longer(uint64_t one_ns, uint64_t other_ns)
+static bool is_over_10_percent_longer(uint64_t one_ns, uint64_t other_ns)
 {
     return one_ns > other_ns + other_ns / 10;
 }
 
-static void time_range_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
+static void append_time_range(uint64_t from_ns, uint64_t to_ns, struct text *text)
 {
     text_add(text, "%s", short_at(from_ns).text);
     if (to_ns == NONE_NS)
@@ -494,27 +507,28 @@ static void time_range_text(uint64_t from_ns, uint64_t to_ns, struct text *text)
         text_add(text, " to %s", short_at(to_ns).text);
 }
 
-/* Says when the quorum was missing, as in "From 2.000 s to 5.000 s, ". Adds nothing and returns
- * false if the voters were in this state for the whole outage. */
-static bool quorum_loss_period_text(const struct explain *explain, const struct no_quorum *missing,
-                                    uint32_t at, struct text *text)
+/* Appends the start and end of the period without a quorum, as in "From 2.000 s to 5.000 s, ", and
+ * returns true. Appends nothing and returns false if that period covers the whole outage. */
+static bool append_quorum_loss_period(const struct explain *explain,
+                                      const struct no_quorum *missing, uint32_t outage_index,
+                                      struct text *text)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    uint64_t to_ns = min_u64(missing->to_ns, episode->end_ns);
-    if (missing->since_ns <= episode->begin_ns && to_ns == episode->end_ns)
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    uint64_t to_ns = min_u64(missing->to_ns, outage->end_ns);
+    if (missing->since_ns <= outage->begin_ns && to_ns == outage->end_ns)
         return false;
-    uint64_t whole_to_ns = min_u64(quorum_regained_ns(explain->watch, missing), episode->end_ns);
-    uint64_t whole_ns = episode_overlap_ns(explain, at, missing->from_ns, whole_to_ns);
-    if (is_much_longer(quorum_missing_ns(explain, at), whole_ns)) {
+    uint64_t whole_to_ns = min_u64(quorum_regained_ns(explain->watch, missing), outage->end_ns);
+    uint64_t whole_ns = outage_overlap_ns(explain, outage_index, missing->from_ns, whole_to_ns);
+    if (is_over_10_percent_longer(quorum_missing_ns(explain, outage_index), whole_ns)) {
         text_add(text, "The quorum was lost more than once. ");
-    } else if (is_much_longer(whole_ns,
-                              episode_overlap_ns(explain, at, missing->since_ns, to_ns))) {
+    } else if (is_over_10_percent_longer(
+                   whole_ns, outage_overlap_ns(explain, outage_index, missing->since_ns, to_ns))) {
         text_add(text, "There was no quorum from ");
-        time_range_text(max_u64(missing->from_ns, episode->begin_ns), whole_to_ns, text);
+        append_time_range(max_u64(missing->from_ns, outage->begin_ns), whole_to_ns, text);
         text_add(text, ". ");
     }
     text_add(text, "From ");
-    time_range_text(max_u64(missing->since_ns, episode->begin_ns), to_ns, text);
+    append_time_range(max_u64(missing->since_ns, outage->begin_ns), to_ns, text);
     text_add(text, ", ");
     return true;
 }
@@ -526,28 +540,29 @@ bool is_membership_unsettled(const struct no_quorum *missing)
     return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
 }
 
-/* Describes a missing quorum: how many voters were needed, and why some were unavailable. */
-void quorum_text(const struct explain *explain, const struct no_quorum *missing, uint32_t episode,
-                 struct text *text)
+/* Appends a description of a missing quorum: how many voters were needed, and why some were
+ * unavailable. */
+void quorum_text(const struct explain *explain, const struct no_quorum *missing,
+                 uint32_t outage_index, struct text *text)
 {
     const struct raft_set *voters = &missing->members.voters;
     uint32_t needed = raft_set_count(voters) / 2 + 1, run = raft_set_count(&missing->running);
     if (is_membership_unsettled(missing)) {
-        bool timed =
-            episode != NO_EPISODE && quorum_loss_period_text(explain, missing, episode, text);
+        bool timed = outage_index != NO_EPISODE &&
+                     append_quorum_loss_period(explain, missing, outage_index, text);
         text_add(text,
                  "%s membership change was in progress, and no voter could reach a quorum of its "
                  "own configuration.",
                  timed ? "a" : "A");
-        absent_voters_text(explain, missing, text);
+        append_why_voters_were_absent(explain, missing, text);
         return;
     }
     if (raft_set_count(voters) == 1) {
         names_text(explain, voters, text);
         text_add(text, " is the only voter.");
     } else {
-        bool timed =
-            episode != NO_EPISODE && quorum_loss_period_text(explain, missing, episode, text);
+        bool timed = outage_index != NO_EPISODE &&
+                     append_quorum_loss_period(explain, missing, outage_index, text);
         if (run >= needed) {
             text_add(text, timed ? "no " : "No ");
             text_add(text, needed == 2 ? "two" : "group of %u", needed);
@@ -564,9 +579,9 @@ void quorum_text(const struct explain *explain, const struct no_quorum *missing,
         names_text(explain, voters, text);
         text_add(text, ").");
     }
-    absent_voters_text(explain, missing, text);
-    non_voters_text(explain, missing, text);
-    slow_writes_text(explain, missing, text);
-    quorum_growth_text(explain, missing, text);
-    removed_voters_text(explain, missing, text);
+    append_why_voters_were_absent(explain, missing, text);
+    append_non_voters(explain, missing, text);
+    append_slowest_disk_write(explain, missing, text);
+    append_quorum_growth(explain, missing, text);
+    append_removed_voters(explain, missing, text);
 }

@@ -50,8 +50,9 @@ static struct raft_set all_replicas(const struct explain *explain, const struct 
                        metadata_all(&explain->page.scenario->layout, lost->partition));
 }
 
-static void disk_wipe_text(const struct explain *explain, const struct records_lost *lost,
-                           const struct deed *wipe, struct text *text)
+/* Appends a sentence that blames the lost Kafka records on wiped disks. */
+static void append_disk_wipe_cause(const struct explain *explain, const struct records_lost *lost,
+                                   const struct deed *wipe, struct text *text)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     bool all = true;
@@ -81,8 +82,9 @@ static bool is_last_leader_gone_for_good(const struct explain *explain,
            is_permanently_down(explain, lost->to);
 }
 
-static void replicas_gone_text(const struct explain *explain, const struct records_lost *lost,
-                               struct text *text)
+/* Appends that the lost Kafka records were stored only on brokers that never come back. */
+static void append_replicas_gone_for_good(const struct explain *explain,
+                                          const struct records_lost *lost, struct text *text)
 {
     const struct raft_set replicas = all_replicas(explain, lost);
     struct raft_set gone = {{0}};
@@ -106,8 +108,8 @@ static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partit
     return false;
 }
 
-static void loss_reason_text(const struct explain *explain, const struct records_lost *lost,
-                             struct text *text)
+static void append_loss_reason(const struct explain *explain, const struct records_lost *lost,
+                               struct text *text)
 {
     const struct isr_change *change =
         isr_at(explain->watch->brokers.isr, lost->partition, lost->at_ns);
@@ -115,9 +117,9 @@ static void loss_reason_text(const struct explain *explain, const struct records
     const char *from = name_of(explain, lost->from), *to = name_of(explain, lost->to);
     const struct deed *wipe = last_disk_wipe(explain, lost, lost->to);
     if (wipe && !has_rejoined_isr_since(explain, lost, wipe->began_ns))
-        disk_wipe_text(explain, lost, wipe, text);
+        append_disk_wipe_cause(explain, lost, wipe, text);
     else if (is_last_leader_gone_for_good(explain, lost))
-        replicas_gone_text(explain, lost, text);
+        append_replicas_gone_for_good(explain, lost, text);
     else if (cache && change && metadata_reason_unclean(change->reason))
         text_add(text,
                  "%s lost the records from its page cache when it lost power at %s. It was "
@@ -156,11 +158,13 @@ uint64_t records_lost_summary(const struct explain *explain, struct text *text)
     if (worst->count < sum)
         text_add(text, "%s of them were in %s. ", short_count(worst->count).text,
                  partition_name(explain->page.scenario, worst->partition).text);
-    loss_reason_text(explain, worst, text);
+    append_loss_reason(explain, worst, text);
     text_add(text, " ");
     return sum;
 }
 
+/* Adds a line, with the reason, for each of the first SHOWN_MAX losses of acknowledged Kafka
+ * records. */
 void records_lost_lines(const struct explain *explain, struct lines *lines)
 {
     const struct records_lost *losses;
@@ -181,7 +185,7 @@ void records_lost_lines(const struct explain *explain, struct lines *lines)
         if (lost->from != lost->to)
             text_add(text, ", which took over from %s", name_of(explain, lost->from));
         text_add(text, ". ");
-        loss_reason_text(explain, lost, text);
+        append_loss_reason(explain, lost, text);
     }
     if (more)
         text_add(lines_add(lines, ".."), "The list omits %s.",

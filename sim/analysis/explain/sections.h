@@ -5,16 +5,17 @@
 #include "sim/analysis/explain/words.h"
 #include "sim/analysis/remedy/ladder.h"
 
-void episode_lines(const struct explain *explain, uint32_t episode, struct lines *lines);
+/* Adds the lines that explain one outage. */
+void episode_lines(const struct explain *explain, uint32_t outage_index, struct lines *lines);
 /* Prints the campaigns that decided an outage, one per row. */
-void campaign_table(const struct explain *explain, uint32_t episode);
+void campaign_table(const struct explain *explain, uint32_t outage_index);
 /* Adds a line that says how the outage ended, or that the run ended first. */
-void ended_line(const struct explain *explain, uint32_t at, struct lines *lines);
+void ended_line(const struct explain *explain, uint32_t outage_index, struct lines *lines);
 /* Describes the campaigns that took place while a leader was working. */
 void idle_campaign_lines(const struct explain *explain, struct lines *lines);
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
-void list_recovery_steps(const struct explain *explain, struct ladder *ladder);
+void list_recovery_steps(const struct explain *explain, struct ladder *advice);
 const char *recovery_title(const struct explain *explain);
 /* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 void violation_lines(const struct explain *explain, struct lines *lines);

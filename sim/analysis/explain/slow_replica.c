@@ -20,23 +20,28 @@ uint32_t slow_replica(const struct explain *explain)
     return all_ns >= NS_PER_S && seen->slow[slowest].sum_ns * 3 >= all_ns * 2 ? slowest : 0;
 }
 
-static void slowness_reason_text(const struct explain *explain, uint32_t slow, struct text *text)
+/* Appends why the broker `slow` was a slow replica, if that is known: a fault, or a long round trip
+ * to the leader. */
+static void append_why_replica_is_slow(const struct explain *explain, uint32_t slow,
+                                       struct text *text)
 {
     const struct slowness *slowness = &explain->watch->brokers.slow[slow];
-    struct node_fault fault = fault_delaying_exchange(
-        explain,
-        replication_exchange(slow, slowness->leader, timespan(slowness->from_ns, slowness->to_ns)));
+    struct blamed_fault blamed = fault_delaying_messages(
+        explain, select_replication_messages(slow, slowness->leader,
+                                             timespan(slowness->from_ns, slowness->to_ns)));
     uint64_t trip_ns = slowness->leader == slow
                            ? 0
                            : round_trip_ns(explain->page.scenario, slow, slowness->leader);
-    if (fault.deed) {
-        node_fault_text(explain, &fault, text);
+    if (blamed.fault) {
+        append_blame_sentence(explain, &blamed, text);
     } else if (trip_ns * 2 > slowness->sum_ns / slowness->count) {
         text_add(text, " The round trip to the leader %s takes %s.",
                  name_of(explain, slowness->leader), short_span(trip_ns).text);
     }
 }
 
+/* If one replica is much slower than the others, adds lines that say which it is, why it is slow,
+ * and what would help. */
 void slow_replica_lines(const struct explain *explain, struct lines *lines)
 {
     uint32_t slow = slow_replica(explain);
@@ -53,7 +58,7 @@ void slow_replica_lines(const struct explain *explain, struct lines *lines)
                  ? "It was the leader and took %s on average to store a record."
                  : "On average, its next fetch came %s after the leader's reply.",
              short_span(slowness->sum_ns / slowness->count).text);
-    slowness_reason_text(explain, slow, text);
+    append_why_replica_is_slow(explain, slow, text);
     text_add(lines_add(lines, "settings"),
              "No setting makes a slow replica faster. With acks=all, a write waits for every "
              "replica in the ISR, regardless of %s. %s stays in the ISR as long as it catches up "

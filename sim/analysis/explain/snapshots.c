@@ -2,14 +2,15 @@
 
 #include "sim/analysis/explain/explain.h"
 
-enum { SHIPMENTS_SHOWN = 4 };
+enum { TRANSFERS_SHOWN = 4 };
 
 static const struct catch_ups *catch_ups_of(const struct explain *explain)
 {
     return measures_catch_ups(explain->run->measures);
 }
 
-static struct short_text size_text(uint64_t bytes)
+/* Formats a number of bytes, such as "1.5 MB". */
+static struct short_text format_byte_size(uint64_t bytes)
 {
     static const char *const units[] = {"B", "kB", "MB", "GB"};
     struct short_text text;
@@ -66,40 +67,46 @@ blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node,
     return NULL;
 }
 
-/* Returns the snapshot transfer that delayed the leader's heartbeats and caused outage `at`, or
- * NULL. Checks the path to the node that deposed the leader (episode->by). If there is no such
- * node, checks only the leader's own network interface. */
+/* Returns the snapshot transfer that delayed the leader's heartbeats and caused the outage, or
+ * NULL. Checks the path to the node that deposed the leader (outage->by). If there is no such node,
+ * checks only the leader's own network interface. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
-                                                             uint32_t at)
+                                                             uint32_t outage_index)
 {
-    const struct episode *episode = &explain->page.episodes[at];
-    if (episode->cause != CAUSE_UNPLANNED)
+    const struct episode *outage = &explain->page.episodes[outage_index];
+    if (outage->cause != CAUSE_UNPLANNED)
         return NULL;
     const struct snapshot_transfer *snapshot_transfer =
-        blocking_snapshot(explain, episode->lost, episode->by, episode->noticed_ns);
+        blocking_snapshot(explain, outage->lost, outage->by, outage->noticed_ns);
     return snapshot_transfer
                ? snapshot_transfer
-               : blocking_snapshot(explain, episode->lost, episode->by, episode->begin_ns);
+               : blocking_snapshot(explain, outage->lost, outage->by, outage->begin_ns);
 }
 
-void blocked_heartbeats_text(const struct explain *explain, uint32_t at, struct text *text)
+/* Appends sentences if a snapshot transfer delayed the leader's heartbeats and caused the
+ * outage. */
+void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index,
+                             struct text *text)
 {
-    const struct snapshot_transfer *snapshot_transfer = snapshot_blocking_heartbeats(explain, at);
+    const struct snapshot_transfer *snapshot_transfer =
+        snapshot_blocking_heartbeats(explain, outage_index);
     if (!snapshot_transfer)
         return;
-    uint64_t bandwidth =
-        shared_bandwidth(explain->page.scenario, snapshot_transfer, explain->page.episodes[at].by);
+    uint64_t bandwidth = shared_bandwidth(explain->page.scenario, snapshot_transfer,
+                                          explain->page.episodes[outage_index].by);
     text_add(text,
              " The %s from %s were queued behind a %s snapshot for %s. That transfer began at %s "
              "and needs the full bandwidth for %s.",
              leader_heartbeat_noun(explain), name_of(explain, snapshot_transfer->from),
-             size_text(snapshot_transfer->bytes).text, name_of(explain, snapshot_transfer->to),
-             short_at(snapshot_transfer->sent_ns).text,
+             format_byte_size(snapshot_transfer->bytes).text,
+             name_of(explain, snapshot_transfer->to), short_at(snapshot_transfer->sent_ns).text,
              short_span(transfer_duration_ns(snapshot_transfer, bandwidth)).text);
 }
 
 /* ---- snapshots that are out of date ---- */
 
+/* Returns the run's worst catch-up of a follower from snapshots, but only if it went wrong: it
+ * never finished, or a snapshot was already out of date when restored. Returns NULL otherwise. */
 const struct catch_up *worst_failing_catch_up(const struct run *run)
 {
     const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
@@ -113,6 +120,8 @@ static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfe
            snapshot_transfer->sent_ns <= one->end_ns;
 }
 
+/* Among the snapshots of this catch-up that were out of date on arrival, returns the one during
+ * whose transfer the most entries were written, or NULL. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one)
 {
@@ -126,7 +135,7 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
     return most;
 }
 
-/* Describes the follower that had most trouble catching up from snapshots, if any. */
+/* Appends sentences on the follower that had most trouble catching up from snapshots, if any. */
 void catch_up_summary(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
@@ -153,9 +162,9 @@ void catch_up_summary(const struct explain *explain, struct text *text)
 
 /* ---- the explanation's section on snapshots ---- */
 
-static void snapshot_transfer_text(const struct explain *explain,
-                                   const struct snapshot_transfer *snapshot_transfer,
-                                   struct text *text)
+static void append_snapshot_transfer(const struct explain *explain,
+                                     const struct snapshot_transfer *snapshot_transfer,
+                                     struct text *text)
 {
     text_add(text, "At %s %s began to send %s a snapshot up to index %s",
              short_at(snapshot_transfer->sent_ns).text, name_of(explain, snapshot_transfer->from),
@@ -173,6 +182,8 @@ static void snapshot_transfer_text(const struct explain *explain,
                  short_count(snapshot_transfer->outdated_by).text);
 }
 
+/* Adds lines on the run's worst catch-up of a follower from snapshots: its transfers and its
+ * result. Also says how often a snapshot delayed heartbeats so that the leader was lost. */
 void snapshot_lines(const struct explain *explain, struct lines *lines)
 {
     const struct catch_ups *all = catch_ups_of(explain);
@@ -180,10 +191,10 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
     uint32_t starved = 0;
     if (!one)
         return;
-    for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < SHIPMENTS_SHOWN; i++)
+    for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < TRANSFERS_SHOWN; i++)
         if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
-            snapshot_transfer_text(explain, &all->snapshot_transfers[i],
-                                   lines_add(lines, "snapshot"));
+            append_snapshot_transfer(explain, &all->snapshot_transfers[i],
+                                     lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
     catch_up_text(explain->cluster, one, text);
     text_add(text, ".%s",

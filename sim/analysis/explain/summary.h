@@ -5,26 +5,32 @@
 
 #include "sim/analysis/explain/words.h"
 
-/* headline_text names the most serious harm, or else the most notable event, in one line.
- * summary_text summarizes the run in a few sentences. */
+/* Appends one line that names the run's most serious harm, or else its most notable event. */
 void headline_text(const struct explain *explain, struct text *text);
+/* Appends a summary of the run in a few sentences. */
 void summary_text(const struct explain *explain, struct text *text);
-/* Returns true if the Raft leader is the controller of a Kafka cluster. Chronik's electors do not
- * count as controllers. */
+/* Returns true if the run has Kafka topics, and the Raft leader acts as their controller. Returns
+ * false for a system that elects partition leaders without a controller. */
 bool has_controller(const struct run *run);
-/* Returns true if partitions lost acknowledged records, or kept clients waiting for longer than
- * Raft's outages did. */
+/* Returns true if the run's worst problem concerns Kafka partitions rather than Raft: partitions
+ * stayed down, lost acknowledged records, or had an outage. A partition outage counts only if
+ * clients waited longer for it than for Raft leaders. A safety violation, or a lasting lack of a
+ * Raft leader, ranks above lost records and partition outages. */
 bool partitions_are_worst(const struct explain *explain);
 /* Returns true if a follower's slow catch-up is the run's worst problem: it needed snapshots for
  * longer than the cluster was leaderless, and the snapshots caused no leader loss. */
 bool catch_up_is_worst(const struct explain *explain);
-/* Returns the index of the outage that the summary describes. A run that ends in an outage may be
- * rerun for longer. A quorum loss that outlasts this rerun is chosen first. Otherwise the longest
- * outage is chosen, counting its time in the rerun too. The startup election is chosen only if
- * there is no other outage, or if it is part of a long outage. */
+/* Returns the index of the outage that the summary describes, which is normally the longest. The
+ * startup election counts only if there is no other outage, or if it was itself reported as a long
+ * outage.
+ *
+ * A run that ends in an outage may be continued past its duration to see how the outage ends. The
+ * added time counts towards that outage's length. That outage is always chosen if the quorum was
+ * missing and the added time brought no leader. */
 uint32_t worst_outage_index(const struct explain *explain);
 
-/* Adds a sentence if a limit stopped the run early. */
+/* Appends a sentence if the run is undecided because it hit a resource limit, such as the maximum
+ * number of events. */
 void stopped_early_text(const struct explain *explain, struct text *text);
 
 #endif

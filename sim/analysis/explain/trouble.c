@@ -1,5 +1,6 @@
-/* Collects the evidence on a lasting outage, from which recovery steps are chosen: a missing
- * quorum, or partitions that have no replica left to lead them. */
+/* Gathers the details that are needed to advise an operator on recovering from a lasting outage.
+ * Handles two kinds of outage: a missing quorum, and partitions that have no replica left to lead
+ * them. */
 #include <string.h>
 
 #include "sim/analysis/explain/blame.h"
@@ -19,16 +20,17 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
     const struct page *page = &explain->page;
     uint32_t last = page->episode_count - 1;
     bool open = page->episodes[last].outcome == OUTCOME_OPEN;
-    uint32_t at = open ? last : worst_outage_index(explain);
-    const struct no_quorum *missing = quorum_loss_explaining(explain, at);
+    uint32_t outage_index = open ? last : worst_outage_index(explain);
+    const struct no_quorum *missing = quorum_loss_explaining(explain, outage_index);
     /* An outage that lasts to the end of the run needs recovery steps, however short it is, unless
      * the missing voters are back by then. Outages caused by slow disks must pass the duration test
      * below instead, because a slow disk blocks a voter only intermittently. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
         return quorum_missing_now(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
-    bool lasts = outage_duration_ns(page->report->run, &page->episodes[at]) >= least_ns;
-    return lasts && (open || quorum_missing_ns(explain, at) * 2 >= least_ns) ? missing : NULL;
+    bool lasts = outage_duration_ns(page->report->run, &page->episodes[outage_index]) >= least_ns;
+    return lasts && (open || quorum_missing_ns(explain, outage_index) * 2 >= least_ns) ? missing
+                                                                                       : NULL;
 }
 
 /* Returns the voters outside the largest connected group. */
@@ -48,13 +50,15 @@ static uint32_t count_common(const struct raft_set *set, const struct raft_set *
     return count;
 }
 
-static void add_hung_disk_step(const struct explain *explain, struct ladder *ladder)
+/* Advises the operator to fix the disks, if the worst outage was a leader that stayed in place
+ * while disk writes hung on several voters. */
+static void add_hung_disk_advice(const struct explain *explain, struct ladder *advice)
 {
-    uint32_t at = worst_outage_index(explain);
-    const struct lost_leader *former = &explain->watch->lost_leaders[at];
-    if (!at || !former->leads || raft_set_count(&former->hung) < 2)
+    uint32_t outage_index = worst_outage_index(explain);
+    const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
+    if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2)
         return;
-    struct text *text = add_recovery_step(ladder, RUNG_START, "disks");
+    struct text *text = add_recovery_step(advice, RUNG_START, "disks");
     text_add(text, "Fix the disks of ");
     names_text(explain, &former->hung, text);
     text_add(text, ", or replace these servers. An entry is committed only when a quorum has "
@@ -91,8 +95,9 @@ static bool are_too_few_voters_up(const struct no_quorum *missing)
     return count_common(voters, &missing->up) <= raft_set_count(voters) / 2;
 }
 
-static void add_absent_voter_steps(const struct explain *explain, const struct no_quorum *missing,
-                                   struct ladder *ladder)
+/* Adds advice for an operator on regaining a quorum when voters are down, cut off or wiped. */
+static void add_absent_voter_advice(const struct explain *explain, const struct no_quorum *missing,
+                                    struct ladder *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
     const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
@@ -120,32 +125,34 @@ static void add_absent_voter_steps(const struct explain *explain, const struct n
         .majority = is_over                                          ? MAJORITY_UNKNOWN
                     : are_too_few_voters_up(missing) && missing->hub ? MAJORITY_LOST
                                                                      : MAJORITY_MISSING};
-    add_cluster_recovery_steps(ladder, &trouble);
+    add_cluster_recovery_steps(advice, &trouble);
     text_close(&erased_names);
     text_close(&names);
 }
 
-static void add_quorum_recovery_steps(const struct explain *explain, struct ladder *ladder)
+/* Adds advice for an operator on recovering from hung disks or a lasting quorum loss. */
+static void add_quorum_recovery_advice(const struct explain *explain, struct ladder *advice)
 {
     const struct no_quorum *missing = lasting_quorum_loss(explain);
-    add_hung_disk_step(explain, ladder);
+    add_hung_disk_advice(explain, advice);
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing))
-        text_add(add_recovery_step(ladder, RUNG_START, "disks"),
+        text_add(add_recovery_step(advice, RUNG_START, "disks"),
                  "Disk writes must finish within the election timeout. Use faster disks, or reduce "
                  "the load on them.");
     else if (is_membership_unsettled(missing))
-        text_add(add_recovery_step(ladder, RUNG_START, "return"),
+        text_add(add_recovery_step(advice, RUNG_START, "return"),
                  "Until the membership change is complete, a majority of both the old and the new "
                  "voters must be up and able to reach each other.");
     else
-        add_absent_voter_steps(explain, missing, ladder);
+        add_absent_voter_advice(explain, missing, advice);
 }
 
 /* ---- partitions ---- */
 
-/* The partitions that are leaderless at the end, because no eligible replica has a session. */
+/* The partitions that are leaderless at the end of the run, because every replica that may lead
+ * them is down or cannot reach the controller. */
 struct offline {
     uint32_t count, first;
     /* the first offline partition that has a replica in `others`, or NO_PARTITION */
@@ -165,28 +172,29 @@ static struct raft_set running_nodes(const struct explain *explain, struct raft_
 }
 
 static void count_partition_if_offline(const struct explain *explain,
-                                       const struct partition_episode *episode,
+                                       const struct partition_episode *failover,
                                        struct offline *offline)
 {
     const struct metadata_layout *layout = &explain->page.scenario->layout;
-    uint32_t partition = episode->partition;
+    uint32_t partition = failover->partition;
     const struct isr_change *last = isr_at(explain->watch->brokers.isr, partition, NS_MAX);
     if (!last)
         return;
     uint16_t may = last->isr | last->elr;
-    may = may ? may : metadata_bit(layout, partition, episode->lost);
+    may = may ? may : metadata_bit(layout, partition, failover->lost);
     struct raft_set eligible = replicas_of(explain, partition, may);
     struct raft_set running = running_nodes(explain, eligible);
     struct raft_set others =
         replicas_of(explain, partition, (uint16_t)(metadata_all(layout, partition) & ~may));
-    /* Skip the partition if an eligible replica is running, because it is about to be elected. The
-     * exception is a replica that a fault cuts off from the controller. */
+    /* A running eligible replica will soon become the leader, so the partition is not offline. The
+     * exception: the metadata names no leader (last->agreed is 0), and a fault blocks that
+     * replica's heartbeats to the controller. */
     for (uint32_t id = raft_set_next(&running, 0); id; id = raft_set_next(&running, id)) {
         const struct timespan now = timespan_at(explain->run->simulated_ns);
         if (last->agreed ||
-            !fault_delaying_exchange(explain,
-                                     heartbeat_exchange(id, cluster_leader(explain->cluster), now))
-                 .deed)
+            !fault_delaying_messages(
+                 explain, select_broker_heartbeats(id, cluster_leader(explain->cluster), now))
+                 .fault)
             return;
     }
     if (!offline->count++)
@@ -200,17 +208,18 @@ static void count_partition_if_offline(const struct explain *explain,
 
 static struct offline find_offline_partitions(const struct explain *explain)
 {
-    const struct partition_episode *episodes;
+    const struct partition_episode *failovers;
     struct offline offline = {.first_with_others = NO_PARTITION, .unclean = true};
     uint32_t count =
-        has_controller(explain->run) ? measures_partitions(explain->run->measures, &episodes) : 0;
+        has_controller(explain->run) ? measures_partitions(explain->run->measures, &failovers) : 0;
     for (uint32_t i = 0; i < count; i++)
-        if (episodes[i].outcome == PARTITION_OPEN && episodes[i].lost)
-            count_partition_if_offline(explain, &episodes[i], &offline);
+        if (failovers[i].outcome == PARTITION_OPEN && failovers[i].lost)
+            count_partition_if_offline(explain, &failovers[i], &offline);
     return offline;
 }
 
-static void add_offline_partition_steps(const struct explain *explain, struct ladder *ladder)
+/* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
+static void add_offline_partition_advice(const struct explain *explain, struct ladder *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
     struct offline offline = find_offline_partitions(explain);
@@ -248,19 +257,21 @@ static void add_offline_partition_steps(const struct explain *explain, struct la
         evidence.topic = scenario->topic_names[topic];
         evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
     }
-    add_partition_recovery_steps(ladder, &evidence);
+    add_partition_recovery_steps(advice, &evidence);
     text_close(&names);
     text_close(&in_sync);
     text_close(&others);
     text_close(&erased_names);
 }
 
-void list_recovery_steps(const struct explain *explain, struct ladder *ladder)
+/* Lists the steps that an operator can take to recover from a lasting outage. */
+void list_recovery_steps(const struct explain *explain, struct ladder *advice)
 {
-    add_quorum_recovery_steps(explain, ladder);
-    add_offline_partition_steps(explain, ladder);
+    add_quorum_recovery_advice(explain, advice);
+    add_offline_partition_advice(explain, advice);
 }
 
+/* Returns the heading for the recovery advice. */
 const char *recovery_title(const struct explain *explain)
 {
     return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"

@@ -18,9 +18,10 @@ static bool are_both_endpoints_running(const struct cluster_state *cluster,
            cluster->nodes[record->peer]->running;
 }
 
-/* Converts a stall event into a message delay, and adds why the message's connection was down.
- * While a streaming channel is down, messages fall back to the next channel, so several channels
- * may have failed. The reason is taken from the last of these. */
+/* Builds a message_wait from a RECORD_STALLED trace event, and looks up why the message's
+ * connection was down. A message uses a channel (a group of connections), and falls back to the
+ * next channel while a streaming channel is down. If several of these channels failed, the last
+ * channel's failure is used. */
 static struct message_wait delay_from_stall_event(const struct waits *waits,
                                                   const struct cluster_state *cluster,
                                                   struct record stall)
@@ -43,7 +44,9 @@ static struct message_wait delay_from_stall_event(const struct waits *waits,
     }
 }
 
-static struct wait_list *delay_list_for_message(struct waits *waits, const struct record *record)
+/* Returns the list of delays for this message's sender, receiver and kind. Creates the list if it
+ * does not exist. */
+static struct wait_list *get_or_create_delay_list(struct waits *waits, const struct record *record)
 {
     uint64_t at = *map_put(&waits->list_of, link_key(record->node, record->peer), record->message,
                            waits->list_count);
@@ -58,7 +61,7 @@ static struct wait_list *delay_list_for_message(struct waits *waits, const struc
  * messages arrive or are lost at the same instant, only the first is stored. */
 static void store_message_delay(struct waits *waits, struct message_wait wait)
 {
-    struct wait_list *list = delay_list_for_message(waits, &wait.stall);
+    struct wait_list *list = get_or_create_delay_list(waits, &wait.stall);
     struct message_wait *last = list->count ? &list->items[list->count - 1] : NULL;
     list->longest_ns = max_u64(list->longest_ns, wait.stall.value);
     if (last && last->end == WAIT_OPEN && wait_sent_ns(last) == wait_sent_ns(&wait)) {
@@ -74,6 +77,8 @@ static void store_message_delay(struct waits *waits, struct message_wait wait)
     }
 }
 
+/* Finds the oldest undelivered message of these kinds from link[0] to link[1]. Returns true, and
+ * fills in `wait`, if that message is noticeably delayed and both nodes are running. */
 bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
                         const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
 {
@@ -156,6 +161,8 @@ static void dispatch_transport_event(void *state, const struct cluster_state *cl
         store_delays_on_links_of(waits, cluster, record->node);
 }
 
+/* Discards the previous run's data, and starts tracking message delays if the scenario simulates
+ * TCP. */
 void waits_open(struct waits *waits, const struct cluster_state *cluster)
 {
     waits_close(waits);
@@ -180,68 +187,73 @@ void waits_close(struct waits *waits)
 
 /* ---- queries ---- */
 
-static uint64_t overlap_ns(const struct message_wait *wait, const struct exchange *exchange)
+/* Returns how much of the message's delay lies between messages->from_ns and messages->to_ns. */
+static uint64_t overlap_ns(const struct message_wait *wait, const struct message_filter *messages)
 {
-    return min_u64(wait->stall.at_ns, exchange->to_ns) -
-           max_u64(wait_sent_ns(wait), exchange->from_ns);
+    return min_u64(wait->stall.at_ns, messages->to_ns) -
+           max_u64(wait_sent_ns(wait), messages->from_ns);
 }
 
-/* Returns true if `wait` is a better explanation than `best` for a delay in the period that
- * `exchange` selects. A message that arrived is ignored if its delay covers less than a fifth of
- * that period. */
+/* Returns true if the delay `wait` covers more of the period from messages->from_ns to
+ * messages->to_ns than `best` does. In a tie, the longer delay wins, and then a delay with a known
+ * connection failure. A message that arrived never wins if its delay covers less than a fifth of
+ * the period. */
 static bool is_better_explanation(const struct message_wait *wait, const struct message_wait *best,
-                                  const struct exchange *exchange)
+                                  const struct message_filter *messages)
 {
     enum { PART = 5 };
-    uint64_t ns = overlap_ns(wait, exchange);
-    if (wait->end == WAIT_ARRIVED && ns < (exchange->to_ns - exchange->from_ns) / PART)
+    uint64_t ns = overlap_ns(wait, messages);
+    if (wait->end == WAIT_ARRIVED && ns < (messages->to_ns - messages->from_ns) / PART)
         return false;
-    if (!best || ns != overlap_ns(best, exchange))
-        return !best || ns > overlap_ns(best, exchange);
+    if (!best || ns != overlap_ns(best, messages))
+        return !best || ns > overlap_ns(best, messages);
     if (wait->stall.value == best->stall.value)
         return wait->failure && !best->failure;
     return wait->stall.value > best->stall.value;
 }
 
-/* Returns the delay in `list` that best explains the period that `exchange` selects. Returns `best`
- * if no delay in `list` is a better explanation. */
-static const struct message_wait *delay_best_explaining(const struct wait_list *list,
-                                                        const struct exchange *exchange,
-                                                        const struct message_wait *best)
+/* Returns the delay in `list` that covers the largest share of the period from messages->from_ns to
+ * messages->to_ns. Returns `best`, the best delay found so far, if no delay in `list` beats it. */
+static const struct message_wait *
+delay_overlapping_period_longest(const struct wait_list *list,
+                                 const struct message_filter *messages,
+                                 const struct message_wait *best)
 {
     size_t low = 0, high = list->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (list->items[middle].stall.at_ns <= exchange->from_ns)
+        if (list->items[middle].stall.at_ns <= messages->from_ns)
             low = middle + 1;
         else
             high = middle;
     }
     for (size_t i = low; i < list->count; i++) {
         const struct message_wait *wait = &list->items[i];
-        if (wait->stall.at_ns > exchange->to_ns + list->longest_ns)
+        if (wait->stall.at_ns > messages->to_ns + list->longest_ns)
             break;
-        if (wait_sent_ns(wait) < exchange->to_ns && is_better_explanation(wait, best, exchange))
+        if (wait_sent_ns(wait) < messages->to_ns && is_better_explanation(wait, best, messages))
             best = wait;
     }
     return best;
 }
 
-const struct message_wait *find_delay_in_exchange(const struct waits *waits,
-                                                  struct exchange exchange)
+/* Among the selected messages, returns the one whose delay covers the largest share of the filter's
+ * period, or NULL. */
+const struct message_wait *find_worst_message_delay(const struct waits *waits,
+                                                    struct message_filter messages)
 {
     const struct message_wait *best = NULL;
-    if (!waits->list_count || exchange.from_ns >= exchange.to_ns)
+    if (!waits->list_count || messages.from_ns >= messages.to_ns)
         return NULL;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++) {
-        bool there = exchange.there >> kind & 1;
-        if (!there && !(exchange.back >> kind & 1))
+        bool there = messages.there >> kind & 1;
+        if (!there && !(messages.back >> kind & 1))
             continue;
         uint64_t link =
-            there ? link_key(exchange.node, exchange.peer) : link_key(exchange.peer, exchange.node);
+            there ? link_key(messages.node, messages.peer) : link_key(messages.peer, messages.node);
         const uint64_t *at = map_find(&waits->list_of, link, kind);
         if (at)
-            best = delay_best_explaining(&waits->lists[*at], &exchange, best);
+            best = delay_overlapping_period_longest(&waits->lists[*at], &messages, best);
     }
     return best;
 }

@@ -10,8 +10,9 @@ enum wait_end { WAIT_OPEN, WAIT_ARRIVED, WAIT_LOST };
 
 /* A delayed or lost message between two running nodes. */
 struct message_wait {
-    /* the message's latest RECORD_STALLED event; its detail is STALL_NONE if the message was lost
-     * without a delay */
+    /* The trace event that describes the delay. stall.value is the delay in ns, and stall.detail is
+     * the reason. A message that was lost without a delay gets a placeholder event, whose detail is
+     * STALL_NONE. */
     struct record stall;
     enum wait_end end;
     /* why the message's connection was down at that time, or DISCONNECT_NONE */
@@ -41,8 +42,10 @@ struct wait_list {
 /* The observer's state. A zeroed struct is empty. */
 struct waits {
     struct wait_list *lists;
-    struct map list_of; /* (link, message kind) -> index in `lists` */
-    /* (link from the dialing node, channel) -> its latest enum disconnect */
+    struct map list_of; /* maps a link and a message kind to an index in `lists` */
+    /* Why each connection is currently down, as an enum disconnect. The first key is the link from
+     * the dialing node. The second is the index of the channel, which is a group of connections
+     * that carries some kinds of message. */
     struct map failures;
     struct record *disconnects; /* disconnects between running nodes, oldest first */
     size_t list_count, list_room, disconnect_count, disconnect_room;
@@ -57,18 +60,18 @@ void waits_close(struct waits *waits);
 bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
                         const uint32_t link[2], uint64_t kinds, struct message_wait *wait);
 
-/* Selects the messages between two nodes in a period. `there` is a mask of the message kinds from
- * `node` to `peer`, and `back` a mask of those in the other direction. */
-struct exchange {
+/* A filter that selects the messages between two nodes in a period. `there` is a mask of the
+ * message kinds from `node` to `peer`, and `back` a mask of those in the other direction. */
+struct message_filter {
     uint32_t node, peer;
     uint64_t there, back;
     uint64_t from_ns, to_ns;
 };
 
-/* Among the messages that `exchange` selects, returns the delay that covers most of the period. A
- * message that arrived counts only if its delay covers at least a fifth of the period. If no delay
- * counts, returns a message that was lost in the period, or NULL. */
-const struct message_wait *find_delay_in_exchange(const struct waits *waits,
-                                                  struct exchange exchange);
+/* Among the selected messages, returns the one whose delay covers the largest share of the filter's
+ * period. A message that arrived counts only if that share is at least a fifth. If no delay counts,
+ * returns a message that was lost in the period, or NULL. */
+const struct message_wait *find_worst_message_delay(const struct waits *waits,
+                                                    struct message_filter messages);
 
 #endif

@@ -62,11 +62,15 @@ struct campaign_start {
     bool after_prevote; /* a won pre-vote started the campaign, not a timeout */
     bool fetch_timeout; /* KRaft: the fetch timeout expired */
     bool backed_off;    /* KRaft: the back-off after a lost election expired */
-    /* the campaign directly followed another in the same step, because the node was catching up on
-     * missed ticks */
+    /* the campaign directly followed another at the same instant, because the node was catching up
+     * on missed ticks */
     bool made_up;
-    bool polled;         /* its timer only polls whether the leader has been silent */
-    uint64_t skipped;    /* ticks that the host skipped since the timer restarted */
+    /* the node's election timer fires periodically to check whether the leader has been silent,
+     * instead of being reset by each heartbeat */
+    bool polled;
+    /* ticks by which the application fast-forwarded the node's Raft clock since the timer
+     * restarted */
+    uint64_t skipped;
     uint64_t started_ns; /* when the node's process started */
     uint64_t blocked_from_ns,
         /* Start and end of the node's last blocked period, or 0 if it was never blocked. The end is
@@ -77,11 +81,11 @@ struct campaign_start {
     uint64_t committed_ns; /* when it first committed in the term that it won; 0: never */
 };
 
-/* One state within a quorum loss. A new state begins whenever the running or connected voters
- * change. */
+/* A period without a quorum, in which the same voters were running and connected. When those voters
+ * change, a new period begins, so one quorum loss can consist of several periods. */
 struct no_quorum {
     uint64_t from_ns; /* when the quorum was lost */
-    /* start and end of this state; to_ns is NONE_NS if it has not ended */
+    /* start and end of this period; to_ns is NONE_NS if it has not ended */
     uint64_t since_ns, to_ns;
     struct raft_members members; /* the configuration at that time */
     /* `running`: voters that were up and not blocked. `most`: the largest group of them that a
@@ -89,7 +93,8 @@ struct no_quorum {
     struct raft_set running, most;
     /* the voter that could reach the group `most`; 0 if no voter was running */
     uint32_t hub;
-    /* nodes that were up and linked to `hub`, including non-voters */
+    /* nodes that were up and had working links with `hub` in both directions, including
+     * non-voters */
     struct raft_set near;
     struct raft_set up;              /* nodes that were not down */
     struct raft_set paused, writing; /* voters blocked by a pause; voters blocked by a disk write */
@@ -104,7 +109,8 @@ struct membership {
     uint32_t leader;          /* the leader that committed the change */
 };
 
-/* The state of the lost leader at the beginning of an outage. */
+/* The state of the old leader at the beginning of an outage. A leader counts as lost once it stops
+ * working, even if it still has the leader role. */
 struct lost_leader {
     uint32_t lost;
     uint64_t heard_ns; /* when a follower last heard from it, before the outage or in it */
@@ -116,31 +122,39 @@ struct lost_leader {
     /* Start and end of the leader's disk write in progress. The start is NONE_NS if there is no
      * such write. The end is NONE_NS if the write never finished. */
     uint64_t write_from_ns, write_to_ns;
-    bool write_lost;      /* a crash interrupted that write */
-    uint64_t step;        /* the simulation step in which it was lost */
-    uint32_t transferee;  /* the target of its leadership transfer; 0: none */
-    bool by_up, by_held;  /* whether the node episode->by was up, and whether it was blocked */
-    bool leads;           /* it still leads, and its heartbeats still arrive */
+    bool write_lost;     /* a crash interrupted that write */
+    uint64_t step;       /* the simulation step in which it was lost */
+    uint32_t transferee; /* the target of its leadership transfer; 0: none */
+    /* These describe the other node, if any, that caused the outage by deposing the leader or by
+     * failing. by_up: it was up. by_held: it was blocked, by something other than a hung disk. */
+    bool by_up, by_held;
+    /* the old leader makes no progress, but still has the leader role, and its heartbeats still
+     * arrive */
+    bool leads;
     struct raft_set hung; /* voters whose disk writes hang */
     enum raft_role role;
     uint64_t term;
-    uint32_t rival; /* a linked node with a higher term, or 0; see cause_rival */
+    /* a running node with a higher term that has a working link to or from the leader, or 0 */
+    uint32_t rival;
     uint64_t rival_term;
 };
 
+/* A trace event, and the number of the simulation step that produced it. */
 struct seen {
     struct record record;
     uint64_t step;
 };
 enum { SEEN_MAX = 1 << 18 };
 
+/* An elector's decision about a partition, such as the choice of its leader. */
 struct decision {
     uint64_t at_ns;
     uint32_t partition;
     uint16_t elector, chosen;
     uint8_t detail;
-    /* if true, `detail` is a note from the elector that had no effect; otherwise it is the
-     * decision's reason */
+    /* If true, the decision had no effect, and `detail` (enum elector_note_kind) says why, such as
+     * that no replica may lead. If false, `detail` (enum metadata_reason) is the reason for the
+     * decision. */
     bool note;
 };
 
@@ -149,7 +163,9 @@ struct decision {
 struct promised {
     uint64_t last; /* the last entry that it acknowledged */
     uint64_t term; /* the last term in which it voted */
-    bool released; /* the node has been a non-voter at some time since storing `last` */
+    /* the node has been a non-voter at some time since storing `last`, so no warning is given if it
+     * loses those entries */
+    bool released;
 };
 
 /* A restart in which a node lost entries that it had acknowledged, or a vote that it had
@@ -162,18 +178,21 @@ struct memory_loss {
 
 struct watched_node {
     struct promised promised;
-    /* 1 + the index of the first `lost_leaders` entry whose disk write is still in progress */
+    /* Set if the node lost its leadership during a disk write that has still not finished: 1 + the
+     * index in `lost_leaders` of the first such outage. Otherwise 0. */
     uint32_t writing;
     /* The following fields hold the values from before the current step. */
-    uint64_t timeout;  /* the randomly chosen election timeout */
-    uint64_t ahead_ns; /* how far skipped ticks have put the node's Raft clock ahead */
+    uint64_t timeout; /* the randomly chosen election timeout */
+    /* how far the node's Raft clock is ahead of its own clock, because the application
+     * fast-forwarded it by some ticks */
+    uint64_t ahead_ns;
     bool follows;
     struct restart restart;
     uint32_t heard;
     uint64_t heard_ns;   /* when it last heard from its leader */
     uint64_t quit_ns;    /* when it stepped down because it had no quorum */
     uint64_t stopped_ns; /* when it crashed or became blocked */
-    uint64_t skipped;    /* ticks skipped since the timer restarted */
+    uint64_t skipped;    /* ticks fast-forwarded since the timer restarted */
     uint64_t started_ns, blocked_from_ns, blocked_to_ns; /* see struct campaign_start */
     uint64_t led_ns, led_term;                           /* see struct lost_leader */
     uint32_t last;                                       /* 1 + the index of its last campaign */
@@ -181,12 +200,12 @@ struct watched_node {
 
 struct watch {
     struct run *run;
-    /* other observers of the run; valid only while the run begins */
+    /* the caller's options for attaching more observers, or NULL; used only inside watch_begin */
     const struct run_options *more;
     struct watched_node *nodes; /* [1 .. node_count] */
     struct campaign_start *starts;
     struct watched_vote *ballots;
-    /* one per outage, with the same indexes as the run's episodes */
+    /* one per outage, indexed like the run's list of outages */
     struct lost_leader *lost_leaders;
     struct decision *decisions;
     struct seen *seen; /* a ring buffer of the last SEEN_MAX trace events */
@@ -203,7 +222,9 @@ struct watch {
     uint32_t no_quorum_count, membership_count;
     size_t node_room, start_room, ballot_room, lost_leader_room, decision_room, loss_room;
     size_t no_quorum_room, membership_room;
-    struct map by_term; /* (term, pre-vote or not), node -> index in `starts` */
+    /* Finds a campaign's index in `starts`. The first key is 2 * term, plus 1 for a pre-vote. The
+     * second key is the candidate. */
+    struct map by_term;
     /* Finds an index in `ballots` by either of two keys: (message id, 0), or (voter, candidate) for
      * the latest request. */
     struct map by_id;

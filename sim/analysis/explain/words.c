@@ -6,11 +6,13 @@
 #include "sim/show/ending.h"
 #include "sim/show/terminal/page.h"
 
+/* Returns the node's name, or "nobody" for node 0. */
 const char *name_of(const struct explain *explain, uint32_t node)
 {
     return node ? explain->page.scenario->nodes[node].name : "nobody";
 }
 
+/* Returns the name of the messages that show followers that the leader is alive. */
 const char *leader_heartbeat_noun(const struct explain *explain)
 {
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
@@ -38,17 +40,20 @@ void names_text(const struct explain *explain, const struct raft_set *set, struc
                  name_of(explain, id));
 }
 
-void scenario_line_text(const struct explain *explain, uint32_t item, struct text *text)
+/* Appends a reference to a timeline entry: its line number, as in " (line 24)", or its JSON path if
+ * it has no line. `entry_number` is 1 + the entry's index; 0 appends nothing. */
+void scenario_line_text(const struct explain *explain, uint32_t entry_number, struct text *text)
 {
-    if (!item)
+    if (!entry_number)
         return;
-    const struct place *place = &explain->page.scenario->items[item - 1].place;
+    const struct place *place = &explain->page.scenario->items[entry_number - 1].place;
     if (place->line)
         text_add(text, " (line %u)", place->line);
     else
         text_add(text, " (%s)", place->path);
 }
 
+/* Formats a phrase such as "3 other partitions". */
 struct short_text format_count_of_others(uint64_t count, const char *noun)
 {
     struct short_text result;
@@ -68,12 +73,14 @@ void drop_trailing_char(struct text *text, char last)
 struct fault_name {
     uint64_t effects;
     const char *article, *noun;
-    const char *before_nodes; /* NULL: the fault is on links */
+    /* the preposition before the names of the affected nodes, such as "on"; NULL for a fault on
+     * links */
+    const char *before_nodes;
 };
 
-/* Names a fault by its effects. The first matching entry of the table wins; an entry matches if the
- * fault has all its effects. */
-static struct fault_name fault_name_of(const struct deed *deed)
+/* Returns the words that name a fault, such as "a crash". Except for network partitions and power
+ * losses, uses the first table entry for which the fault has every listed effect. */
+static struct fault_name fault_name_of(const struct deed *fault)
 {
     static const struct fault_name names[] = {
         {EFFECT(ERASES_DISK) | EFFECT(KEEPS_DOWN), "a ", "machine failure with disk loss", "on"},
@@ -115,20 +122,20 @@ static struct fault_name fault_name_of(const struct deed *deed)
         {EFFECT(ELECTS), "a ", "manual election", "for"},
         {EFFECT(REASSIGNS), "a ", "reassignment", "of"},
     };
-    if (deed->side_count)
+    if (fault->side_count)
         return (struct fault_name){
-            0, "a ", deed->both ? "network partition" : "one-way network partition", NULL};
-    if (process_ending_of_fault(deed) == ENDING_POWER)
+            0, "a ", fault->both ? "network partition" : "one-way network partition", NULL};
+    if (process_ending_of_fault(fault) == ENDING_POWER)
         return (struct fault_name){0, "a ", "power loss", "on"};
     for (size_t i = 0; i < countof(names); i++)
-        if ((deed->action->effects & names[i].effects) == names[i].effects)
+        if ((fault->action->effects & names[i].effects) == names[i].effects)
             return names[i];
-    return (struct fault_name){0, "a ", deed->action->name, "on"};
+    return (struct fault_name){0, "a ", fault->action->name, "on"};
 }
 
-const char *fault_noun(const struct deed *deed)
+const char *fault_noun(const struct deed *fault)
 {
-    return fault_name_of(deed).noun;
+    return fault_name_of(fault).noun;
 }
 
 static bool is_all_nodes(const struct explain *explain, const struct raft_set *nodes)
@@ -136,8 +143,9 @@ static bool is_all_nodes(const struct explain *explain, const struct raft_set *n
     return raft_set_count(nodes) > 1 && raft_set_count(nodes) == explain->page.scenario->node_count;
 }
 
-static void nodes_text(const struct explain *explain, const char *before,
-                       const struct raft_set *nodes, struct text *text)
+/* Appends the words `before` and the nodes' names, as in " on n1 and n2" or " on all nodes". */
+static void append_preposition_and_nodes(const struct explain *explain, const char *before,
+                                         const struct raft_set *nodes, struct text *text)
 {
     text_add(text, " %s ", before);
     if (is_all_nodes(explain, nodes))
@@ -146,27 +154,29 @@ static void nodes_text(const struct explain *explain, const char *before,
         names_text(explain, nodes, text);
 }
 
-static void partition_groups_text(const struct explain *explain, const struct deed *deed,
-                                  struct text *text)
+/* Appends the groups of nodes that a network partition separates, as in " that cut off n1". */
+static void append_network_partition_groups(const struct explain *explain, const struct deed *fault,
+                                            struct text *text)
 {
-    const struct raft_set *sides = deed->sides;
-    if (deed->side_count != 2) {
-        text_add(text, " into %s", short_counted(deed->side_count, "group").text);
+    const struct raft_set *sides = fault->sides;
+    if (fault->side_count != 2) {
+        text_add(text, " into %s", short_counted(fault->side_count, "group").text);
         return;
     }
-    if (!deed->both) {
-        nodes_text(explain, "from", &sides[0], text);
-        nodes_text(explain, "to", &sides[1], text);
+    if (!fault->both) {
+        append_preposition_and_nodes(explain, "from", &sides[0], text);
+        append_preposition_and_nodes(explain, "to", &sides[1], text);
         return;
     }
     uint32_t first = raft_set_count(&sides[0]), second = raft_set_count(&sides[1]);
     bool swaps = second < first;
-    nodes_text(explain, "that cut off", &sides[swaps], text);
+    append_preposition_and_nodes(explain, "that cut off", &sides[swaps], text);
     if (first + second < explain->page.scenario->node_count)
-        nodes_text(explain, "from", &sides[!swaps], text);
+        append_preposition_and_nodes(explain, "from", &sides[!swaps], text);
 }
 
-const char *dial_failure_phrase(const struct deed *deed)
+/* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
+const char *dial_failure_phrase(const struct deed *fault)
 {
     static const struct {
         const char *by, *words;
@@ -176,113 +186,121 @@ const char *dial_failure_phrase(const struct deed *deed)
                      {"certificate", "the certificate was rejected"},
                      {"cluster-id", "the cluster id was rejected"},
                      {"version", "the protocol version was rejected"}};
-    if (action_does(deed->action, EFFECT(CHANGES_ADDRESS)))
+    if (action_does(fault->action, EFFECT(CHANGES_ADDRESS)))
         return "the old address was still being used";
-    if (!dial_obstacle(deed))
+    if (!dial_obstacle(fault))
         return "new connections failed";
     for (size_t i = 0; i < countof(obstacles); i++)
-        if (strcmp(obstacles[i].by, dial_obstacle(deed)) == 0)
+        if (strcmp(obstacles[i].by, dial_obstacle(fault)) == 0)
             return obstacles[i].words;
-    return dial_obstacle(deed);
+    return dial_obstacle(fault);
 }
 
-void fault_phrase_text(const struct explain *explain, const struct deed *deed, struct text *text)
+/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". */
+void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
-    const struct fault_name name = fault_name_of(deed);
+    const struct fault_name name = fault_name_of(fault);
     text_add(text, "the %s", name.noun);
-    if (deed->side_count) {
-        partition_groups_text(explain, deed, text);
-    } else if (raft_set_count(&deed->hit)) {
-        nodes_text(explain, name.before_nodes ? name.before_nodes : "to and from", &deed->hit,
-                   text);
-    } else if (name.before_nodes && deed->partition_count) {
-        uint32_t first = deed->partitions[0];
+    if (fault->side_count) {
+        append_network_partition_groups(explain, fault, text);
+    } else if (raft_set_count(&fault->hit)) {
+        append_preposition_and_nodes(explain, name.before_nodes ? name.before_nodes : "to and from",
+                                     &fault->hit, text);
+    } else if (name.before_nodes && fault->partition_count) {
+        uint32_t first = fault->partitions[0];
         text_add(text, " %s %s", name.before_nodes,
-                 deed->partition_count == 1
+                 fault->partition_count == 1
                      ? partition_name(scenario, first).text
                      : scenario->topic_names[scenario->layout.topic_of[first]]);
-    } else if (is_all_nodes(explain, &deed->from) && is_all_nodes(explain, &deed->to)) {
+    } else if (is_all_nodes(explain, &fault->from) && is_all_nodes(explain, &fault->to)) {
         text_add(text, " between all nodes");
-    } else if (raft_set_count(&deed->from)) {
-        bool is_pair = deed->both && raft_set_count(&deed->from) + raft_set_count(&deed->to) == 2;
-        nodes_text(explain, is_pair ? "between" : "from", &deed->from, text);
-        nodes_text(explain, is_pair ? "and" : "to", &deed->to, text);
-        text_add(text, "%s", deed->both && !is_pair ? " in both directions" : "");
+    } else if (raft_set_count(&fault->from)) {
+        bool is_pair =
+            fault->both && raft_set_count(&fault->from) + raft_set_count(&fault->to) == 2;
+        append_preposition_and_nodes(explain, is_pair ? "between" : "from", &fault->from, text);
+        append_preposition_and_nodes(explain, is_pair ? "and" : "to", &fault->to, text);
+        text_add(text, "%s", fault->both && !is_pair ? " in both directions" : "");
     }
-    if (is_brief(explain) && action_does(deed->action, EFFECT(BLOCKS_DIALS)) && dial_obstacle(deed))
-        text_add(text, " because %s", dial_failure_phrase(deed));
-    scenario_line_text(explain, deed->item + 1, text);
+    if (is_brief(explain) && action_does(fault->action, EFFECT(BLOCKS_DIALS)) &&
+        dial_obstacle(fault))
+        text_add(text, " because %s", dial_failure_phrase(fault));
+    scenario_line_text(explain, fault->item + 1, text);
     if (explain->named)
-        map_put(explain->named, deed->began_ns, deed->item + 1, 1);
+        map_put(explain->named, fault->began_ns, fault->item + 1, 1);
 }
 
-void fault_with_times_text(const struct explain *explain, const struct deed *deed,
+/* Appends a phrase that names the fault and says when it was in effect, such as "the crash of n1
+ * (line 11, from 20.000 s to 40.000 s)". */
+void fault_with_times_text(const struct explain *explain, const struct deed *fault,
                            const struct fault_query *query, struct text *text)
 {
-    bool lasts = deed_is_lasting(deed);
-    fault_phrase_text(explain, deed, text);
+    bool lasts = deed_is_lasting(fault);
+    fault_phrase_text(explain, fault, text);
     drop_trailing_char(text, ')');
-    text_add(text, ", %s %s", lasts ? "from" : "at", short_at(deed->began_ns).text);
-    uint64_t end_ns = lasts ? fault_end_for_ns(explain->cluster, deed, query) : NS_MAX;
+    text_add(text, ", %s %s", lasts ? "from" : "at", short_at(fault->began_ns).text);
+    uint64_t end_ns = lasts ? fault_end_for_ns(explain->cluster, fault, query) : NS_MAX;
     if (end_ns < NS_MAX)
         text_add(text, " to %s", short_at(end_ns).text);
-    uint64_t partly_ns = lasts ? fault_partly_healed_ns(explain->cluster, deed) : NS_MAX;
+    uint64_t partly_ns = lasts ? fault_partly_healed_ns(explain->cluster, fault) : NS_MAX;
     if (partly_ns < end_ns)
         text_add(text, ", partly healed at %s", short_at(partly_ns).text);
     text_add(text, ")");
 }
 
-/* Returns true if the page has already named this fault and should not repeat it. With -v and
- * several faults in the run, always returns false, so that each outage names its own fault. */
-bool is_fault_already_named(const struct explain *explain, const struct deed *deed)
+/* Returns true if the explanation has already named this fault and should not repeat it. With -v
+ * and several faults in the run, always returns false, so that each outage names its own fault. */
+bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
 {
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
-           map_find(explain->named, deed->began_ns, deed->item + 1);
+           map_find(explain->named, fault->began_ns, fault->item + 1);
 }
 
-void likely_cause_text(const struct explain *explain, const struct deed *deed,
+/* Appends a sentence that blames the fault, unless the explanation has already named the fault. */
+void likely_cause_text(const struct explain *explain, const struct deed *fault,
                        const struct fault_query *query, struct text *text)
 {
-    if (is_fault_already_named(explain, deed))
+    if (is_fault_already_named(explain, fault))
         return;
     text_add(text, " The likely cause was ");
     if (query)
-        fault_with_times_text(explain, deed, query, text);
+        fault_with_times_text(explain, fault, query, text);
     else
-        fault_phrase_text(explain, deed, text);
+        fault_phrase_text(explain, fault, text);
     text_add(text, ".");
 }
 
-void because_of_fault_text(const struct explain *explain, const struct deed *deed,
+/* Appends a clause such as " because of a crash (line 24)". Does nothing if `fault` is NULL. */
+void because_of_fault_text(const struct explain *explain, const struct deed *fault,
                            struct text *text)
 {
-    if (!deed || (is_brief(explain) && is_fault_already_named(explain, deed)))
+    if (!fault || (is_brief(explain) && is_fault_already_named(explain, fault)))
         return;
-    text_add(text, " because of %s%s", fault_name_of(deed).article, fault_noun(deed));
-    scenario_line_text(explain, deed->item + 1, text);
+    text_add(text, " because of %s%s", fault_name_of(fault).article, fault_noun(fault));
+    scenario_line_text(explain, fault->item + 1, text);
 }
 
-void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text)
+/* Inserts the fault's scenario line, such as " (line 24)", before the last full stop of `text`. */
+void cite_fault_line(const struct explain *explain, const struct deed *fault, struct text *text)
 {
     drop_trailing_char(text, '.');
-    scenario_line_text(explain, deed->item + 1, text);
+    scenario_line_text(explain, fault->item + 1, text);
     text_add(text, ".");
 }
 
-/* Returns the fault that was in effect longest in the query's period, or NULL if none lasted
- * `least_ns`. */
+/* Among the faults that match the filter `query`, returns the one that was in effect longest in
+ * `query.during`. Returns NULL if none lasted `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns)
 {
     const struct cluster_state *cluster = explain->cluster;
     const struct deed *found = NULL;
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
-        uint64_t begin_ns = max_u64(deed->began_ns, query.during.from_ns);
-        uint64_t end_ns = min_u64(fault_end_for_ns(cluster, deed, &query), query.during.to_ns);
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
+        uint64_t begin_ns = max_u64(fault->began_ns, query.during.from_ns);
+        uint64_t end_ns = min_u64(fault_end_for_ns(cluster, fault, &query), query.during.to_ns);
         if (end_ns < begin_ns + least_ns)
             continue;
-        found = deed;
+        found = fault;
         least_ns = end_ns - begin_ns;
     }
     return found;
@@ -292,16 +310,16 @@ bool is_permanently_down(const struct explain *explain, uint32_t node)
 {
     const struct fault_query down = {
         .running = true, .node = node, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
-    for (const struct deed *deed = NULL; (deed = fault_next(explain->cluster, &down, deed));)
-        if (fault_end_ns(deed) == NS_MAX)
+    for (const struct deed *fault = NULL; (fault = fault_next(explain->cluster, &down, fault));)
+        if (fault_end_ns(fault) == NS_MAX)
             return !explain->cluster->nodes[node]->running;
     return false;
 }
 
-uint64_t outage_duration_ns(const struct run *run, const struct episode *episode)
+uint64_t outage_duration_ns(const struct run *run, const struct episode *outage)
 {
-    bool open = episode->outcome == OUTCOME_OPEN;
-    return (open ? run->simulated_ns : episode->end_ns) - episode->begin_ns;
+    bool open = outage->outcome == OUTCOME_OPEN;
+    return (open ? run->simulated_ns : outage->end_ns) - outage->begin_ns;
 }
 
 /* Creates the context for explaining the report's run. */

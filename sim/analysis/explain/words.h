@@ -16,7 +16,7 @@ struct explain {
     const struct cluster_state *cluster; /* same as run->cluster */
     const struct watch *watch;
     const struct explain_options *options;
-    /* the faults that the page has already named; NULL if each paragraph must stand alone */
+    /* the faults that the explanation has already named; NULL if each paragraph must stand alone */
     struct map *named;
 };
 
@@ -34,48 +34,48 @@ void reload_outages_and_campaigns(struct explain *explain);
 /* Lists the names of the nodes, as in "n1, n2 and n3". */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text);
 const char *name_of(const struct explain *explain, uint32_t node);
-/* leader_heartbeat_noun returns the name of the messages that show a leader is alive, such as
- * "heartbeats". timeout_name returns the name of the timeout that expires when those messages
- * stop. */
+/* Returns the name of the messages that show a leader is alive, such as "heartbeats". */
 const char *leader_heartbeat_noun(const struct explain *explain);
+/* Returns the name of the timeout that started the campaign, such as "election timeout". */
 const char *timeout_name(const struct campaign_start *start);
-/* Adds where a timeline entry is in the scenario file, such as " (line 24)". `item` is 1 + the
- * entry's index; 0 adds nothing. */
-void scenario_line_text(const struct explain *explain, uint32_t item, struct text *text);
+/* Appends a timeline entry's line number in the scenario file to `text`, as in " (line 24)".
+ * `entry_number` is 1 + the entry's index; 0 appends nothing. */
+void scenario_line_text(const struct explain *explain, uint32_t entry_number, struct text *text);
 /* Formats a count of other things, such as "3 other partitions". */
 struct short_text format_count_of_others(uint64_t count, const char *noun);
 /* Removes the last character of the text if it equals `last`. */
 void drop_trailing_char(struct text *text, char last);
 /* Returns a noun for the fault, such as "crash" or "packet loss". */
-const char *fault_noun(const struct deed *deed);
+const char *fault_noun(const struct deed *fault);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
-const char *dial_failure_phrase(const struct deed *deed);
-/* Names the fault with its nodes and location, as in "the crash of n1 (line 24)". */
-void fault_phrase_text(const struct explain *explain, const struct deed *deed, struct text *text);
-/* Names the fault with its nodes and scenario line, and says when it was in effect on the query's
- * node or link. */
-void fault_with_times_text(const struct explain *explain, const struct deed *deed,
+const char *dial_failure_phrase(const struct deed *fault);
+/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". */
+void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text);
+/* Appends a phrase such as "the crash of n1 (line 11, from 20.000 s to 40.000 s)". A fault can end
+ * at different times on different nodes or links, so `query` selects the node or link whose end
+ * time is shown. */
+void fault_with_times_text(const struct explain *explain, const struct deed *fault,
                            const struct fault_query *query, struct text *text);
-/* Returns true if the page has already named the fault and should not name it again. */
-bool is_fault_already_named(const struct explain *explain, const struct deed *deed);
-/* Adds a sentence that blames the fault, unless the page has already named it. If `query` is not
- * NULL, the sentence includes the fault's times. */
-void likely_cause_text(const struct explain *explain, const struct deed *deed,
+/* Returns true if the explanation has already named the fault and should not name it again. */
+bool is_fault_already_named(const struct explain *explain, const struct deed *fault);
+/* Adds a sentence that blames the fault, unless the explanation has already named it. If `query` is
+ * not NULL, the sentence includes the fault's times. */
+void likely_cause_text(const struct explain *explain, const struct deed *fault,
                        const struct fault_query *query, struct text *text);
 /* Adds a clause such as " because of a crash (line 24)" to a sentence that already names the node.
- * Does nothing if `deed` is NULL. */
-void because_of_fault_text(const struct explain *explain, const struct deed *deed,
+ * Does nothing if `fault` is NULL. */
+void because_of_fault_text(const struct explain *explain, const struct deed *fault,
                            struct text *text);
 /* Appends the fault's scenario line, such as "(line 24)", to the previous sentence. Use it when
  * that sentence has already described the fault. */
-void cite_fault_line(const struct explain *explain, const struct deed *deed, struct text *text);
-/* Returns the fault that was in effect longest during the query's period, or NULL if none lasted
- * `least_ns`. */
+void cite_fault_line(const struct explain *explain, const struct deed *fault, struct text *text);
+/* Among the faults that match the filter `query`, returns the one that was in effect longest in the
+ * period `query.during`. Returns NULL if none lasted `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns);
 /* Returns true if the node is down and nothing in the scenario restarts it. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */
-uint64_t outage_duration_ns(const struct run *run, const struct episode *episode);
+uint64_t outage_duration_ns(const struct run *run, const struct episode *outage);
 
 #endif

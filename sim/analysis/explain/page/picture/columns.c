@@ -8,23 +8,23 @@
 
 /* A table of texts that many trace events share, such as "n1 votes for n2 in term 3". Text 0 is
  * empty. */
-struct pool {
+struct text_table {
     cJSON *list;
     struct map known;
     uint32_t count;
 };
 
-static struct pool create_text_table(cJSON *tree, const char *name)
+static struct text_table create_text_table(cJSON *tree, const char *name)
 {
-    struct pool pool = {.list = cJSON_AddArrayToObject(tree, name), .count = 1};
-    cJSON_AddItemToArray(pool.list, cJSON_CreateString(""));
-    return pool;
+    struct text_table table = {.list = cJSON_AddArrayToObject(tree, name), .count = 1};
+    cJSON_AddItemToArray(table.list, cJSON_CreateString(""));
+    return table;
 }
 
-static uint32_t append_to_text_table(struct pool *pool, const struct text *text)
+static uint32_t append_to_text_table(struct text_table *table, const struct text *text)
 {
-    cJSON_AddItemToArray(pool->list, cJSON_CreateString(text_of(text)));
-    return pool->count++;
+    cJSON_AddItemToArray(table->list, cJSON_CreateString(text_of(text)));
+    return table->count++;
 }
 
 /* ---- sentences ---- */
@@ -55,7 +55,7 @@ static uint64_t hash_of_index_and_value(const struct record *record)
 }
 
 /* Returns the index of the event's sentence in the text table, adding the sentence if it is new. */
-static uint32_t intern_event_sentence(const struct facts *facts, struct pool *pool,
+static uint32_t intern_event_sentence(const struct page_source *source, struct text_table *table,
                                       const struct recorded_event *recorded)
 {
     const struct record *record = &recorded->record;
@@ -64,18 +64,18 @@ static uint32_t intern_event_sentence(const struct facts *facts, struct pool *po
                    (uint64_t)record->detail << 8 |
                    (recorded->flags & (RECORDED_REJECT | RECORDED_PREVOTE));
     uint64_t *known =
-        map_put(&pool->known, who, record->term ^ hash_of_index_and_value(record) << 20, 0);
+        map_put(&table->known, who, record->term ^ hash_of_index_and_value(record) << 20, 0);
     if (*known)
         return (uint32_t)*known;
     struct text text = {0};
-    struct explained_run told = {facts->report, facts->watch};
-    const char *node = facts->report->run->scenario->nodes[record->node].name;
+    struct explained_run explained = {source->report, source->watch};
+    const char *node = source->report->run->scenario->nodes[record->node].name;
     if (record->kind == RECORD_USER_LOG)
         text_add(&text, "%s logs: %s", node,
-                 user_log_line(facts->report->run->cluster, record->value)->text);
+                 user_log_line(source->report->run->cluster, record->value)->text);
     else if (!add_generic_sentence(record, node, &text))
-        describe_run_record(&told, record, &text);
-    *known = append_to_text_table(pool, &text);
+        describe_run_record(&explained, record, &text);
+    *known = append_to_text_table(table, &text);
     text_close(&text);
     return (uint32_t)*known;
 }
@@ -95,16 +95,16 @@ static const struct record *event_supplying_label(const struct recording *record
                : NULL;
 }
 
-static uint32_t intern_event_label(struct pool *pool, const struct record *record)
+static uint32_t intern_event_label(struct text_table *table, const struct record *record)
 {
     const char *word = record ? record_detail_name(record) : NULL;
     if (!word)
         return 0;
-    uint64_t *known = map_put(&pool->known, record_info(record->kind)->detail, record->detail, 0);
+    uint64_t *known = map_put(&table->known, record_info(record->kind)->detail, record->detail, 0);
     if (!*known) {
         struct text text = {0};
         text_add(&text, "%s", word);
-        *known = append_to_text_table(pool, &text);
+        *known = append_to_text_table(table, &text);
         text_close(&text);
     }
     return (uint32_t)*known;
@@ -112,11 +112,13 @@ static uint32_t intern_event_label(struct pool *pool, const struct record *recor
 
 /* ---- the list of events ---- */
 
-struct picture_record *build_page_events(const struct facts *facts, cJSON *tree)
+/* Returns the recorded trace events in the HTML page's format, as an array that the caller frees.
+ * Also adds two text tables to the JSON object `tree`: the events' sentences and their labels. */
+struct picture_record *build_page_events(const struct page_source *source, cJSON *tree)
 {
-    const struct recording *recording = facts->recording;
-    struct pool sentences = create_text_table(tree, "sentences"),
-                words = create_text_table(tree, "words");
+    const struct recording *recording = source->recording;
+    struct text_table sentences = create_text_table(tree, "sentences"),
+                      words = create_text_table(tree, "words");
     struct picture_record *records = allocate(recording->count + 1, sizeof *records);
     for (size_t i = 0; i < recording->count; i++) {
         const struct recorded_event *recorded = &recording->recorded_events[i];
@@ -126,7 +128,7 @@ struct picture_record *build_page_events(const struct facts *facts, cJSON *tree)
             .node = recorded->record.node,
             .peer = recorded->record.peer,
             .word = intern_event_label(&words, event_supplying_label(recording, recorded)),
-            .sentence = intern_event_sentence(facts, &sentences, recorded),
+            .sentence = intern_event_sentence(source, &sentences, recorded),
             .cause = recorded->cause,
             .besides = recorded->besides,
             .kind = recorded->record.kind,

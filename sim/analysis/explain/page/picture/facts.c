@@ -9,14 +9,14 @@
 #include "sim/show/tally.h"
 #include "sim/show/terminal/page.h"
 
-static const struct scenario *scenario_of(const struct facts *facts)
+static const struct scenario *scenario_of(const struct page_source *source)
 {
-    return facts->report->run->scenario;
+    return source->report->run->scenario;
 }
 
-static struct explained_run explained_run_of(const struct facts *facts)
+static struct explained_run explained_run_of(const struct page_source *source)
 {
-    return (struct explained_run){facts->report, facts->watch};
+    return (struct explained_run){source->report, source->watch};
 }
 
 /* ---- JSON helpers ---- */
@@ -49,11 +49,11 @@ static void add_node_id_array(cJSON *object, const char *name, const struct raft
 /* ---- nodes ---- */
 
 /* Returns 1 + the index of the campaign that made the node a candidate or pre-candidate, or 0. */
-static uint32_t campaign_number_for_role(const struct facts *facts, uint32_t node,
+static uint32_t campaign_number_for_role(const struct page_source *source, uint32_t node,
                                          const struct look_change *look)
 {
     const struct campaign *campaigns;
-    uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
+    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
     uint32_t low = 0, high = count;
     if (look->look != LOOK_CANDIDATE && look->look != LOOK_PRECANDIDATE)
         return 0;
@@ -72,9 +72,9 @@ static uint32_t campaign_number_for_role(const struct facts *facts, uint32_t nod
 
 /* Returns the node's roles over time, as a JSON list of [from, role (enum look), term, 1 + campaign
  * index]. Each entry applies until the next. */
-static cJSON *role_history_json(const struct facts *facts, uint32_t node)
+static cJSON *role_history_json(const struct page_source *source, uint32_t node)
 {
-    const struct lane *lane = strip_lane(facts->report->strip, node);
+    const struct lane *lane = strip_lane(source->report->strip, node);
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane->count; i++) {
         const struct look_change *change = &lane->items[i];
@@ -83,17 +83,17 @@ static cJSON *role_history_json(const struct facts *facts, uint32_t node)
         cJSON_AddItemToArray(item, cJSON_CreateNumber(change->look));
         cJSON_AddItemToArray(item, cJSON_CreateNumber((double)change->term));
         cJSON_AddItemToArray(item,
-                             cJSON_CreateNumber(campaign_number_for_role(facts, node, change)));
+                             cJSON_CreateNumber(campaign_number_for_role(source, node, change)));
         cJSON_AddItemToArray(list, item);
     }
     return list;
 }
 
-static void add_nodes_json(const struct facts *facts, cJSON *tree)
+static void add_nodes_json(const struct page_source *source, cJSON *tree)
 {
     cJSON *nodes = cJSON_AddArrayToObject(tree, "nodes");
-    for (uint32_t node = 1; node <= scenario_of(facts)->node_count; node++) {
-        const struct scenario *scenario = scenario_of(facts);
+    for (uint32_t node = 1; node <= scenario_of(source)->node_count; node++) {
+        const struct scenario *scenario = scenario_of(source);
         const struct node_plan *plan = &scenario->nodes[node];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "name", plan->name);
@@ -103,53 +103,55 @@ static void add_nodes_json(const struct facts *facts, cJSON *tree)
                               scenario->elector && raft_set_has(&scenario->brokers, node));
         cJSON_AddBoolToObject(item, "voter", members_vote(&scenario->members, node));
         cJSON_AddBoolToObject(item, "timed", plan->backend.election_due != NULL);
-        cJSON_AddItemToObject(item, "lane", role_history_json(facts, node));
-        cJSON_AddItemToObject(item, "leads", led_partition_counts_json(facts->recording, node));
+        cJSON_AddItemToObject(item, "lane", role_history_json(source, node));
+        cJSON_AddItemToObject(item, "leads", led_partition_counts_json(source->recording, node));
         cJSON_AddItemToArray(nodes, item);
     }
 }
 
 /* ---- the scenario's actions ---- */
 
-static cJSON *fault_to_json(const struct facts *facts, const struct span *span)
+static cJSON *fault_to_json(const struct page_source *source, const struct span *span)
 {
-    const struct deed *deed = &facts->report->run->cluster->deeds[span->number];
-    struct page page = {
-        .report = facts->report, .scenario = scenario_of(facts), .name_width = PAGE_NAME_WIDTH_MAX};
+    const struct deed *fault = &source->report->run->cluster->deeds[span->number];
+    struct page page = {.report = source->report,
+                        .scenario = scenario_of(source),
+                        .name_width = PAGE_NAME_WIDTH_MAX};
     struct text words = {0};
     cJSON *item = cJSON_CreateObject();
-    deed_text(&page, deed, &words);
+    deed_text(&page, fault, &words);
     move_text_into_json(item, "words", &words);
     add_time_in_us(item, "at", span->begin_ns);
-    add_time_in_us(item, "end", deed_is_lasting(deed) ? span->end_ns : span->begin_ns);
-    add_node_id_array(item, "nodes", &deed->hit);
+    add_time_in_us(item, "end", deed_is_lasting(fault) ? span->end_ns : span->begin_ns);
+    add_node_id_array(item, "nodes", &fault->hit);
     return item;
 }
 
-static void add_faults_json(const struct facts *facts, cJSON *tree)
+static void add_faults_json(const struct page_source *source, cJSON *tree)
 {
     const struct span *spans;
-    size_t count = strip_spans(facts->report->strip, &spans);
+    size_t count = strip_spans(source->report->strip, &spans);
     cJSON *faults = cJSON_AddArrayToObject(tree, "faults");
     for (size_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(faults, fault_to_json(facts, &spans[i]));
+        cJSON_AddItemToArray(faults, fault_to_json(source, &spans[i]));
 }
 
 /* ---- campaigns ---- */
 
-static cJSON *page_campaign_json(const struct facts *facts, uint32_t at)
+/* Returns the JSON object with which the HTML page shows one campaign. */
+static cJSON *campaign_to_json(const struct page_source *source, uint32_t campaign_index)
 {
     const struct campaign *campaigns;
-    struct explained_run told = explained_run_of(facts);
+    struct explained_run explained = explained_run_of(source);
     struct text words = {0};
-    measures_campaigns(facts->report->run->measures, &campaigns);
-    const struct campaign *campaign = &campaigns[at];
+    measures_campaigns(source->report->run->measures, &campaigns);
+    const struct campaign *campaign = &campaigns[campaign_index];
     cJSON *item = cJSON_CreateObject();
     cJSON_AddNumberToObject(item, "node", campaign->node);
     add_time_in_us(item, "at", campaign->at_ns);
-    add_time_in_us(item, "heard", last_leader_contact_ns(&told, at));
+    add_time_in_us(item, "heard", last_leader_contact_ns(&explained, campaign_index));
     struct text silence = {0};
-    describe_delayed_heartbeat(&told, at, &silence);
+    describe_delayed_heartbeat(&explained, campaign_index, &silence);
     move_text_into_json(item, "silence", &silence);
     tree_add_count(item, "term", campaign->term);
     if (campaign->episode != UINT32_MAX)
@@ -161,31 +163,32 @@ static cJSON *page_campaign_json(const struct facts *facts, uint32_t at)
     cJSON_AddBoolToObject(item, "won", campaign->won);
     cJSON_AddStringToObject(item, "failure",
                             campaign->ended ? failure_name(campaign->failure) : "");
-    describe_campaign(&told, at, &words);
+    describe_campaign(&explained, campaign_index, &words);
     move_text_into_json(item, "words", &words);
     return item;
 }
 
-static void add_campaigns_json(const struct facts *facts, cJSON *tree)
+static void add_campaigns_json(const struct page_source *source, cJSON *tree)
 {
     const struct campaign *campaigns;
-    uint32_t count = measures_campaigns(facts->report->run->measures, &campaigns);
+    uint32_t count = measures_campaigns(source->report->run->measures, &campaigns);
     cJSON *list = cJSON_AddArrayToObject(tree, "campaigns");
     for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, page_campaign_json(facts, i));
+        cJSON_AddItemToArray(list, campaign_to_json(source, i));
 }
 
 /* ---- outages ---- */
 
-void add_outage_phase(cJSON *parts, const char *words, uint64_t end_ns)
+/* Appends a phase of an outage to the JSON array `phases`, as [description, end time]. */
+void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
 {
     cJSON *part = cJSON_CreateArray();
     cJSON_AddItemToArray(part, cJSON_CreateString(words));
     cJSON_AddItemToArray(part, microseconds_json(end_ns));
-    cJSON_AddItemToArray(parts, part);
+    cJSON_AddItemToArray(phases, part);
 }
 
-static void add_failover_phases_json(cJSON *item, const struct episode *episode)
+static void add_failover_phases_json(cJSON *item, const struct episode *outage)
 {
     static const char *const words[PHASE_COUNT] = {
         [PHASE_NO_QUORUM] = "too few nodes for a majority",
@@ -194,67 +197,68 @@ static void add_failover_phases_json(cJSON *item, const struct episode *episode)
         [PHASE_VOTE] = "voting",
         [PHASE_COMMIT] = "first entry",
     };
-    cJSON *parts = cJSON_AddArrayToObject(item, "parts");
-    uint64_t before_ns = episode->begin_ns;
-    if (episode->outcome != OUTCOME_ELECTED)
+    cJSON *phases = cJSON_AddArrayToObject(item, "parts");
+    uint64_t before_ns = outage->begin_ns;
+    if (outage->outcome != OUTCOME_ELECTED)
         return;
     for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
-        uint64_t end_ns = phase_begins_ns(episode, phase + 1);
-        if (end_ns <= before_ns || end_ns > episode->end_ns)
+        uint64_t end_ns = phase_begins_ns(outage, phase + 1);
+        if (end_ns <= before_ns || end_ns > outage->end_ns)
             continue;
-        add_outage_phase(parts, words[phase], end_ns);
+        add_outage_phase(phases, words[phase], end_ns);
         before_ns = end_ns;
     }
 }
 
-static cJSON *page_outage_json(const struct facts *facts, uint32_t at)
+/* Returns the JSON object with which the HTML page shows one outage. */
+static cJSON *outage_to_json(const struct page_source *source, uint32_t outage_index)
 {
-    const struct episode *episodes;
-    struct explained_run told = explained_run_of(facts);
+    const struct episode *outages;
+    struct explained_run explained = explained_run_of(source);
     struct text cause = {0};
-    measures_episodes(facts->report->run->measures, &episodes);
-    const struct episode *episode = &episodes[at];
+    measures_episodes(source->report->run->measures, &outages);
+    const struct episode *outage = &outages[outage_index];
     cJSON *item = cJSON_CreateObject();
-    cJSON_AddBoolToObject(item, "startup", at == 0);
-    add_time_in_us(item, "at", episode->begin_ns);
-    add_time_in_us(item, "end", episode->end_ns);
-    describe_episode_cause(&told, at, &cause);
+    cJSON_AddBoolToObject(item, "startup", outage_index == 0);
+    add_time_in_us(item, "at", outage->begin_ns);
+    add_time_in_us(item, "end", outage->end_ns);
+    describe_episode_cause(&explained, outage_index, &cause);
     move_text_into_json(item, "cause", &cause);
-    cJSON_AddNumberToObject(item, "leader", episode->leader);
-    add_failover_phases_json(item, episode);
-    cJSON_AddItemToObject(item, "told", episode_paragraphs(&told, at));
+    cJSON_AddNumberToObject(item, "leader", outage->leader);
+    add_failover_phases_json(item, outage);
+    cJSON_AddItemToObject(item, "told", episode_paragraphs(&explained, outage_index));
     return item;
 }
 
-static void add_outages_json(const struct facts *facts, cJSON *tree)
+static void add_outages_json(const struct page_source *source, cJSON *tree)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(facts->report->run->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(source->report->run->measures, &outages);
     cJSON *list = cJSON_AddArrayToObject(tree, "outages");
     for (uint32_t i = 0; i < count; i++)
-        cJSON_AddItemToArray(list, page_outage_json(facts, i));
-    add_partitions_json(facts, tree, list);
+        cJSON_AddItemToArray(list, outage_to_json(source, i));
+    add_partitions_json(source, tree, list);
 }
 
 /* ---- the run ---- */
 
-static void add_broken_rule(const struct facts *facts, cJSON *tree)
+static void add_broken_rule(const struct page_source *source, cJSON *tree)
 {
-    const struct run *run = facts->report->run;
-    struct explained_run told = explained_run_of(facts);
+    const struct run *run = source->report->run;
+    struct explained_run explained = explained_run_of(source);
     if (!run->cluster->stream->judge.broken)
         return;
     cJSON *broken = cJSON_AddObjectToObject(tree, "broken");
     add_time_in_us(broken, "at", run->cluster->stream->judge.at_ns);
     cJSON_AddStringToObject(broken, "rule", run->cluster->stream->judge.rule);
-    cJSON_AddItemToObject(broken, "told", violation_paragraphs(&told));
+    cJSON_AddItemToObject(broken, "told", violation_paragraphs(&explained));
 }
 
-static void add_verdict_and_summary(const struct facts *facts, cJSON *tree)
+static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
 {
-    const struct run *run = facts->report->run;
+    const struct run *run = source->report->run;
     struct text settings = {0}, verdict = {0}, summary = {0}, replay = {0};
-    struct explained_run told = explained_run_of(facts);
+    struct explained_run explained = explained_run_of(source);
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     settings_words(run->scenario, &settings);
     text_add(&settings, ", seed %" PRIu64, run->seed);
@@ -267,15 +271,15 @@ static void add_verdict_and_summary(const struct facts *facts, cJSON *tree)
     verdict_text(run, &verdict);
     move_text_into_json(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run_verdict_with_objectives(run) == VERDICT_PASS);
-    describe_run(&told, &summary);
+    describe_run(&explained, &summary);
     if (scenario_is_kraft(run->scenario))
         cJSON_AddBoolToObject(tree, "kraft", true);
     move_text_into_json(tree, "gist", &summary);
-    report_replay(facts->report, &replay);
+    report_replay(source->report, &replay);
     move_text_into_json(tree, "replay", &replay);
     add_time_in_us(tree, "end", run->simulated_ns);
-    tree_add_count(tree, "count", facts->recording->count);
-    tree_add_count(tree, "seen", facts->recording->seen);
+    tree_add_count(tree, "count", source->recording->count);
+    tree_add_count(tree, "seen", source->recording->seen);
 }
 
 static void add_results_json(const struct run *run, cJSON *tree)
@@ -306,18 +310,19 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
     }
 }
 
-cJSON *page_data_json(const struct facts *facts)
+/* Returns the JSON that describes the run for its HTML page. The caller frees it. */
+cJSON *page_data_json(const struct page_source *source)
 {
     cJSON *tree = cJSON_CreateObject();
-    add_verdict_and_summary(facts, tree);
-    add_objectives_json(facts->report->run, tree);
-    add_results_json(facts->report->run, tree);
-    add_broken_rule(facts, tree);
+    add_verdict_and_summary(source, tree);
+    add_objectives_json(source->report->run, tree);
+    add_results_json(source->report->run, tree);
+    add_broken_rule(source, tree);
     picture_add_names(tree);
-    add_nodes_json(facts, tree);
-    add_faults_json(facts, tree);
-    add_campaigns_json(facts, tree);
-    add_outages_json(facts, tree);
-    add_what_if_menu(facts, tree);
+    add_nodes_json(source, tree);
+    add_faults_json(source, tree);
+    add_campaigns_json(source, tree);
+    add_outages_json(source, tree);
+    add_what_if_menu(source, tree);
     return tree;
 }

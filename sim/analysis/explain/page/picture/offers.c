@@ -22,8 +22,11 @@ static bool can_offer_as_what_if(const struct scenario *scenario, const struct a
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks & action->inputs)
             return false;
+    /* A scenario with a state machine stall makes its clients wait for replies from the start
+     * of the run. If no client waits for replies so far (!any_calls), that would change the run
+     * before the stall. */
     if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
-        return false; /* adding it would make clients wait for replies from the start */
+        return false;
     return !action_does(action, UNSEEN_EFFECTS) &&
            (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
            (scenario->elector || !(action->traits & ACTION_ON_BROKERS));
@@ -81,8 +84,8 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
-    /* Number the name after the count of what-if faults. Each earlier one added two --set
-     * options. */
+    /* If this is already a what-if run, end the new name with the number of what-if faults, as in
+     * NAME-what-if-2. Each earlier what-if fault added two --set options. */
     if (suffix)
         text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
                  text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
@@ -93,9 +96,9 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     text_close(&command);
 }
 
-void add_what_if_menu(const struct facts *facts, cJSON *tree)
+void add_what_if_menu(const struct page_source *source, cJSON *tree)
 {
-    const struct scenario *scenario = facts->report->run->scenario;
+    const struct scenario *scenario = source->report->run->scenario;
     cJSON *what_if = cJSON_AddObjectToObject(tree, "whatIf");
     cJSON *offers = cJSON_AddArrayToObject(what_if, "offers");
     uint32_t position = 0;
@@ -104,7 +107,7 @@ void add_what_if_menu(const struct facts *facts, cJSON *tree)
     for (size_t i = 0; i < action_count(); i++)
         if (can_offer_as_what_if(scenario, action_at(i)))
             add_what_if_action(action_at(i), offers);
-    add_what_if_command(facts->report, what_if);
+    add_what_if_command(source->report, what_if);
     cJSON_AddNumberToObject(what_if, "position", position);
     cJSON_AddItemToObject(what_if, "lasts", microseconds_json(fault_length_ns(scenario)));
     cJSON_AddItemToObject(

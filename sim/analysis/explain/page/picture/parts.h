@@ -7,24 +7,24 @@
 #include "sim/observe/timeline/recording.h"
 #include "sim/show/browser/picture.h"
 
-/* The data from which a run's HTML page is built. page_data_json converts it to JSON, which the
- * caller owns. */
-struct facts {
+/* The data from which a run's HTML page is built. */
+struct page_source {
     const struct report *report;
     const struct watch *watch;
     const struct recording *recording;
 };
-cJSON *page_data_json(const struct facts *facts);
+/* Returns the JSON that describes the run for its HTML page. The caller frees the JSON. */
+cJSON *page_data_json(const struct page_source *source);
 /* Adds a "partitions" object to the page's JSON, and appends the partitions' outages to
  * `outages`. */
-void add_partitions_json(const struct facts *facts, cJSON *tree, cJSON *outages);
+void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages);
 /* Returns how many partitions the broker led over time, as a JSON list of [from, count]. Each count
  * applies until the next entry. */
 cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node);
 
 /* Adds "whatIf" to the page's JSON: the faults that the user can add from the page, and the command
  * that reruns with one. */
-void add_what_if_menu(const struct facts *facts, cJSON *tree);
+void add_what_if_menu(const struct page_source *source, cJSON *tree);
 
 /* Collects the cluster's state over time for the HTML page. Call states_update after each event,
  * and attach_states_to_page when the recording is finished. The page then points into `states`, so
@@ -46,10 +46,10 @@ static inline uint64_t ns_to_us_rounded_up(uint64_t ns)
  * above. */
 cJSON *microseconds_json(uint64_t ns);
 /* Appends a phase of an outage as [words, end]. Each phase begins where the previous one ends. */
-void add_outage_phase(cJSON *parts, const char *words, uint64_t end_ns);
+void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns);
 
 /* Returns the recorded trace events as an array that the caller frees. The events refer to
  * sentences and labels by index; those lists are added to the JSON object `tree`. */
-struct picture_record *build_page_events(const struct facts *facts, cJSON *tree);
+struct picture_record *build_page_events(const struct page_source *source, cJSON *tree);
 
 #endif

@@ -8,21 +8,22 @@
 #include "sim/base/file.h"
 #include "sim/observe/run/complete.h"
 
+/* The observers that record what the HTML page shows. */
 struct picture_observers {
     struct strip *strip;
     struct recording *recording;
     struct states *states;
 };
 
-static bool write_html_page(const struct facts *facts, struct states *states, const char *path,
-                            struct error *error)
+static bool write_html_page(const struct page_source *source, struct states *states,
+                            const char *path, struct error *error)
 {
-    const struct scenario *scenario = facts->report->run->scenario;
+    const struct scenario *scenario = source->report->run->scenario;
     struct picture_page page = {.name = scenario->name,
                                 .description = scenario->description,
-                                .facts = page_data_json(facts),
-                                .count = facts->recording->count};
-    struct picture_record *records = build_page_events(facts, page.facts);
+                                .facts = page_data_json(source),
+                                .count = source->recording->count};
+    struct picture_record *records = build_page_events(source, page.facts);
     page.records = records;
     attach_states_to_page(states, &page);
     bool ok = picture_write_page(&page, path, error);
@@ -64,7 +65,7 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     text_file_name(name, picture->name);
     text_add(name, "-seed%" PRIu64 ".html", picture->seed);
     text_add(&path, "%s/%s", picture->folder, text_of(name));
-    bool ok = write_html_page(&(struct facts){&report, watch, &recording}, observers.states,
+    bool ok = write_html_page(&(struct page_source){&report, watch, &recording}, observers.states,
                               text_of(&path), error);
     text_close(&path);
     states_free(observers.states);

@@ -13,10 +13,11 @@ struct states {
     struct picture_state *items;
     size_t count, room;
     struct picture_state *latest; /* [node] */
-    struct raft_set *cut;         /* [from]: the nodes that it does not reach */
+    struct raft_set *cut;         /* for each node, the nodes that its messages cannot reach */
     struct text troubled;         /* the latest description of unhealthy partitions, one per line */
     cJSON *cuts, *partitions;
-    /* the value of recording->whole_from_ns when routine states were last dropped */
+    /* A copy of recording->whole_from_ns from the last call of drop_routine_states. Before that
+     * time, the recording has discarded most heartbeats and data messages. */
     uint64_t whole_from_ns;
     bool links_changed, partitions_changed;
 };
@@ -64,9 +65,9 @@ static void store_node_state_if_changed(struct states *states, const struct clus
     states->items[states->count++] = *latest = state;
 }
 
-/* Saves space in the periods for which the recording dropped routine traffic. There, consecutive
- * states of a node that differ only in timer and log are merged into one state without those
- * fields. */
+/* Saves space by merging consecutive states of a node that differ only in timer and log. The merged
+ * state omits those fields. Merges only in the periods for which the event recording has discarded
+ * heartbeats and data messages. */
 static void drop_routine_states(struct states *states, uint32_t node_count)
 {
     struct picture_state *before = allocate(node_count + 1, sizeof *before);
@@ -172,6 +173,8 @@ void states_update(struct states *states, const struct cluster_state *cluster)
         drop_routine_states(states, cluster->node_count);
 }
 
+/* Hands the collected states to the page. The page then points into `states`, so free `states`
+ * last. */
 void attach_states_to_page(struct states *states, struct picture_page *page)
 {
     drop_routine_states(states, states->recording->run->cluster->node_count);
