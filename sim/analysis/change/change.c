@@ -21,7 +21,7 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
 {
     const struct runs *runs = verdict->harms.runs;
     const uint32_t *sides = verdict->harms.sides;
-    struct criterion_change moves[CRITERIA_MAX];
+    struct criterion_change changes[CRITERIA_MAX];
     verdict->count = criteria->count;
     verdict->comparisons = allocate(criteria->count, sizeof *verdict->comparisons);
     for (uint32_t i = 0; i < criteria->count; i++) {
@@ -34,9 +34,9 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
         if (criteria->ignores_start_times && allowed.of_cold_start)
             allowed.least_ms = INFINITY;
         compare_sides(c, runs, chosen->metric, sides, allowed);
-        moves[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
+        changes[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
-    struct ranked ranked = ranking_decide(moves, (int)criteria->count);
+    struct ranked ranked = ranking_decide(changes, (int)criteria->count);
     verdict->of_criteria = ranked.rating;
     verdict->deciding = ranked.deciding == NO_MOVE
                             ? &verdict->comparisons[first_printed_criterion(criteria)]
@@ -44,8 +44,10 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
     verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
 }
 
-/* Returns the bit set of the harms that B has significantly less of. The set ignores that B may
- * pass more checks or trigger more of its faults, because neither can make up for a regression. */
+/* Returns the bit set of the harms that B (the changed scenario) has significantly less of than A
+ * (the original scenario). Such a gain can make up for a slowdown. Failing fewer checks cannot, and
+ * neither can fixing a flaw of the scenario itself, such as a fault that never fired. The set
+ * therefore omits both. */
 static uint32_t reduced_harms(const struct harm_comparison *harms)
 {
     uint32_t lessened = 0;
@@ -55,8 +57,9 @@ static uint32_t reduced_harms(const struct harm_comparison *harms)
     return lessened;
 }
 
-/* Returns true if B has one of the `lessened` harms in at most half as many runs as A. */
-static bool is_any_harm_fixed(const struct harm_comparison *harms, uint32_t lessened)
+/* Returns true if the changed scenario has one of the `lessened` harms in at most half as many runs
+ * as the original. */
+static bool is_any_harm_halved(const struct harm_comparison *harms, uint32_t lessened)
 {
     for (; lessened; lessened &= lessened - 1) {
         const struct harm_change *row = &harms->rows[harms_first_in_table(lessened)];
@@ -66,8 +69,9 @@ static bool is_any_harm_fixed(const struct harm_comparison *harms, uint32_t less
     return false;
 }
 
-/* Returns the bit set of the harms that occur under A, however rarely, and never under B.
- * HARM_EXCESS is left out, because it occurs now and then in any cluster. */
+/* Returns the bit set of the harms that occur under A (the original scenario), however rarely, and
+ * never under B (the changed one). Harms that are only too much of something normal (kind
+ * HARM_EXCESS) are left out, because they occur now and then in any cluster. */
 static uint32_t vanished_harms(const struct harm_comparison *harms)
 {
     uint32_t vanished = 0;
@@ -78,10 +82,13 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* Sets the overall rating from the ratings of harms and of times. A slower B is rated BETTER if it
- * fixes a harm, and MIXED if it only reduces a harm. These two upgrades do not apply if B worsens a
- * harm or breaks safety, if B ends more runs without a leader, or if a metric given with --metric
- * decided the rating. */
+/* Sets the overall rating of B (the changed scenario) to the worse of its ratings for harms and for
+ * metrics. Avoiding a harm can then improve the rating:
+ * - MIXED if B worsens one harm but reduces a more serious one.
+ * - BETTER if B at least halves a harm, even if B is slower.
+ * - MIXED if B is slower but reduces a harm by less than half, or avoids a rare harm.
+ * The last two rules do not apply if B worsens a harm, breaks safety or leaves more outages
+ * unfinished, or if a metric given with --metric decided the rating. */
 static void adjust_for_harms(struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
@@ -101,7 +108,7 @@ static void adjust_for_harms(struct change_verdict *verdict)
         deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
         deciding->rates[RATE_UNENDED].sure == RATING_WORSE)
         return;
-    if (is_any_harm_fixed(harms, lessened)) {
+    if (is_any_harm_halved(harms, lessened)) {
         verdict->rating = RATING_BETTER;
     } else if (verdict->rating == RATING_WORSE) {
         verdict->avoided = lessened ? lessened : vanished_harms(harms);
@@ -109,9 +116,10 @@ static void adjust_for_harms(struct change_verdict *verdict)
     }
 }
 
-/* Revises the verdict if B acknowledges writes with fewer or more replicas. Weaker
- * acknowledgements risk data, so B is then at best MIXED. A producer with acks=0 never waits, so
- * its shorter waits do not count as a gain. */
+/* Revises the verdict if B (the changed scenario) stores a write on fewer or more replicas than A
+ * (the original scenario) before acknowledging it. Fewer replicas risk data, so B is then at best a
+ * trade-off (RATING_MIXED). A producer with acks=0 never waits, so its shorter waits do not count
+ * as a gain. */
 static void adjust_for_acks(struct change_verdict *verdict)
 {
     static const char *const words[] = {
@@ -152,17 +160,17 @@ static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
     compare_all_metrics(&verdict, criteria, tolerance);
     adjust_for_harms(&verdict);
     if (plans[0] && before != after)
-        veto_check_faster_side(&verdict, plans);
+        downgrade_if_timeout_too_short(&verdict, plans);
     adjust_for_acks(&verdict);
     return verdict;
 }
 
-/* Decides whether scenario `after` is better or worse than `before` under one of several faults.
- * Unlike change_judge, it does not look for changed settings that no run exercised; the caller
- * must do that. */
-struct change_verdict change_judge_one_fault(const struct runs *runs,
-                                             const struct criteria *criteria, uint32_t before,
-                                             uint32_t after, double tolerance)
+/* Decides whether scenario `after` is better or worse than `before`, but does not look for changed
+ * settings that no run tested. `compare --preset` calls this function once per standard fault, and
+ * looks for those settings across all faults. */
+struct change_verdict judge_change_under_fault(const struct runs *runs,
+                                               const struct criteria *criteria, uint32_t before,
+                                               uint32_t after, double tolerance)
 {
     const struct scenario *first = runs->sides[before].plan;
     struct change_verdict verdict =
@@ -170,7 +178,7 @@ struct change_verdict change_judge_one_fault(const struct runs *runs,
     if (first && before != after) {
         const struct harm_change *undecided = &verdict.harms.undecided;
         verdict.undecided = undecided->rating == RATING_UNSURE || undecided->runs[1] == runs->done;
-        veto_judge(&verdict, first, runs->sides[after].plan);
+        weigh_timeout_risk(&verdict, first, runs->sides[after].plan);
     }
     if (verdict.undecided)
         verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
@@ -182,9 +190,9 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
                                    uint32_t before, uint32_t after, double tolerance)
 {
     struct change_verdict verdict =
-        change_judge_one_fault(runs, criteria, before, after, tolerance);
+        judge_change_under_fault(runs, criteria, before, after, tolerance);
     if (runs->sides[before].plan && before != after)
-        verdict.unexercised = unexercised_find(runs, before, after);
+        verdict.unexercised = find_untested_settings(runs, before, after);
     if (verdict.unexercised.count)
         verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
     return verdict;
@@ -235,7 +243,8 @@ static enum verdict gate_verdict_for(enum rating rating)
     return rating == RATING_MIXED || rating == RATING_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
-/* Returns true if runs broke safety and B is also slower than A in some metric. */
+/* Returns true if the changed scenario breaks safety, though no more often than the original, and
+ * is also slower in some metric. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
     for (uint32_t i = 0; verdict->rating == RATING_UNSAFE && i < verdict->count; i++)
@@ -249,7 +258,7 @@ enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
-    return veto_adjust_gate_verdict(verdict, gate_verdict_for(verdict->rating));
+    return pass_if_only_issue_is_timeout(verdict, gate_verdict_for(verdict->rating));
 }
 
 /* Returns the number of seeds with which to retry an undecided comparison, or 0 if a retry would

@@ -1,4 +1,5 @@
-/* Decides whether scenario B is better than scenario A. All commands use this verdict. */
+/* Decides whether B (the changed scenario) is better than A (the original scenario). All commands
+ * use this verdict. */
 #ifndef SIM_ANALYSIS_CHANGE_CHANGE_H
 #define SIM_ANALYSIS_CHANGE_CHANGE_H
 
@@ -7,13 +8,16 @@
 #include "sim/analysis/change/exercise.h"
 #include "sim/analysis/change/harms.h"
 
-/* A reason that overrides the verdict from comparing harms and metrics. */
+/* A reason that overrides the verdict from comparing the harms and metrics of A (the original
+ * scenario) and B (the changed one). */
 enum change_reason {
     REASON_NONE,
     REASON_TRADED_HARMS, /* B avoids a harm, but has a less serious one or fails a check */
     REASON_OBJECTIVE,    /* only one of A and B meets an objective */
-    REASON_NEEDLESS,     /* only one of A and B has too many needless elections */
-    REASON_COPIES        /* A or B acknowledges writes with fewer replicas */
+    /* Only one of A and B replaces healthy leaders more often than needless_limit allows. */
+    REASON_NEEDLESS,
+    /* One of A and B stores a write on fewer replicas than the other before acknowledging it. */
+    REASON_COPIES
 };
 
 struct change_verdict {
@@ -21,59 +25,71 @@ struct change_verdict {
     enum change_reason reason;
     struct text reason_words; /* the reason as text, such as "the objective ... is now met" */
     struct harm_comparison harms;
-    /* needless-election rates of A and B; set for REASON_NEEDLESS if `too_short` is empty. */
+    /* How often A (the original scenario) and B (the changed one) replace a healthy leader. The
+     * rates are filled in only if `reason` is REASON_NEEDLESS and `too_short` is empty. If
+     * `too_short` is not empty, that text is the evidence instead. */
     struct needless needless[2];
-    enum rating of_criteria;        /* the verdict of the criteria alone, ignoring harms */
-    struct comparison *comparisons; /* one for each criterion */
+    /* The rating from the compared metrics alone, such as failover time. It ignores harms. */
+    enum rating of_criteria;
+    struct comparison *comparisons; /* one for each compared metric */
     uint32_t count;
     /* The comparison of the metric that decided `of_criteria`. If no metric changed, it is the
      * comparison of the first printed metric. */
     const struct comparison *deciding;
-    const struct comparison *against; /* a criterion that moved the other way, or NULL */
+    const struct comparison *against; /* a metric that moved the other way, or NULL */
     /* Two reasons why a slower scenario is rated MIXED rather than WORSE. `avoided` is the bit set
      * of the harms that the slower one avoids. `too_short` explains why the faster one's timeouts
      * are too short. */
     uint32_t avoided;
     struct text too_short;
-    bool undecided; /* all of B's runs are undecided, or significantly more than A's */
+    /* True if the changed scenario's runs are all undecided, or are undecided significantly more
+     * often than the original's. A run is undecided if, for example, its fault hit nothing. */
+    bool undecided;
+    /* The changed settings that no run put to the test. */
     struct differences unexercised;
-    struct text veto; /* the objection to B's shorter timeout (batch/shorter.h), or empty */
+    /* Explains why the changed scenario's shorter timeout is too risky to recommend
+     * (batch/shorter.h). Empty if there is no such risk. */
+    struct text veto;
 };
 
 /* Compares the finished runs of scenario `after` with those of `before`, which may be values
  * saved in a baseline. `tolerance` is a fraction. */
 struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance);
-/* Compares two scenarios under one of several faults. Unlike change_judge, it leaves it to the
- * caller to find changed settings that no run exercised. */
-struct change_verdict change_judge_one_fault(const struct runs *runs,
-                                             const struct criteria *criteria, uint32_t before,
-                                             uint32_t after, double tolerance);
+/* Like change_judge, but does not look for changed settings that no run tested. `compare --preset`
+ * calls this function once per standard fault, and looks for those settings across all faults. */
+struct change_verdict judge_change_under_fault(const struct runs *runs,
+                                               const struct criteria *criteria, uint32_t before,
+                                               uint32_t after, double tolerance);
 /* Revises a verdict if an objective is met by only one of the two scenarios. Only safety and
  * data loss matter more than objectives. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after);
-/* Appends the setting that copies this scenario's objectives to another scenario. The scenario must
- * have objectives. */
+/* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
+ * another scenario, as --set does, gives it the same objectives. `scenario` must have
+ * objectives. */
 void objectives_setting(const struct scenario *scenario, struct text *setting);
-/* Returns VERDICT_PASS, VERDICT_EXPECTATION if the change is worse, or VERDICT_UNDECIDED. A veto
- * alone does not fail the gate. */
+/* Returns the result of a CI gate for this change. The result is VERDICT_EXPECTATION if the change
+ * is worse, VERDICT_UNDECIDED if it is mixed or inconclusive, and otherwise VERDICT_PASS. A warning
+ * about a risky shorter timeout does not by itself fail the gate. */
 enum verdict change_gate(const struct change_verdict *verdict);
 /* Returns the number of seeds with which an undecided gate should retry, or 0 if no affordable
  * number would help. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict);
-/* Returns true if runs broke safety and B is also slower. A run that breaks safety ends early,
- * so a faster B would prove nothing, but a slower B must not pass. */
+/* Returns true if B (the changed scenario) breaks safety, though no more often than A (the original
+ * scenario), and is also slower. A run that breaks safety ends early, so a faster B would prove
+ * nothing, but a slower B must not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
-/* Returns true if a passing change still has a harm, a veto, or a regression that a gain
+/* Returns true if a change deserves a warning even if it passes. That is so if the changed scenario
+ * has a harm, fails a check, has a risky shorter timeout, or has a regression that a gain
  * outweighs. */
 bool change_has_caveat(const struct change_verdict *verdict);
 void change_close(struct change_verdict *verdict);
 
 /* A trial of a suggested change: compares the changed scenario, plans[1], with the original,
- * plans[0], as `compare` would. The trial ignores three things: the veto on shorter timeouts,
- * settings that no run exercised, and the scenario's checks. The checks may expect the very
- * failure that is being fixed. The scenarios must outlive the trial. */
+ * plans[0], as `compare` would. The trial ignores three things: the timeout risks that
+ * weigh_timeout_risk finds, changed settings that no run tested, and the scenario's checks. The
+ * checks may expect the very failure that is being fixed. The scenarios must outlive the trial. */
 struct change_trial {
     struct runs runs;
     struct change_verdict verdict;
@@ -82,39 +98,48 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
                                 uint64_t seeds, uint32_t jobs, double tolerance);
 void change_trial_free(struct change_trial *trial);
 
-/* Compares two combinations of a parameter study by their harms and metrics. It skips the veto
- * on shorter timeouts and the search for settings that no run exercised. */
+/* Compares two combinations of parameter values in a --matrix study by their harms and metrics. It
+ * does not check whether a shorter timeout is risky, or look for changed settings that no run
+ * tested. */
 struct change_verdict change_judge_combinations(const struct runs *runs,
                                                 const struct criteria *criteria, uint32_t before,
                                                 uint32_t after, double tolerance);
 
-/* ---- veto.c: what needless elections mean for the verdict ---- */
+/* ---- veto.c: timeouts that are so short that healthy leaders are replaced ---- */
 
 /* Makes the verdict MIXED if the faster scenario's timeouts are too short. */
-void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2]);
-/* Stores any objection to B's shorter timeout in `verdict->veto`. Also makes the verdict WORSE
- * if needless elections rise above the limit, or BETTER if they fall from above it. */
-void veto_judge(struct change_verdict *verdict, const struct scenario *before,
-                const struct scenario *after);
-/* Returns the headline for a faster B whose shorter timeout is vetoed. */
+void downgrade_if_timeout_too_short(struct change_verdict *verdict,
+                                    const struct scenario *const plans[2]);
+/* If `after` shortens a timeout so much that healthy leaders may be replaced, stores the
+ * explanation in `verdict->veto`. Also compares how often both scenarios replace a healthy leader.
+ * The verdict becomes WORSE if that rate rises above needless_limit, and can become BETTER if a
+ * rate that was too high falls. */
+void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
+                        const struct scenario *after);
+/* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
+ * timeout is too risky to recommend. */
 const char *veto_headline(const struct change_verdict *verdict);
-/* Returns VERDICT_PASS if the only objection to a change concerns a timeout that is too short.
- * In all other cases, returns `otherwise`. So B passes, with a warning, if it is faster because
- * its timeout is too short. B also passes if it is slower because it raises a timeout that was
- * too short in A. */
-enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise);
+/* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
+ * VERDICT_PASS in two cases, and `otherwise` in all others:
+ * - The changed scenario is faster because its timeout is too short. That earns only a warning.
+ * - The changed scenario is slower because it raises a timeout that was too short. */
+enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
+                                           enum verdict otherwise);
 
 /* ---- words.c ---- */
 
-/* The headline that replaces "B IS BETTER" if B's shorter timeout is vetoed. */
-#define VETOED_HEADLINE "NOT ADVISED"
+/* Printed instead of "B IS BETTER" if the changed scenario is faster, but its shorter timeout risks
+ * replacing healthy leaders. */
+#define NOT_ADVISED_HEADLINE "NOT ADVISED"
 /* Appends why a change is WORSE, without a full stop. `before` is the phrase for the old
  * scenario, such as "under A". */
 void change_loss_text(const struct change_verdict *verdict, const char *before, struct text *text);
 /* Appends the verdict's `reason` and any result that points the other way, without a full stop. */
 void change_reason_text(const struct change_verdict *verdict, const char *before,
                         struct text *text);
-/* Appends the reason why slower times are judged MIXED, if there is one, without a full stop. */
+/* Appends what offsets the slower scenario's longer times, and so makes the verdict MIXED: a harm
+ * that the slower scenario avoids, or the faster scenario's risky timeout. Appends nothing if
+ * neither applies. There is no full stop. */
 void change_offset_text(const struct change_verdict *verdict, const char *before,
                         struct text *text);
 /* Appends the sentence about one of the verdict's comparisons. Only the deciding comparison can

@@ -14,6 +14,8 @@ static bool has_same_load(const struct client_plan *first, const struct client_p
            memcmp(&first->near, &second->near, sizeof first->near) == 0;
 }
 
+/* Returns a score for how alike two clients of different scenarios are, or -1 if their kinds cannot
+ * be compared. */
 static int client_similarity(const struct scenario *one, const struct client_plan *first,
                              const struct scenario *other, const struct client_plan *second)
 {
@@ -21,8 +23,9 @@ static int client_similarity(const struct scenario *one, const struct client_pla
         return -1;
     bool same_topic = !client_uses_topic(first) || strcmp(one->topic_names[first->topic],
                                                           other->topic_names[second->topic]) == 0;
-    /* Equal acks add to the similarity only if the load is equal too. Otherwise a change that
-     * swaps the acks of two producers would pair the wrong clients. */
+    /* Equal acks must not decide a match alone, so they count only if the load is equal too. If a
+     * change swaps the acks of two producers, each should still be matched with its old self, not
+     * with the other producer that used to have its acks. */
     return SAME_TOPIC * same_topic + (has_same_load(first, second)
                                           ? SAME_LOAD + SAME_ACKS * (first->acks == second->acks)
                                           : 0);
@@ -30,7 +33,7 @@ static int client_similarity(const struct scenario *one, const struct client_pla
 
 /* Returns, for each client of `one`, the index of the most similar client of `other`, or
  * NO_PARTNER. The caller frees the array. */
-uint32_t *clients_pair(const struct scenario *one, const struct scenario *other)
+uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other)
 {
     uint32_t *partners = allocate(one->client_count + 1U, sizeof *partners);
     bool *taken = allocate(other->client_count + 1U, sizeof *taken);

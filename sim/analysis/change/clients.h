@@ -8,7 +8,7 @@
 
 /* For each client of `one`, returns the position of the most similar client of `other`, or
  * NO_PARTNER. No position is used twice. The caller frees the result. */
-uint32_t *clients_pair(const struct scenario *one, const struct scenario *other);
+uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other);
 /* Returns the median time between the busiest client's requests, or NS_MAX if there are no
  * clients. */
 uint64_t clients_interval_ns(const struct scenario *scenario);

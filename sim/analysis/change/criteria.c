@@ -118,7 +118,7 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
         return false;
     bool same_waits = any_sends_without_acks(one) == any_sends_without_acks(other);
     bool same_partitions = true;
-    uint32_t *partners = clients_pair(one, other);
+    uint32_t *partners = match_clients_across_scenarios(one, other);
     for (uint32_t i = 0; i < one->client_count; i++) {
         if (partners[i] == NO_PARTNER || one->clients[i].kind == CLIENT_CONSUMES)
             continue;
@@ -152,7 +152,7 @@ static void add_metric_name(const struct criterion *row, const struct usual_epis
         text_add(name, "%s", row->metric);
         return;
     }
-    bool of_partitions = row->episodes == EPISODES_OF_PARTITIONS;
+    bool of_partitions = row->episodes == OUTAGES_OF_PARTITIONS;
     if (of_partitions ? !usual->partitions.count
                       : is_cold_start(usual) != (row->episodes == EPISODES_OF_START))
         return;
@@ -160,8 +160,8 @@ static void add_metric_name(const struct criterion *row, const struct usual_epis
     text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
 }
 
-/* Asks the runs to measure the criterion's metric, and stores its index. Returns false if the
- * criterion does not apply. */
+/* Adds the criterion's metric to those that the runs will measure. Stores the metric's index in
+ * runs->metrics in `*metric`. Returns false if the criterion does not apply. */
 static bool request_metric(const struct criterion *row, struct runs *runs,
                            const struct usual_episodes *usual, uint32_t *metric)
 {
@@ -190,6 +190,8 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
             add_criterion(criteria, row, metric);
 }
 
+/* Adds the default metrics, with failovers restricted to the first scenario's most common cause of
+ * leader loss. */
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 {
     struct usual_episodes usual = typical_failover_metrics_find(runs->sides[0].plan, runs->first);
@@ -254,7 +256,9 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
     return longest;
 }
 
-/* Returns how much longer B's client waits may look just because its clients send more often. */
+/* Returns how much longer client waits may be in the changed scenario just because its clients send
+ * more often. A client's wait begins only with its first request during an outage, so a client that
+ * sends more often measures more of the same outage. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2])
 {
@@ -278,7 +282,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     if (!row)
         return tolerance;
     const struct scenario *scenario = runs->sides[runs->side_count - 1].plan;
-    bool of_controller = row->episodes == EPISODES_OF_FAILOVER && row->with_churn &&
+    bool of_controller = row->episodes == OUTAGES_OF_FAILOVER && row->with_churn &&
                          scenario->elector && scenario->elector->controller;
     tolerance.title = of_controller ? "controller failover" : row->title;
     /* Ignore outages that differ by under 10 ms, or by under 1 % of the election timeout if that
@@ -294,6 +298,9 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     return tolerance;
 }
 
+/* Returns the smallest change that matters in a metric of criteria.def. That is the fraction
+ * `share` (at least 1 %) of the metric's typical value `usual_ms`, or the metric's fixed minimum if
+ * that is larger. */
 double criterion_min_change_ms(const char *metric, double usual_ms, double share)
 {
     size_t at = 0;

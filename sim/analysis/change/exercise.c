@@ -52,9 +52,9 @@ static bool any_run_differs(const struct runs *runs, uint32_t side, const struct
 
 /* Returns true if the event that a setting applies to, such as a failover, never happened.
  * `event_metrics` lists the metrics that count this event. Returns false if the runs measure none
- * of them. */
-static bool lacks_evidence(const struct runs *runs, const struct side *side,
-                           const char *event_metrics)
+ * of them, because the event cannot then be ruled out. */
+static bool event_never_happened(const struct runs *runs, const struct side *side,
+                                 const char *event_metrics)
 {
     bool measured = false;
     for (uint32_t i = 0; i < side->columns.run_count; i++) {
@@ -85,8 +85,10 @@ static char *change_identity(const struct scenario *changed,
     return text.data;
 }
 
-static bool is_known_exercised(const struct paths *exercised, const struct scenario *changed,
-                               const struct key_difference *difference)
+/* Returns true if this changed setting is in `exercised`, the list of the settings that some run
+ * has tested. */
+static bool is_setting_known_tested(const struct paths *exercised, const struct scenario *changed,
+                                    const struct key_difference *difference)
 {
     char *identity = change_identity(changed, difference);
     bool listed = paths_contain(exercised, identity);
@@ -94,12 +96,14 @@ static bool is_known_exercised(const struct paths *exercised, const struct scena
     return listed;
 }
 
-/* Returns true if another scenario has since exercised one of the `unexercised` settings. */
+/* Returns true if another scenario of the test suite has tested one of the `unexercised` settings,
+ * which these runs left untested. The scenarios share their tested settings in runs->exercised. */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised)
 {
     for (size_t i = 0; i < unexercised->count && !interrupt_signal(); i++)
-        if (is_known_exercised(runs->exercised, runs->sides[after].plan, &unexercised->items[i]))
+        if (is_setting_known_tested(runs->exercised, runs->sides[after].plan,
+                                    &unexercised->items[i]))
             return true;
     return false;
 }
@@ -107,12 +111,15 @@ bool exercised_elsewhere(const struct runs *runs, uint32_t after,
 /* ---- all changed keys ---- */
 
 struct key_effect {
-    bool only_respelled, lacks_evidence, exercised;
+    /* `only_respelled`: the key's text changed, but its meaning did not. `event_never_happened`: no
+     * run had the event that the key applies to. `exercised`: some run tested the change. */
+    bool only_respelled, event_never_happened, exercised;
     const char *setting; /* the etcd or Kafka setting behind the key, or NULL */
 };
 
-/* Tests whether one changed key affects the runs, by undoing it and running again. If it does,
- * the key is added to `exercised`. */
+/* Examines one JSON key that differs between two scenarios, by undoing the change and running
+ * again. If the change affects the runs, adds it to the list `exercised`. Returns what else was
+ * learned about the key; the caller fills in the result's `exercised` field. */
 static struct key_effect test_changed_key(const struct runs *runs, uint32_t before, uint32_t after,
                                           const struct key_difference *difference,
                                           struct paths *exercised)
@@ -126,12 +133,12 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
     bool valid = variant_read(&undone, changed->file, difference->undone, NULL, &ignored);
     struct key_effect effect = {
         .only_respelled = valid && scenarios_have_same_settings(&undone, changed),
-        .lacks_evidence = lacks_evidence(runs, &runs->sides[before], event_metrics) &&
-                          lacks_evidence(runs, &runs->sides[after], event_metrics),
+        .event_never_happened = event_never_happened(runs, &runs->sides[before], event_metrics) &&
+                                event_never_happened(runs, &runs->sides[after], event_metrics),
         .setting = valid && exercise ? system_setting_for_difference(&undone, changed) : NULL};
     char *identity = change_identity(changed, difference);
-    if (!effect.only_respelled && !effect.lacks_evidence && !paths_contain(exercised, identity) &&
-        !runs_are_identical(runs, before, after) &&
+    if (!effect.only_respelled && !effect.event_never_happened &&
+        !paths_contain(exercised, identity) && !runs_are_identical(runs, before, after) &&
         (!valid || any_run_differs(runs, after, &undone)))
         paths_add(exercised, identity);
     free(identity);
@@ -139,22 +146,22 @@ static struct key_effect test_changed_key(const struct runs *runs, uint32_t befo
     return effect;
 }
 
-/* Returns true if a changed scenario key needs no "not exercised" warning. One etcd or Kafka
- * setting may set several keys, and exercising one of these keys normally counts for all of
- * them. The exception is a key that applies to an event that never happened. For example, an
- * election timeout counts as tested only after a failover, although the timeout also affects
- * startup. */
+/* Returns true if a changed scenario key needs no warning that it is untested. That is so if:
+ * - a run tested the key, or only its spelling changed; or
+ * - a run tested another key that belongs to the same etcd or Kafka setting.
+ * The second rule does not apply if no run had the event that this key needs. For example, an
+ * election timeout needs a failover, although it also affects startup. */
 static bool is_key_covered(const struct key_effect *effects, size_t count,
                            const struct key_effect *key)
 {
-    for (size_t i = 0; i < count && key->setting && !key->lacks_evidence; i++)
+    for (size_t i = 0; i < count && key->setting && !key->event_never_happened; i++)
         if (effects[i].exercised && effects[i].setting == key->setting)
             return true;
     return key->only_respelled || key->exercised;
 }
 
-static struct differences find_unexercised_keys(const struct runs *runs, uint32_t before,
-                                                uint32_t after, struct paths *exercised)
+static struct differences find_untested_keys(const struct runs *runs, uint32_t before,
+                                             uint32_t after, struct paths *exercised)
 {
     const struct scenario *first = runs->sides[before].plan;
     const struct scenario *second = runs->sides[after].plan;
@@ -165,7 +172,7 @@ static struct differences find_unexercised_keys(const struct runs *runs, uint32_
     for (size_t i = 0; i < all.count; i++)
         effects[i] = test_changed_key(runs, before, after, &all.items[i], exercised);
     for (size_t i = 0; i < all.count; i++)
-        effects[i].exercised = is_known_exercised(exercised, second, &all.items[i]);
+        effects[i].exercised = is_setting_known_tested(exercised, second, &all.items[i]);
     size_t kept = 0;
     for (size_t i = 0; i < all.count; i++)
         if (is_key_covered(effects, all.count, &effects[i]))
@@ -179,9 +186,9 @@ static struct differences find_unexercised_keys(const struct runs *runs, uint32_
 
 /* ---- producers that give up sooner ---- */
 
-/* Returns true if a producer's `give_up` time became so short that the producer may drop records
- * during a broker failover. A `give_up` of twice the failure detection time counts as safe,
- * because it leaves room for the election and a retry. */
+/* Returns true if a producer gives up on a record sooner in scenario `second` than in `first`, and
+ * so soon that it may drop records during a broker failover. Retrying for twice the failure
+ * detection time counts as safe, because that leaves room for the election and a retry. */
 static bool gives_up_too_soon(const struct scenario *first, const struct scenario *second,
                               uint32_t client)
 {
@@ -191,10 +198,11 @@ static bool gives_up_too_soon(const struct scenario *first, const struct scenari
            plan->give_up_ns / 2 < second->elector_options.timeout_ns;
 }
 
-/* Adds to `found` each producer's shortened give_up time that no run tested. A run tests it if some
- * client waited for the give_up time, or for half of the elector's timeout. */
-static void add_unexercised_give_ups(const struct runs *runs, uint32_t before, uint32_t after,
-                                     struct paths *exercised, struct differences *found)
+/* Adds to `found` each producer that now gives up retrying too soon, unless a run tested that
+ * change. A run tests the change if some client waited for the whole give_up time. A wait of half
+ * the elector's timeout also counts, as a sign that a broker failed. */
+static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint32_t after,
+                                  struct paths *exercised, struct differences *found)
 {
     static const struct exercise broker_loss = {"a crash of a broker that leads a partition", NULL};
     static const struct field give_up = {.name = "give_up", .exercise = &broker_loss};
@@ -230,9 +238,8 @@ static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
 /* Adds an entry to `found` if two configuration files differ in settings that are not simulated. */
-void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
-                                 const struct cluster_shape *second,
-                                 enum shape_comparison comparison)
+void add_unsimulated_settings(struct differences *found, const struct cluster_shape *first,
+                              const struct cluster_shape *second, enum shape_comparison comparison)
 {
     struct text list = {0};
     if (!first || !second || !shape_add_differences(first, second, comparison, &list))
@@ -243,36 +250,38 @@ void unexercised_add_unsimulated(struct differences *found, const struct cluster
 }
 
 /* Returns the settings that differ between two scenarios but that no run put to the test. */
-struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after)
+struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after)
 {
     if (runs->done <= runs->last - runs->first)
         return (struct differences){0};
     struct paths own = {0}, *exercised = runs->exercised ? runs->exercised : &own;
-    struct differences found = find_unexercised_keys(runs, before, after, exercised);
-    add_unexercised_give_ups(runs, before, after, exercised, &found);
-    unexercised_add_unsimulated(&found, runs->sides[before].plan->deployed_shape,
-                                runs->sides[after].plan->deployed_shape, SHAPE_ANY_DIFFERENCE);
+    struct differences found = find_untested_keys(runs, before, after, exercised);
+    add_untested_give_ups(runs, before, after, exercised, &found);
+    add_unsimulated_settings(&found, runs->sides[before].plan->deployed_shape,
+                             runs->sides[after].plan->deployed_shape, SHAPE_ANY_DIFFERENCE);
     paths_close(&own);
     return found;
 }
 
 /* ---- in words ---- */
 
-static const char *required_fault(const struct key_difference *difference)
+/* Returns a phrase for the fault that a scenario needs to test this setting, such as "a crash of
+ * the leader". The phrase is "different faults" if no particular fault is known. */
+static const char *fault_needed_to_test(const struct key_difference *difference)
 {
     const struct field *field = difference->field;
     return field && field->exercise ? field->exercise->fault : "different faults";
 }
 
-static void describe_unsimulated(const struct key_difference *item, bool is_first,
-                                 struct text *text)
+static void describe_unsimulated_settings(const struct key_difference *difference, bool is_first,
+                                          struct text *text)
 {
     text_add(text, "%s files differ in settings that were not simulated: %s.",
-             is_first ? "the" : " The", item->path);
+             is_first ? "the" : " The", difference->path);
 }
 
-/* Appends a sentence that names the changed settings that no standard fault exercised. */
-void unexercised_by_faults_text(const struct differences *unexercised, struct text *text)
+/* Appends a sentence that names the changed settings that no standard fault tested. */
+void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
     size_t simulated = 0;
@@ -286,7 +295,7 @@ void unexercised_by_faults_text(const struct differences *unexercised, struct te
     }
     text_add(text, "%s", simulated ? "." : "");
     if (simulated < unexercised->count)
-        describe_unsimulated(&items[simulated], !simulated, text);
+        describe_unsimulated_settings(&items[simulated], !simulated, text);
 }
 
 /* Appends sentences that name the untested settings and the fault needed to test each. */
@@ -295,18 +304,22 @@ void unexercised_text(const struct differences *unexercised, struct text *text)
     const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
         if (items[i].field == &unsimulated) {
-            describe_unsimulated(&items[i], i == 0, text);
+            describe_unsimulated_settings(&items[i], i == 0, text);
             continue;
         }
-        bool continues = i > 0 && required_fault(&items[i - 1]) == required_fault(&items[i]);
+        bool continues =
+            i > 0 && fault_needed_to_test(&items[i - 1]) == fault_needed_to_test(&items[i]);
         text_add(text, "%s", continues ? ", " : i ? " No run exercised " : "no run exercised ");
         text_escape(text, items[i].path);
         if (i + 1 == unexercised->count ||
-            required_fault(&items[i + 1]) != required_fault(&items[i]))
-            text_add(text, ". To test that, the scenario needs %s.", required_fault(&items[i]));
+            fault_needed_to_test(&items[i + 1]) != fault_needed_to_test(&items[i]))
+            text_add(text, ". To test that, the scenario needs %s.",
+                     fault_needed_to_test(&items[i]));
     }
 }
 
+/* Adds each untested setting, with the fault needed to test it, to the object's list "not_judged".
+ * `side` is the label of the changed scenario, such as "B", or NULL. */
 void unexercised_add_json(cJSON *object, const struct differences *unexercised, const char *side)
 {
     cJSON *list = json_member(object, "not_judged");
@@ -317,7 +330,7 @@ void unexercised_add_json(cJSON *object, const struct differences *unexercised, 
         if (side)
             cJSON_AddStringToObject(one, "side", side);
         cJSON_AddStringToObject(one, "setting", unexercised->items[i].path);
-        cJSON_AddStringToObject(one, "needs", required_fault(&unexercised->items[i]));
+        cJSON_AddStringToObject(one, "needs", fault_needed_to_test(&unexercised->items[i]));
         cJSON_AddItemToArray(list, one);
     }
 }

@@ -1,5 +1,5 @@
-/* Finds changed settings that no run exercised. A comparison shows nothing about them, so they must
- * not pass as harmless. */
+/* Finds changed settings that no run exercised, that is, put to the test. A comparison shows
+ * nothing about such settings, so they must not pass as harmless. */
 #ifndef SIM_ANALYSIS_CHANGE_EXERCISE_H
 #define SIM_ANALYSIS_CHANGE_EXERCISE_H
 
@@ -7,26 +7,29 @@
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/differences.h"
 
-/* Returns the settings that differ between the two scenarios but that no run exercised. A
- * setting is unexercised if undoing it leaves every run of `after` the same, or if no run has the
- * event that it applies to (struct exercise). Settings in runs->exercised count as exercised, and
- * newly exercised ones are added to that list. This may run the seeds again. The caller closes the
- * result. */
-struct differences unexercised_find(const struct runs *runs, uint32_t before, uint32_t after);
+/* Returns the settings that differ between the two scenarios but that no run tested. A setting is
+ * untested if undoing it leaves every run of `after` the same. It is also untested if it needs an
+ * event, such as a failover, that no run had. The optional list runs->exercised holds the settings
+ * that are already known to be tested, and newly tested ones are added to it. This may run the
+ * seeds again. The caller closes the result. */
+struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after);
 /* If two configuration files differ in settings that raftsim does not simulate, adds one entry
  * to `found` that lists them. */
-void unexercised_add_unsimulated(struct differences *found, const struct cluster_shape *first,
-                                 const struct cluster_shape *second,
-                                 enum shape_comparison comparison);
-/* Returns true if one of these settings has since been added to runs->exercised. */
+void add_unsimulated_settings(struct differences *found, const struct cluster_shape *first,
+                              const struct cluster_shape *second, enum shape_comparison comparison);
+/* Returns true if another scenario of the test suite has tested one of the `unexercised` settings.
+ * The scenarios share their tested settings in runs->exercised. `after` is the index of the changed
+ * scenario in `runs`. */
 bool exercised_elsewhere(const struct runs *runs, uint32_t after,
                          const struct differences *unexercised);
-/* Appends sentences that name the unexercised settings and the fault needed to test each. */
+/* Appends sentences that name the untested settings and the fault needed to test each. */
 void unexercised_text(const struct differences *unexercised, struct text *text);
-/* Appends a sentence that names the settings that none of the standard faults exercised. It
- * suggests no fault to add, because the user has no scenario file. */
-void unexercised_by_faults_text(const struct differences *unexercised, struct text *text);
-/* Adds the list "not_judged" to a JSON object, or adds to that list. `side` may be NULL. */
+/* Appends a sentence that names the settings that none of the standard faults tested. It suggests
+ * no fault to add, because the user has no scenario file. */
+void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text);
+/* Adds each untested setting, with the fault needed to test it, to the JSON object's list
+ * "not_judged". Creates the list if necessary. `side` is the label of the changed scenario, such as
+ * "B", or NULL to omit the label. */
 void unexercised_add_json(struct cJSON *object, const struct differences *unexercised,
                           const char *side);
 

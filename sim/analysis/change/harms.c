@@ -10,10 +10,10 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/light.h"
 
-/* Significance levels of the sign test. If A and B use the same seeds, B is rated WORSE when it
- * is worse on 10 seeds and better on none, and UNSURE when it is worse on 7. If they use
- * different seeds, the level allows at most 1 false positive in 100,000 comparisons, over all
- * harms together. */
+/* Significance levels of the sign test. If A (the original scenario) and B (the changed one) use
+ * the same seeds, B is rated WORSE when it is worse on 10 seeds and better on none, and UNSURE when
+ * it is worse on 7. If they use different seeds, the level allows at most 1 false positive in
+ * 100,000 comparisons, over all harms together. */
 #define TAIL_SAME_SEEDS 1e-3
 #define TAIL_DOUBT 1e-2
 #define TAIL_OTHER_SEEDS (1e-5 / (HARM_ROWS + 1))
@@ -24,17 +24,21 @@ enum { NEITHER = 2 }; /* neither side; 0 is A and 1 is B */
 
 /* ---- one seed ---- */
 
+/* The runs of A (the original scenario) and B (the changed one) on one seed. */
 struct pair {
-    const struct scenario *scenarios[2]; /* NULL for saved values, which have no amounts */
+    /* scenarios[0] is NULL if A's results were loaded from a baseline file. Such results say which
+     * harms a run had, but not how much of each. */
+    const struct scenario *scenarios[2];
     const struct run_account *accounts[2];
     bool undecided[2];
     bool stopped_early[2]; /* undecided and ended before its duration */
     double tolerance;
     bool same_timeouts;
     bool stops_waiting; /* only B uses acks=0, so its shorter waits are no gain */
-    /* For each check of B, the bit of the same check in A's `missed`, or 0 if A lacks it. */
+    /* Matches B's checks (its "expect" entries) with A's. Entry i is the bit that stands for B's
+     * check i in the set of A's failed checks, run_account.missed. It is 0 if A lacks the check. */
     uint64_t partners[MISSED_BITS];
-    uint32_t *clients; /* for each client of A, its partner in B */
+    uint32_t *clients; /* for each client of A, the index of the matching client of B */
 };
 
 static bool exceeds_by_fraction(float amount, float other, double tolerance)
@@ -42,11 +46,13 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when only run `has` reports the
- * harm. For a HARM_EVENT, run `has` is worse. Other harms are reported only above a threshold
- * that depends on the timeouts, so the measured amounts decide. For a HARM_EXCESS, the run that
- * reports nothing can even be the worse run: its longer timeout may hide a larger amount. */
-static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, int has)
+/* Returns which run is worse when only one run reports the harm: 0 for the original scenario, 1 for
+ * the changed one, or NEITHER. `has` is the index of the run that reports the harm. For an event
+ * such as lost data (HARM_EVENT), that run is worse. Other harms are reported only above a
+ * threshold that depends on the timeouts, so their measured sizes, such as an outage's length,
+ * decide. The other run can then even be worse, because its longer timeout may hide a longer
+ * outage. */
+static int worse_run_if_only_one_has_harm(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
     const struct harm_amount *own = &pair->accounts[has]->amounts[id];
@@ -64,10 +70,11 @@ static int worse_side_if_one_harmed(const struct pair *pair, enum harm_id id, in
                : NEITHER;
 }
 
-/* Returns which run is worse (0 for A, 1 for B, or NEITHER) when both have the harm. The amount
- * of a HARM_EXCESS depends on the timeouts, so it is compared only if A and B have the same
- * timeouts. */
-static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
+/* Returns which run has more of a harm that both runs have: 0 for the original scenario, 1 for the
+ * changed one, or NEITHER. Harms that are an excess of something normal (HARM_EXCESS), such as a
+ * long outage, vary with the timeouts. Except for dropped records, they are compared only if both
+ * scenarios have the same timeouts. */
+static int worse_run_if_both_have_harm(const struct pair *pair, enum harm_id id)
 {
     float first = pair->accounts[0]->amounts[id].metric;
     float second = pair->accounts[1]->amounts[id].metric;
@@ -80,10 +87,10 @@ static int worse_side_if_both_harmed(const struct pair *pair, enum harm_id id)
     return exceeds_by_fraction(first, second, pair->tolerance) ? 0 : NEITHER;
 }
 
-/* Returns which run did worse on the checks that both scenarios have: 0 for A, 1 for B, or NEITHER.
- * A check counts against a run only if its value is worse than allowed in that run and not in the
- * other. */
-static int worse_side_in_checks(const struct pair *pair)
+/* Returns which run did worse on the checks that both scenarios have: 0 for the original scenario,
+ * 1 for the changed one, or NEITHER. A check counts against a run only if its value is worse than
+ * allowed in that run and not in the other. */
+static int worse_run_in_checks(const struct pair *pair)
 {
     const struct run_account *first = pair->accounts[0];
     const struct run_account *second = pair->accounts[1];
@@ -111,7 +118,9 @@ static void tally_harm(struct harm_change *row, const bool has[2], int worse, ui
         row->against[worse]++;
 }
 
-static bool has_weaker_producer(const struct pair *pair, int side)
+/* Returns true if some producer's acknowledgements risk more data in scenario `side` (0 or 1) than
+ * in the other scenario, as with acks=1 instead of acks=all. */
+static bool has_producer_with_riskier_acks(const struct pair *pair, int side)
 {
     const struct run_account *own = pair->accounts[side], *other = pair->accounts[!side];
     for (uint32_t i = 0; i < pair->scenarios[0]->client_count; i++) {
@@ -123,8 +132,9 @@ static bool has_weaker_producer(const struct pair *pair, int side)
     return own->ack_risk > other->ack_risk;
 }
 
-/* Counts whether A or B has weaker acknowledgements on this seed. Producers are compared one by
- * one, because stronger acknowledgements for one do not protect the records of another. */
+/* Counts which scenario, if any, has riskier acknowledgements on this seed, such as acks=1 instead
+ * of acks=all. Producers are compared one by one, because stronger acknowledgements for one do not
+ * protect the records of another. */
 static void tally_ack_strength(struct harm_comparison *comparison, const struct pair *pair,
                                uint64_t seed)
 {
@@ -135,15 +145,16 @@ static void tally_ack_strength(struct harm_comparison *comparison, const struct 
         has[side] = risk > 0;
         if (risk > comparison->ack_risk[side])
             comparison->ack_risk[side] = risk;
-        if (has_weaker_producer(pair, side))
+        if (has_producer_with_riskier_acks(pair, side))
             worse = side;
     }
     tally_harm(&comparison->acks, has, worse, seed);
 }
 
-/* Adds one seed's runs of A and B to the counts for each harm. A serious harm can hide a lesser
- * one: a cluster that broke safety has stopped, for example. So a lesser harm does not count
- * against the run that avoids the serious harm, or has less than half as much of it. */
+/* Adds one seed's runs of both scenarios to the counts for each harm. A serious harm can hide a
+ * lesser one: a cluster that broke safety has stopped, for example. So if a run avoids a serious
+ * harm of the other run, or has less than half as much of that harm, its lesser harms do not count
+ * against it. */
 static void count_harms_of_seed(struct harm_comparison *comparison, const struct pair *pair,
                                 uint32_t known, uint64_t seed)
 {
@@ -156,19 +167,19 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
     for (uint32_t left = (first->harms | second->harms) & known; left;) {
         enum harm_id id = harms_pop_most_serious(&left, first->outweighed | second->outweighed);
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
-        int worse = has[0] && has[1] ? worse_side_if_both_harmed(pair, id)
-                                     : worse_side_if_one_harmed(pair, id, has[1]);
+        int worse = has[0] && has[1] ? worse_run_if_both_have_harm(pair, id)
+                                     : worse_run_if_only_one_has_harm(pair, id, has[1]);
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;
         /* Do not count a lesser harm against a run that avoided a more serious one. Dropped Kafka
-         * records are the exception, because dropping them is how a producer avoids a long wait.
-         * They are ignored only if safety was broken. */
+         * records still count, unless a run broke safety: dropping records is how a producer avoids
+         * a long wait. */
         if (excused[worse] &&
             (id != HARM_records_dropped || harms_have(first->harms | second->harms, HARM_safety)))
             worse = NEITHER;
         if (worse != NEITHER && undecided == !worse && pair->stopped_early[undecided]) {
-            /* A stopped early, and might have had the harm too. */
+            /* The run that looks better stopped early, and might have had the harm too. */
             comparison->rows[id].unseen += worse == 1;
             worse = NEITHER;
         }
@@ -185,7 +196,7 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
         return;
     tally_harm(&comparison->rows[ROW_MISSED],
                (const bool[2]){first->missed != first->gone, second->missed != second->gone},
-               worse_side_in_checks(pair), seed);
+               worse_run_in_checks(pair), seed);
     uint64_t gone = 0;
     for (uint64_t left = pair->undecided[1] ? 0 : second->gone; left; left &= left - 1)
         if (pair->partners[__builtin_ctzll(left)] & ~first->gone)
@@ -206,9 +217,10 @@ static void pair_identical_checks(struct pair *pair)
                 pair->partners[missed_bit(i)] |= UINT64_C(1) << missed_bit(j);
 }
 
-/* Rates the change in one harm with a sign test: without a real change, A and B would each be worse
- * on equally many seeds. A HARM_EXCESS occurs now and then in any cluster, so it is never rated
- * UNSURE. */
+/* Rates the change in one harm with a sign test: without a real change, each scenario would be
+ * worse on equally many seeds. Weak evidence of a rise, such as a new harm in a single run,
+ * normally gives UNSURE. For an excess of something normal (HARM_EXCESS) it gives SAME, because any
+ * cluster has such a harm now and then by chance. */
 static enum rating sign_test_verdict(const struct harm_change *change, uint32_t row,
                                      bool same_seeds)
 {
@@ -232,8 +244,9 @@ static bool stopped_early(const struct side *side, uint64_t job)
            (!side->plan->duration_given || facts->simulated_ns < side->plan->duration_ns);
 }
 
-/* Rates one harm, allowing for the seeds on which A stopped too early to compare. If counting
- * those seeds against B would make B look worse, the rating is at best UNSURE. */
+/* Rates one harm, allowing for the seeds on which the original scenario stopped too early to
+ * compare. It rates the harm a second time, assuming that the changed scenario was worse on those
+ * seeds. If that second rating is WORSE or UNSURE, the result is at best UNSURE. */
 static enum rating rate_allowing_for_early_stops(const struct harm_change *change, uint32_t row,
                                                  bool same_seeds)
 {
@@ -259,7 +272,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
         pair.stops_waiting =
             any_sends_without_acks(second->plan) && !any_sends_without_acks(first->plan);
         pair_identical_checks(&pair);
-        pair.clients = clients_pair(first->plan, second->plan);
+        pair.clients = match_clients_across_scenarios(first->plan, second->plan);
     }
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
         if (!runs_has(runs, runs->first + job))
@@ -290,7 +303,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     return comparison;
 }
 
-/* Returns true if the change makes this harm more frequent, even if not significantly. */
+/* Returns true if the change makes this harm worse by more than a small allowance for chance. The
+ * increase need not be statistically significant. Broken safety gets no allowance. */
 bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds)
 {
     enum { MANY_RUNS = 10 };
@@ -322,7 +336,7 @@ const char *harm_row_title(uint32_t row)
     return row == ROW_MISSED ? "checks failed" : harm_at(row)->title;
 }
 
-/* Returns true if any run of B has a harm or fails a check. */
+/* Returns true if any run of the changed scenario has a harm or fails a check. */
 bool harms_remain(const struct harm_comparison *comparison)
 {
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
@@ -337,7 +351,7 @@ uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint
     return harms_pop_most_serious(&rows, comparison->outweighed);
 }
 
-/* Returns the index of the harm to name in a headline, or HARM_ROWS if there is none. */
+/* Returns the index of the harm to report first, or HARM_ROWS if there is none. */
 uint32_t harms_headline_row(const struct harm_comparison *comparison)
 {
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
@@ -350,7 +364,8 @@ uint32_t harms_headline_row(const struct harm_comparison *comparison)
     return HARM_ROWS;
 }
 
-/* Appends the names of a set of B's checks in parentheses, such as " (produce.lost)". */
+/* Appends the names of some of the changed scenario's checks in parentheses, such as "
+ * (produce.lost)". `checks` has one bit per check. */
 static void add_check_names(const struct harm_comparison *comparison, uint64_t checks,
                             struct text *text)
 {
@@ -362,7 +377,8 @@ static void add_check_names(const struct harm_comparison *comparison, uint64_t c
     text_add(text, ")");
 }
 
-/* Appends the names of the checks that B fails on the example seed. */
+/* Appends the names of the checks that the changed scenario fails in the run that the report gives
+ * as an example. */
 static void add_failed_checks(const struct harm_comparison *comparison, struct text *text)
 {
     const struct side *side = &comparison->runs->sides[comparison->sides[1]];
@@ -374,7 +390,8 @@ static void add_failed_checks(const struct harm_comparison *comparison, struct t
     add_check_names(comparison, account->missed & ~account->gone, text);
 }
 
-/* Appends a sentence if B fails a check only because the problem that it expects is gone. */
+/* Appends a sentence if the changed scenario fails a check only because the problem that the check
+ * expects is gone. */
 void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text)
 {
     if (!comparison->gone)
@@ -384,6 +401,8 @@ void harms_symptom_gone_text(const struct harm_comparison *comparison, struct te
     text_add(text, " is gone in %s.", runs_subject(comparison->gone_runs, comparison->seeds).text);
 }
 
+/* Appends a clause that compares one harm in both scenarios, such as "16 of 200 runs lost
+ * acknowledged data, compared with none under A". In this example, `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text)
 {
@@ -393,7 +412,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
                                 ? "failed a check"
                                 : harm_summary_phrase(row, runs_failed_library(comparison->runs));
     if (change->rating == RATING_BETTER && change->runs[0] &&
-        !change->runs[1]) { /* avoids "no run ended without a leader" */
+        !change->runs[1]) { /* avoids the double negative "no run ended without a leader" */
         text_add(text, "%s %s %s, and none did after the change",
                  runs_subject(change->runs[0], comparison->seeds).text, before, predicate);
         return;

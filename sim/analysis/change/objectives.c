@@ -1,4 +1,4 @@
-/* Revises the verdict on a change according to both scenarios' objectives. */
+/* This file revises the verdict on a change according to both scenarios' objectives. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -6,6 +6,7 @@
 #include "sim/base/json.h"
 #include "sim/show/objectives.h"
 
+/* Returns true if both results are for the same objective with the same limit. */
 static bool same_limit(const struct objective_answer *one, const struct objective_answer *other)
 {
     return strcmp(one->objective->text, other->objective->text) == 0 &&
@@ -49,8 +50,9 @@ static enum rating data_safety_verdict(const struct harm_comparison *harms)
         harms->rows[HARM_records_dropped].rating);
 }
 
-/* Returns the verdict for a B that newly meets an objective. That outweighs longer times, but
- * not a new harm or a regression in a metric given with --metric. */
+/* Returns the rating for a changed scenario that meets an objective that the original missed.
+ * Meeting the objective outweighs a slowdown, such as a longer failover. It does not outweigh a
+ * worse harm, more unfinished outages, or a regression in a metric given with --metric. */
 static enum rating verdict_if_objective_gained(const struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
@@ -63,7 +65,9 @@ static enum rating verdict_if_objective_gained(const struct change_verdict *verd
     return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
-/* Revises the verdict on a change if only one of the two scenarios meets an objective. */
+/* Revises the verdict on a change according to the objectives that are met `before` and `after` it.
+ * Newly missing an objective normally makes the change WORSE, and newly meeting all objectives
+ * makes it BETTER. Broken safety, lost data and changed acknowledgements take precedence. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after)
 {
@@ -90,7 +94,8 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
     text_close(&words);
 }
 
-/* Appends a KEY=VALUE setting that gives another scenario the objectives of this one. */
+/* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
+ * another scenario, as --set does, gives it the same objectives. */
 void objectives_setting(const struct scenario *scenario, struct text *setting)
 {
     struct json json;

@@ -1,5 +1,5 @@
-/* Revises the verdict on a change to account for needless elections and for timeouts that are
- * too short. */
+/* This file revises the verdict on a change to account for timeouts that are too short. Such
+ * timeouts cause needless elections, in which a healthy leader is replaced. */
 #include <math.h>
 
 #include "sim/analysis/batch/shorter.h"
@@ -8,7 +8,8 @@
 /* Makes the verdict MIXED if the faster scenario owes its speed to a timeout that is too short
  * for its own delays. Such a timeout causes needless elections, which are too rare to show in these
  * runs. */
-void veto_check_faster_side(struct change_verdict *verdict, const struct scenario *const plans[2])
+void downgrade_if_timeout_too_short(struct change_verdict *verdict,
+                                    const struct scenario *const plans[2])
 {
     bool faster = verdict->rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
     if ((verdict->rating != RATING_BETTER && verdict->rating != RATING_WORSE) ||
@@ -20,9 +21,11 @@ void veto_check_faster_side(struct change_verdict *verdict, const struct scenari
         verdict->rating = RATING_MIXED;
 }
 
-static void set_verdict_from_needless_rates(struct change_verdict *verdict, enum rating rating,
-                                            const struct needless *before,
-                                            const struct needless *after, double limit)
+/* Sets the verdict to `rating`, and gives as the reason how the rate of needless elections changes.
+ * `limit` is the allowed number of such elections per day. */
+static void set_needless_election_verdict(struct change_verdict *verdict, enum rating rating,
+                                          const struct needless *before,
+                                          const struct needless *after, double limit)
 {
     struct text *words = &verdict->reason_words;
     verdict->rating = rating;
@@ -43,8 +46,9 @@ static void set_verdict_from_needless_rates(struct change_verdict *verdict, enum
         text_add(words, ", mostly due to %s", after->cause);
 }
 
-/* Returns true if B has a drawback other than the slower failover that comes with a longer
- * timeout. Fewer needless elections cannot make up for such a drawback. */
+/* Returns true if scenario `after` may have a drawback other than slower failover from a longer
+ * timeout. Slower failover is a fair price for replacing healthy leaders less often, but other
+ * drawbacks are not. */
 static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict,
                                            const struct scenario *before,
                                            const struct scenario *after)
@@ -55,8 +59,9 @@ static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict,
            (verdict->rating != RATING_SAME && !tightens_timers(after, before));
 }
 
-/* Returns true if B gives up more speed than avoiding needless elections requires. Either B's
- * timeout is far longer than necessary, or B is still slower when A is given the same timers. */
+/* Returns true if scenario `after` is slower than it must be to stop replacing healthy leaders.
+ * That is so if its timeout is far longer than necessary, or if it is still slower when `before` is
+ * given the same timers. */
 static bool is_slower_than_needed(const struct change_verdict *verdict,
                                   const struct scenario *before, const struct scenario *after)
 {
@@ -78,9 +83,11 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
     return slower;
 }
 
-static void adjust_for_needless_elections(struct change_verdict *verdict,
-                                          const struct scenario *before,
-                                          const struct scenario *after)
+/* Overrides the verdict if the change affects how often a healthy leader is replaced (a needless
+ * election). A rise above the allowed rate makes the verdict WORSE. A fall from above that rate
+ * makes it BETTER, unless `after` is slower than necessary. */
+static void weigh_needless_elections(struct change_verdict *verdict, const struct scenario *before,
+                                     const struct scenario *after)
 {
     if (verdict->rating == RATING_WORSE)
         return;
@@ -89,9 +96,9 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
         verdict->rating != RATING_BETTER && !has_cost_beyond_longer_timeout(verdict, before, after);
     enum needless_trend trend = needless_compare(before, after, may_gain, rates);
     if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
-        set_verdict_from_needless_rates(verdict,
-                                        trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
-                                        &rates[0], &rates[1], needless_limit(after));
+        set_needless_election_verdict(verdict,
+                                      trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
+                                      &rates[0], &rates[1], needless_limit(after));
         return;
     }
     bool gains =
@@ -99,8 +106,8 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     if (!gains || is_slower_than_needed(verdict, before, after))
         return;
     if (trend == NEEDLESS_FALL) {
-        set_verdict_from_needless_rates(verdict, RATING_BETTER, &rates[0], &rates[1],
-                                        needless_limit(after));
+        set_needless_election_verdict(verdict, RATING_BETTER, &rates[0], &rates[1],
+                                      needless_limit(after));
     } else {
         verdict->reason = REASON_NEEDLESS;
         text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
@@ -108,30 +115,37 @@ static void adjust_for_needless_elections(struct change_verdict *verdict,
     }
 }
 
-/* Stores any objection to B's shorter timeout, and revises the verdict if the rate of needless
- * elections changes. */
-void veto_judge(struct change_verdict *verdict, const struct scenario *before,
-                const struct scenario *after)
+/* If scenario `after` shortens a timeout so much that healthy leaders may be replaced, stores the
+ * explanation in `verdict->veto`. Unless a run broke safety, also revises the verdict if the rate
+ * of such needless elections changes. */
+void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
+                        const struct scenario *after)
 {
     if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == RATING_BETTER)
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
     const struct rate *broken = &verdict->deciding->rates[RATE_BROKEN];
     if (!broken->sides[0].hits && !broken->sides[1].hits)
-        adjust_for_needless_elections(verdict, before, after);
+        weigh_needless_elections(verdict, before, after);
 }
 
-/* Returns the headline for a B that is faster only with a timeout that is not advised. */
+/* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
+ * timeout is risky. The words are milder if the only doubt is that the scenario's delays were
+ * assumed rather than measured. */
 const char *veto_headline(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
     bool only_untested = !verdict->too_short.count && harms->verdict != RATING_BETTER &&
                          delays_are_placeholders(harms->runs->sides[harms->sides[0]].plan);
-    return only_untested ? "FASTER ON ASSUMED DELAYS" : VETOED_HEADLINE;
+    return only_untested ? "FASTER ON ASSUMED DELAYS" : NOT_ADVISED_HEADLINE;
 }
 
-/* Returns VERDICT_PASS if the only objection concerns a timeout that is too short. In all other
- * cases, returns `otherwise`. */
-enum verdict veto_adjust_gate_verdict(const struct change_verdict *verdict, enum verdict otherwise)
+/* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
+ * VERDICT_PASS in two cases, and `otherwise` in all others:
+ * - The changed scenario is faster because its timeout is too short. That earns only a warning,
+ *   because the runs themselves show no regression.
+ * - The changed scenario is slower because it raises a timeout that was too short. */
+enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
+                                           enum verdict otherwise)
 {
     bool accepted = verdict->reason ? verdict->reason == REASON_NEEDLESS
                                     : verdict->of_criteria == RATING_BETTER;

@@ -25,7 +25,9 @@ static bool needs_count_column(const struct asked_metric *metric)
     return is_per_outage_metric(metric) && metric->column == 0;
 }
 
-static bool is_metric_without_table(const struct compare_report *report, uint32_t metric)
+/* Returns true if this is a default metric of the comparison (criteria.def) for which the report
+ * normally prints no table of percentiles. */
+static bool is_unlisted_default_metric(const struct compare_report *report, uint32_t metric)
 {
     for (uint32_t i = 0; i < report->criteria.count; i++) {
         const struct chosen_criterion *chosen = &report->criteria.items[i];
@@ -35,12 +37,13 @@ static bool is_metric_without_table(const struct compare_report *report, uint32_
     return false;
 }
 
-/* Fills `order` with all metrics, placing last the criteria that have no table of their own. */
+/* Fills `order` with the indices of all metrics, in the order of the CSV columns. Default metrics
+ * that the report normally does not print come last. */
 static void order_metrics(const struct compare_report *report, uint32_t *order)
 {
     for (int late = 0; late < 2; late++)
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
-            if (is_metric_without_table(report, metric) == late)
+            if (is_unlisted_default_metric(report, metric) == late)
                 *order++ = metric;
 }
 

@@ -1,4 +1,5 @@
-/* Draws the charts of the result that decides a comparison. */
+/* This file draws the charts that compare A (the original scenario) and B (the changed one). They
+ * show the metric or harm on which the verdict rests. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -29,8 +30,8 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
     return samples;
 }
 
-/* Returns the metric comparison to plot: the deciding one, or the first printed one if that has no
- * samples. */
+/* Returns the comparison of the metric to plot. That is the metric that decided the verdict. If
+ * that metric has no samples, it is the first metric that the report prints. */
 const struct comparison *comparison_to_chart(const struct compare_report *report)
 {
     const struct comparison *c = report->variants[1].change.deciding;
@@ -75,7 +76,8 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
     }
 }
 
-/* Marks the p99 of A and of B, from left to right, or their p50 if there are too few samples. */
+/* Marks the p99 of both scenarios, from left to right, or their p50 if there are too few
+ * samples. */
 static void add_percentile_marks(const struct comparison *c, struct diagram *diagram)
 {
     bool tail =
@@ -136,22 +138,24 @@ static enum drawn draw_and_close_diagram(struct diagram *diagram, const char *fo
     return drawn;
 }
 
+/* Draws one bar per scenario for the result that the report names first, such as the number of runs
+ * that lost data. Draws nothing if that result is an objective or a distribution of times. */
 static enum drawn draw_headline_bars(const struct compare_report *report, const char *folder,
                                      const char *name, struct error *error)
 {
     enum { LANE_PIXELS = 46 };
-    struct pair_figure figure = value_pair_of_headline(report);
-    if (figure.kind != FIGURE_OF_AMOUNT)
+    struct result_summary summary = summarise_main_result(report);
+    if (summary.kind != SUMMARY_OF_AMOUNT)
         return DRAWN;
-    struct diagram diagram = open_diagram(report, figure.title);
+    struct diagram diagram = open_diagram(report, summary.title);
     struct text words = {0};
-    diagram.x = (struct axis){.label = figure.unit, .time = figure.is_time};
+    diagram.x = (struct axis){.label = summary.unit, .time = summary.is_time};
     diagram.y = (struct axis){.label = "", .lanes = true, .to = 2};
     diagram.height = 2 * LANE_PIXELS;
     text_add(&diagram.y.ticks, "'' 0");
     for (uint32_t side = 0; side < 2; side++) {
-        text_add(&words, "%s: %s", side_name(report, side).text, figure.texts[side].text);
-        bar_add(&diagram, 2 - side, figure.values[side], (enum colour)side, text_of(&words));
+        text_add(&words, "%s: %s", side_name(report, side).text, summary.texts[side].text);
+        bar_add(&diagram, 2 - side, summary.values[side], (enum colour)side, text_of(&words));
         text_clear(&words);
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
@@ -161,6 +165,8 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
     return drawn;
 }
 
+/* Draws the distribution and the tail of the main metric under both scenarios. Also draws a bar
+ * chart if the verdict rests on an amount, such as the number of runs that lost data. */
 enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
                         struct error *error)
 {

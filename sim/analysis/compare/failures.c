@@ -1,10 +1,11 @@
-/* Reports the runs that failed under A or B, whatever the comparison shows. Every output format
- * begins with these failures. */
+/* This file reports the runs that failed in any compared scenario, whatever the comparison shows.
+ * Every output format begins with these failures. */
 #include <inttypes.h>
 
 #include "sim/analysis/compare/report.h"
 
-/* Counts one scenario's runs that have this verdict, and picks an example seed. */
+/* Counts the runs that have this verdict in one compared scenario, and picks an example seed.
+ * `side` is the scenario's index: 0 for the original, 1 or more for a changed one. */
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
 {
     struct side_failure failure = {0};
@@ -21,8 +22,8 @@ struct side_failure side_failure(const struct runs *runs, uint32_t side, enum ve
 }
 
 /* Appends a sentence such as "SAFETY BROKEN under A in 3 of 20 runs (RULE), and under B in 20
- * (RULE)". Returns the index of the first failing scenario other than A, or 0 if only A fails, or
- * UINT32_MAX if no run has this verdict. */
+ * (RULE)". Returns the index of the first failing scenario other than A (the original scenario), or
+ * 0 if only A fails, or UINT32_MAX if no run has this verdict. */
 static uint32_t describe_failed_scenarios(const struct compare_report *report, enum verdict verdict,
                                           const char *words, struct text *text)
 {

@@ -13,7 +13,9 @@ enum { SECOND_TRY_FACTOR = 4 };
 
 /* ---- the scenarios ---- */
 
-static bool build_scenario_pair(struct compare_report *report, const struct compared_fault *fault,
+/* Sets up `report` to compare two clusters under one fault. Generates both scenarios, and marks the
+ * report as one part of a CI gate over all standard faults. */
+static bool set_up_fault_report(struct compare_report *report, const struct compared_fault *fault,
                                 const struct starter *const clusters[2], struct error *error)
 {
     bool ok = true;
@@ -33,8 +35,8 @@ static bool build_scenario_pair(struct compare_report *report, const struct comp
     return ok;
 }
 
-/* Builds the two scenarios for a fault, but gives A the nodes, zones and replicas of B, so that
- * only the other settings differ. */
+/* Builds the two scenarios for a fault, but gives A (the original cluster) the nodes, zones and
+ * replicas of B (the changed one), so that only the other settings differ. */
 static bool build_pair_with_same_topology(struct compare_report *report,
                                           const struct fault_comparison *all,
                                           const struct compared_fault *fault, struct error *error)
@@ -46,7 +48,7 @@ static bool build_pair_with_same_topology(struct compare_report *report,
     struct starter b = *all->clusters[1];
     reshaped.other = &b;
     b.other = &reshaped;
-    return build_scenario_pair(report, fault, (const struct starter *[]){&reshaped, &b}, error);
+    return set_up_fault_report(report, fault, (const struct starter *[]){&reshaped, &b}, error);
 }
 
 static bool find_changed_settings(struct fault_comparison *all, struct error *error)
@@ -70,7 +72,7 @@ static const char *why_not_applicable(const struct starter *cluster, const char 
     return "does not apply to A";
 }
 
-/* Generates the scenarios of A and B for every standard fault. */
+/* Generates the scenarios of both clusters for every standard fault. */
 bool fault_comparison_read(struct fault_comparison *all, struct error *error)
 {
     struct starter_row rows[STARTER_ROWS_MAX];
@@ -82,7 +84,7 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
         if (!fault->row.why_not)
             fault->row.why_not = why_not_applicable(all->clusters[0], rows[i].name);
         if (!fault->row.why_not &&
-            !build_scenario_pair(&fault->report, fault, all->clusters, error))
+            !set_up_fault_report(&fault->report, fault, all->clusters, error))
             return false;
     }
     return find_changed_settings(all, error) &&
@@ -91,8 +93,8 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
 
 /* ---- cluster size and redundancy ---- */
 
-/* Appends a warning if B tolerates fewer simultaneous failures than A. Each standard fault hits
- * only one node or zone, so no comparison would show that. */
+/* Appends a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
+ * fault hits only one node or zone, so no comparison would show that. */
 static void add_fault_tolerance_warning(const struct starter *a, const struct starter *b,
                                         struct text *text)
 {
@@ -114,9 +116,9 @@ static void add_fault_tolerance_warning(const struct starter *a, const struct st
     }
 }
 
-/* Returns true if B has more nodes, brokers, zones or replicas than A, or a higher min ISR, and no
- * fewer of any. Going from one voter to two does not count, because the quorum then needs both. A
- * higher min ISR counts only if it stays below the number of replicas. */
+/* Returns true if cluster `b` has more nodes, brokers, zones or replicas than `a`, or a higher min
+ * ISR, and no fewer of any. Going from one voter to two does not count, because the quorum then
+ * needs both. A higher min ISR counts only if it stays below the number of replicas. */
 static bool has_more_redundancy(const struct starter *a, const struct starter *b)
 {
     const uint64_t counts[][2] = {{a->nodes, b->nodes},
@@ -190,8 +192,9 @@ static void confirm_with_more_seeds(const struct fault_comparison *all,
     sides_compare(report, &request);
 }
 
-/* Returns true if the regression could be the normal cost of more replicas. They may cost time, but
- * must not lose data or fail to survive a fault. */
+/* Returns true if the changed cluster's worse results could be the normal cost of more replicas.
+ * More replicas may make the cluster slower, but must not make it lose data or fail to survive a
+ * fault. */
 static bool may_be_replication_cost(const struct change_verdict *change)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
@@ -205,9 +208,12 @@ static bool may_be_replication_cost(const struct change_verdict *change)
     return !change->undecided && change->harms.acks.rating != RATING_WORSE;
 }
 
-static bool passes_with_same_topology(const struct fault_comparison *all,
-                                      const struct compared_fault *fault,
-                                      const struct comparison_request *request)
+/* Runs the comparison again, with the original cluster given the changed cluster's nodes, zones and
+ * replicas. Returns true if the changed cluster then passes, which shows that only its size made it
+ * worse. */
+static bool passes_rerun_at_equal_size(const struct fault_comparison *all,
+                                       const struct compared_fault *fault,
+                                       const struct comparison_request *request)
 {
     struct compare_report report = {0};
     struct error ignored;
@@ -234,7 +240,7 @@ static void compare_under_fault(const struct fault_comparison *all, struct compa
     sides_compare(&fault->report, &request);
     if (change_gate(&b->change) != VERDICT_PASS &&
         has_more_redundancy(all->clusters[0], all->clusters[1]) &&
-        may_be_replication_cost(&b->change) && passes_with_same_topology(all, fault, &request))
+        may_be_replication_cost(&b->change) && passes_rerun_at_equal_size(all, fault, &request))
         fault->excuse = EXCUSE_GROWTH;
     else
         confirm_with_more_seeds(all, &fault->report, request);
@@ -248,9 +254,9 @@ static void compare_under_fault(const struct fault_comparison *all, struct compa
 
 /* ---- all faults ---- */
 
-/* Removes min.insync.replicas from the list of untested settings, so that raising it does not block
- * a change. With a spare replica, the higher value takes effect only after a second failure, and
- * then it protects data. */
+/* Removes min.insync.replicas from the list of untested settings, which would leave the verdict
+ * undecided. No standard fault can test a raised value that is still below the number of replicas:
+ * it takes effect only after a second failure. It then protects data, so it is accepted. */
 static void remove_min_isr_difference(struct differences *found)
 {
     size_t kept = 0;
@@ -262,9 +268,10 @@ static void remove_min_isr_difference(struct differences *found)
     found->count = kept;
 }
 
-/* Finds the changed settings that no fault exercised. Each fault's search skips the settings that
- * earlier faults exercised, so the shortest list found is kept. */
-static void find_unexercised(struct fault_comparison *all)
+/* Finds the changed settings that none of the standard faults tested. It lists the untested
+ * settings for each fault in turn, leaving out those that earlier faults tested. The lists
+ * therefore shrink, and the shortest is the result. */
+static void find_settings_no_fault_tests(struct fault_comparison *all)
 {
     struct paths exercised = {0};
     for (size_t i = 0; i < all->count && all->gate >= VERDICT_UNDECIDED; i++) {
@@ -272,7 +279,7 @@ static void find_unexercised(struct fault_comparison *all)
         if (!runs)
             continue;
         runs->exercised = &exercised;
-        struct differences found = unexercised_find(runs, 0, 1);
+        struct differences found = find_untested_settings(runs, 0, 1);
         runs->exercised = NULL;
         if (has_more_redundancy(all->clusters[0], all->clusters[1]))
             remove_min_isr_difference(&found);
@@ -284,12 +291,11 @@ static void find_unexercised(struct fault_comparison *all)
             break;
     }
     paths_close(&exercised);
-    unexercised_add_unsimulated(&all->unexercised, all->shapes[0], all->shapes[1],
-                                SHAPE_RISKS_ONLY);
+    add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1], SHAPE_RISKS_ONLY);
 }
 
-/* If B fixes a harm under one fault, accepts a small slowdown under the other faults, such as
- * the extra round trip of pre-vote. */
+/* If the changed cluster fixes a harm under one fault, accepts a small slowdown under the other
+ * faults, such as the extra round trip of pre-vote. */
 static void accept_small_cost_of_fix(struct fault_comparison *all)
 {
     struct compared_fault *end = all->faults + all->count;
@@ -343,7 +349,7 @@ static void combine_verdicts(struct fault_comparison *all)
             all->leading = fault;
     }
     all->gate = all->leading ? all->leading->gate : VERDICT_UNDECIDED;
-    find_unexercised(all);
+    find_settings_no_fault_tests(all);
     if (all->gate >= VERDICT_UNDECIDED)
         add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
     all->complete = !interrupt_signal() && !all->crashed;

@@ -7,12 +7,15 @@
 #include "sim/analysis/starter/starter.h"
 #include "sim/config/lookup/shape.h"
 
-/* Why B passes under a fault although the comparison for that fault does not. */
+/* The reasons for accepting B (the changed scenario) under one fault, even though it looks worse
+ * than A (the original scenario) or cannot be shown to be as good. */
 enum fault_excuse {
     EXCUSE_NONE,
     EXCUSE_NOISE, /* times vary too much to prove them equal, but none is significantly worse */
     EXCUSE_FIX,   /* B is a little slower, but fixes a harm under another fault */
-    EXCUSE_GROWTH /* A's settings would do no better on B's larger cluster */
+    /* B is slower only because it has more nodes or replicas: B passes if A is given the same
+     * cluster size. */
+    EXCUSE_GROWTH
 };
 
 struct compared_fault {
@@ -36,15 +39,16 @@ struct fault_comparison {
     size_t count;
     struct text edits; /* a line for each changed setting other than cluster size and replicas */
     struct differences unexercised; /* changes that no fault tested */
-    struct text lost_reserve;       /* a warning if B tolerates fewer failures than A, else empty */
-    /* The fault that the headline is about, or NULL if there is none. */
+    /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
+    struct text lost_reserve;
+    /* The fault with the most serious result, which the report names first, or NULL. */
     const struct compared_fault *leading;
     enum rating rating;
     enum verdict gate;
     bool complete, crashed;
 };
 
-/* Generates and parses the scenarios of A and B for every fault. Call fault_comparison_close
+/* Generates and parses the scenarios of both clusters for every fault. Call fault_comparison_close
  * even on failure. */
 bool fault_comparison_read(struct fault_comparison *all, struct error *error);
 void fault_comparison_run(struct fault_comparison *all);

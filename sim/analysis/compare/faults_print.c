@@ -34,21 +34,22 @@ static enum light traffic_light_of_fault(const struct compared_fault *fault)
                         change_has_caveat(&fault->report.variants[1].change));
 }
 
-/* Returns the values of A and B to show for a fault. If nothing changed, returns the client wait
- * times, because these are measured under every fault. */
-static struct pair_figure value_pair_of_fault(const struct compared_fault *fault)
+/* Returns the result to show in a fault's table row, with its values for both clusters. That is
+ * normally the harm or metric that decided the fault's verdict. If the clusters did equally well,
+ * it is the client wait, which is measured under every fault. */
+static struct result_summary summarise_fault_result(const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
     const char *result = result_label(fault);
     if (strcmp(result, "weakness") == 0)
-        return value_pair_of_harm(
-            &change->harms, harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
-                                               change->harms.outweighed));
+        return summarise_harm(&change->harms,
+                              harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
+                                                 change->harms.outweighed));
     if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
-        return value_pair_of_comparison(change->comparisons);
+        return summarise_metric_change(change->comparisons);
     if (fault->excuse && change->harms.verdict != RATING_WORSE)
-        return value_pair_of_comparison(change->deciding);
-    return value_pair_of_headline(&fault->report);
+        return summarise_metric_change(change->deciding);
+    return summarise_main_result(&fault->report);
 }
 
 static uint64_t seed_to_explain(const struct compared_fault *fault)
@@ -96,18 +97,20 @@ static enum light overall_traffic_light(const struct fault_comparison *all)
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
+/* Appends "NOT JUDGED: ..." if there are changes that no standard fault tests: changed settings
+ * that had no effect, or a cluster that tolerates fewer simultaneous failures. */
 static void describe_untested_changes(const struct fault_comparison *all, struct text *text)
 {
     if (!all->unexercised.count && !all->lost_reserve.count)
         return;
     text_add(text, "NOT JUDGED: ");
-    unexercised_by_faults_text(&all->unexercised, text);
+    describe_settings_no_fault_tests(&all->unexercised, text);
     if (all->lost_reserve.count)
         text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
 }
 
-/* Appends the fault's own headline, with the fault's title inserted between the verdict and the
- * reason. */
+/* Appends the verdict of the comparison under one fault, with the fault's title inserted before the
+ * reason, as in "B IS WORSE (leader crashes): ...". */
 static void add_fault_headline(const struct compared_fault *fault, struct text *text)
 {
     struct text own = {0};
@@ -131,6 +134,7 @@ static bool clusters_are_identical(const struct fault_comparison *all)
     return !differences && crash[0].scenario.digest == crash[1].scenario.digest;
 }
 
+/* Appends the verdict over all faults, with which the report begins. */
 static void add_headline(const struct fault_comparison *all, struct text *text)
 {
     size_t tested = all->count - count_faults_with_result(all, "not tested");
@@ -150,7 +154,8 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
 
 /* ---- the two clusters ---- */
 
-/* Adds a line for each simulated difference. */
+/* Adds a line for each simulated property or setting in which the two clusters differ, in the form
+ * "NAME: OLD → NEW". */
 static void list_cluster_differences(const struct fault_comparison *all, struct text *lines)
 {
     struct starter_fact a[STARTER_PROPERTIES], b[STARTER_PROPERTIES];
@@ -186,12 +191,15 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
 
 static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
 {
-    struct starter_fact facts[STARTER_PROPERTIES];
+    struct starter_fact properties[STARTER_PROPERTIES];
     struct text *text = doc_paragraph(doc, "Assumed", 9);
     const char *start = doc->format == DOC_TEXT ? "" : "Assumed: ";
-    for (size_t i = 0, count = starter_list_properties(all->clusters[1], facts); i < count; i++)
-        if (facts[i].origin.kind == STARTER_ASSUMED && facts[i].property != STARTER_TIMERS)
-            text_add(text, "%s%s: %s", text->count ? "; " : start, facts[i].name, facts[i].value);
+    for (size_t i = 0, count = starter_list_properties(all->clusters[1], properties); i < count;
+         i++)
+        if (properties[i].origin.kind == STARTER_ASSUMED &&
+            properties[i].property != STARTER_TIMERS)
+            text_add(text, "%s%s: %s", text->count ? "; " : start, properties[i].name,
+                     properties[i].value);
 }
 
 /* ---- text and Markdown ---- */
@@ -212,16 +220,16 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
          fault++) {
         if (!fault->report.runs)
             continue;
-        struct pair_figure figure = value_pair_of_fault(fault);
-        value_pair_to_percentages(&figure);
-        size_t room = MEASURE_COLUMNS - min_u64(text_width(figure.texts[0].text), 20);
+        struct result_summary summary = summarise_fault_result(fault);
+        result_summary_use_percentages(&summary);
+        size_t room = MEASURE_COLUMNS - min_u64(text_width(summary.texts[0].text), 20);
         doc_row(doc, fault->row.title);
         doc_cell(doc, result_label(fault));
         doc_paint(doc, light_paint(traffic_light_of_fault(fault)));
-        text_shortened(doc_cell(doc, ""), figure.title,
-                       doc->format == DOC_TEXT ? room : sizeof figure.title);
-        doc_cell(doc, figure.texts[0].text);
-        doc_cell(doc, figure.texts[1].text);
+        text_shortened(doc_cell(doc, ""), summary.title,
+                       doc->format == DOC_TEXT ? room : sizeof summary.title);
+        doc_cell(doc, summary.texts[0].text);
+        doc_cell(doc, summary.texts[1].text);
     }
 }
 

@@ -6,147 +6,154 @@
 
 #include "sim/analysis/compare/limit_charts.h"
 
-static void set_count_of_total(struct pair_figure *figure, int side, uint64_t count, uint64_t all)
+static void set_count_of_total(struct result_summary *summary, int side, uint64_t count,
+                               uint64_t all)
 {
-    figure->values[side] = (struct value){.known = true, .number = (double)count};
-    figure->totals[side] = all;
-    snprintf(figure->texts[side].text, sizeof figure->texts[side].text, "%.13s of %.13s",
+    summary->values[side] = (struct value){.known = true, .number = (double)count};
+    summary->totals[side] = all;
+    snprintf(summary->texts[side].text, sizeof summary->texts[side].text, "%.13s of %.13s",
              short_count(count).text, short_count(all).text);
 }
 
-/* Returns, for A and for B, the number of runs with this harm. */
-struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint32_t row)
+/* Returns, for each scenario, the number of runs with this harm. */
+struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row)
 {
-    struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = "runs",
-                                 .result = rating_name(harms->rows[row].rating)};
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = "runs",
+                                     .result = rating_name(harms->rows[row].rating)};
     const struct harm_change *change = &harms->rows[row];
     if (change->rating == RATING_SAME && change->runs[0] != change->runs[1])
-        figure.result = change->against[0] + change->against[1] ? "not significant" : "not counted";
-    snprintf(figure.title, sizeof figure.title, "%s (runs)", harm_row_title(row));
+        summary.result =
+            change->against[0] + change->against[1] ? "not significant" : "not counted";
+    snprintf(summary.title, sizeof summary.title, "%s (runs)", harm_row_title(row));
     for (int side = 0; side < 2; side++)
-        set_count_of_total(&figure, side, change->runs[side], harms->seeds);
-    return figure;
+        set_count_of_total(&summary, side, change->runs[side], harms->seeds);
+    return summary;
 }
 
-/* Returns, for A and for B, the number of runs with weaker acknowledgements than the other. */
-struct pair_figure value_pair_of_acks(const struct harm_comparison *harms)
+/* Returns, for each scenario, the number of runs in which it stored records on fewer replicas than
+ * the other scenario before acknowledging them, as with acks=1 instead of acks=all. */
+struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *harms)
 {
-    struct pair_figure figure = {FIGURE_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
-                                 .result = rating_name(harms->acks.rating)};
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
+                                     .result = rating_name(harms->acks.rating)};
     for (int side = 0; side < 2; side++)
-        set_count_of_total(&figure, side, harms->acks.against[side], harms->seeds);
-    return figure;
+        set_count_of_total(&summary, side, harms->acks.against[side], harms->seeds);
+    return summary;
 }
 
-/* Returns A's and B's needless elections per month. A rate that has only a bound is marked
- * unknown, so that it gets no bar. Confidence intervals are left out, because the headline shows
- * them. */
-static struct pair_figure value_pair_of_needless_rates(const struct change_verdict *change)
+/* Returns how often each scenario replaces a healthy leader, per month. A rate that has only a
+ * bound is marked unknown, so that it gets no bar. Confidence intervals are left out, because the
+ * report's opening verdict shows them. */
+static struct result_summary summarise_needless_elections(const struct change_verdict *change)
 {
-    struct pair_figure figure = {FIGURE_OF_AMOUNT, "needless elections per month", "elections",
-                                 .result = rating_name(change->rating)};
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, "needless elections per month", "elections",
+                                     .result = rating_name(change->rating)};
     for (int side = 0; side < 2; side++) {
         const struct needless *needless = &change->needless[side];
         struct text words = {0};
         needless_rate_text(needless, &words);
         const char *interval = strstr(text_of(&words), " [");
-        figure.values[side] =
+        summary.values[side] =
             (struct value){.known = interval != NULL, .number = needless->rate * DAYS_A_MONTH};
-        snprintf(figure.texts[side].text, sizeof figure.texts[side].text, "%.*s",
+        snprintf(summary.texts[side].text, sizeof summary.texts[side].text, "%.*s",
                  interval ? (int)(interval - words.data) : (int)words.count, text_of(&words));
         text_close(&words);
     }
-    return figure;
+    return summary;
 }
 
-static struct pair_figure value_pair_of_rate(const struct rate *rate)
+/* Returns how often something happened in each scenario, as counts such as "3 of 20", with a title
+ * for display. */
+static struct result_summary summarise_rate(const struct rate *rate)
 {
-    struct pair_figure figure = {FIGURE_OF_AMOUNT, .unit = rate->of,
-                                 .result = rating_name(rate->sure)};
-    snprintf(figure.title, sizeof figure.title, "%s (%s)", rate_title(rate->name), rate->of);
+    struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = rate->of,
+                                     .result = rating_name(rate->sure)};
+    snprintf(summary.title, sizeof summary.title, "%s (%s)", rate_title(rate->name), rate->of);
     for (int side = 0; side < 2; side++)
-        set_count_of_total(&figure, side, rate->sides[side].hits, rate->sides[side].count);
-    return figure;
+        set_count_of_total(&summary, side, rate->sides[side].hits, rate->sides[side].count);
+    return summary;
 }
 
-static struct pair_figure value_pair_of_statistic(const struct comparison *c,
-                                                  const struct change *change)
+/* Returns one statistic of a metric, such as failover p99, for each scenario, with a title for
+ * display. */
+static struct result_summary summarise_statistic(const struct comparison *c,
+                                                 const struct change *change)
 {
     const struct metric *metric =
         c->runs->metrics[c->by_outages ? c->outages : c->metric].ref.metric;
     bool is_time = metric->unit == UNIT_MS;
-    struct pair_figure figure = {
-        is_time && !c->by_outages ? FIGURE_OF_TIMES : FIGURE_OF_AMOUNT, .unit = "value",
+    struct result_summary summary = {
+        is_time && !c->by_outages ? SUMMARY_OF_TIMES : SUMMARY_OF_AMOUNT, .unit = "value",
         .is_time = is_time, .values = {change->a, change->b}, .result = rating_name(c->verdict)};
     if (c->by_outages)
-        snprintf(figure.title, sizeof figure.title, "time without a leader per run");
+        snprintf(summary.title, sizeof summary.title, "time without a leader per run");
     else
-        snprintf(figure.title, sizeof figure.title, "%s %s",
+        snprintf(summary.title, sizeof summary.title, "%s %s",
                  c->tolerance.title ? c->tolerance.title : c->runs->metrics[c->metric].name,
                  change->name);
     for (int side = 0; side < 2; side++)
-        figure.texts[side] = figure.values[side].known
-                                 ? metric_amount(metric, figure.values[side].number)
-                             : c->unended[side] ? (struct short_text){"unfinished"}
-                                                : (struct short_text){"none"};
-    return figure;
+        summary.texts[side] = summary.values[side].known
+                                  ? metric_amount(metric, summary.values[side].number)
+                              : c->unended[side] ? (struct short_text){"unfinished"}
+                                                 : (struct short_text){"none"};
+    return summary;
 }
 
-/* Returns A's and B's values of the statistic or rate that best shows how a metric changed. */
-struct pair_figure value_pair_of_comparison(const struct comparison *c)
+/* Returns both scenarios' values of the statistic or rate that best shows how a metric changed. */
+struct result_summary summarise_metric_change(const struct comparison *c)
 {
     static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
     static const int rates[] = {RATE_RISING, RATE_DISRUPTED, RATE_TERMS};
     if (c->rates[RATE_BROKEN].sides[1].hits)
-        return value_pair_of_rate(&c->rates[RATE_BROKEN]);
+        return summarise_rate(&c->rates[RATE_BROKEN]);
     if (c->by_outages)
-        return value_pair_of_statistic(c, &c->outage);
+        return summarise_statistic(c, &c->outage);
     if (c->rates[RATE_UNENDED].sure != RATING_SAME)
-        return value_pair_of_rate(&c->rates[RATE_UNENDED]);
+        return summarise_rate(&c->rates[RATE_UNENDED]);
     bool has_moved = c->verdict != RATING_SAME && c->verdict != RATING_UNSURE;
     for (size_t i = 0; has_moved && i < countof(statistics); i++)
         if (c->changes[statistics[i]].judged != RATING_SAME)
-            return value_pair_of_statistic(c, &c->changes[statistics[i]]);
+            return summarise_statistic(c, &c->changes[statistics[i]]);
     for (size_t i = 0; has_moved && i < countof(rates); i++)
         if (c->rates[rates[i]].judged != RATING_SAME)
-            return value_pair_of_rate(&c->rates[rates[i]]);
-    return value_pair_of_statistic(
+            return summarise_rate(&c->rates[rates[i]]);
+    return summarise_statistic(
         c, c->seeds_needed && !c->unsettled_outages ? &c->unsettled : &c->changes[CHANGE_P50]);
 }
 
-static struct pair_figure value_pair_of_objective(const struct compare_report *report,
-                                                  const struct objective_answer *answer)
+static struct result_summary summarise_objective(const struct compare_report *report,
+                                                 const struct objective_answer *answer)
 {
     const struct objective_answer *before =
         find_matching_objective(&report->variants[0].objectives, answer);
-    struct pair_figure figure = {FIGURE_OF_OBJECTIVE, .result = objective_state_name(answer->state),
-                                 .objective =
-                                     (uint32_t)(answer - report->variants[1].objectives.items)};
-    snprintf(figure.title, sizeof figure.title, "%s %s", answer->objective->text,
+    struct result_summary summary = {
+        SUMMARY_OF_OBJECTIVE, .result = objective_state_name(answer->state),
+        .objective = (uint32_t)(answer - report->variants[1].objectives.items)};
+    snprintf(summary.title, sizeof summary.title, "%s %s", answer->objective->text,
              answer->limit->text);
-    snprintf(figure.texts[0].text, sizeof figure.texts[0].text, "%.39s",
+    snprintf(summary.texts[0].text, sizeof summary.texts[0].text, "%.39s",
              before ? before->value_text : "-");
-    snprintf(figure.texts[1].text, sizeof figure.texts[1].text, "%.39s", answer->value_text);
-    return figure;
+    snprintf(summary.texts[1].text, sizeof summary.texts[1].text, "%.39s", answer->value_text);
+    return summary;
 }
 
-void value_pair_to_percentages(struct pair_figure *figure)
+void result_summary_use_percentages(struct result_summary *summary)
 {
     for (int side = 0; side < 2; side++) {
-        if (!figure->totals[side])
+        if (!summary->totals[side])
             continue;
-        double percent = 100 * figure->values[side].number / (double)figure->totals[side];
-        snprintf(figure->texts[side].text, sizeof figure->texts[side].text, "%.3g %%", percent);
-        char *unit = strstr(figure->title, " (");
+        double percent = 100 * summary->values[side].number / (double)summary->totals[side];
+        snprintf(summary->texts[side].text, sizeof summary->texts[side].text, "%.3g %%", percent);
+        char *unit = strstr(summary->title, " (");
         if (unit)
             *unit = '\0';
     }
 }
 
-void value_pair_capitalise_title(struct pair_figure *figure)
+void result_summary_capitalise_title(struct result_summary *summary)
 {
-    if (!strpbrk(figure->title, "._"))
-        figure->title[0] = (char)toupper((unsigned char)figure->title[0]);
+    if (!strpbrk(summary->title, "._"))
+        summary->title[0] = (char)toupper((unsigned char)summary->title[0]);
 }
 
 const char *chart_metric_name(const struct comparison *c)
@@ -155,8 +162,9 @@ const char *chart_metric_name(const struct comparison *c)
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-/* Returns true if the headline should begin with an objective or check that B misses. Returns
- * false if the comparison with A has a more serious verdict, which then comes first. */
+/* Returns true if the report should begin with any objective or check that the changed scenario
+ * misses. Returns false if a run broke safety, or if the comparison with the original scenario has
+ * a more serious verdict, which then comes first. */
 bool compare_missed_limit_comes_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
@@ -164,31 +172,32 @@ bool compare_missed_limit_comes_first(const struct compare_report *report)
            objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
 }
 
-/* Returns A's and B's values of the objective, harm or metric that the headline names first. */
-struct pair_figure value_pair_of_headline(const struct compare_report *report)
+/* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
+ * names first. */
+struct result_summary summarise_main_result(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;
     const struct objective_answer *answer = first_unmet_objective(&report->variants[1].objectives);
     if (answer && compare_missed_limit_comes_first(report))
-        return value_pair_of_objective(report, answer);
+        return summarise_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
     for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {
         answer = find_matching_objective(&report->variants[0].objectives, &answers->items[i]);
         if (answer && answer->state != OBJECTIVE_UNDECIDED &&
             answer->state != answers->items[i].state)
-            return value_pair_of_objective(report, &answers->items[i]);
+            return summarise_objective(report, &answers->items[i]);
     }
     if (change->reason == REASON_TRADED_HARMS)
-        return value_pair_of_harm(&change->harms, harms_first_in_table(change->avoided));
+        return summarise_harm(&change->harms, harms_first_in_table(change->avoided));
     if (change->reason == REASON_COPIES)
-        return value_pair_of_acks(&change->harms);
+        return summarise_riskier_ack_runs(&change->harms);
     if (change->reason == REASON_NEEDLESS && !change->too_short.count)
-        return value_pair_of_needless_rates(change);
+        return summarise_needless_elections(change);
     struct compare_findings findings = findings_in_order(report);
     struct compare_finding first = findings.items[0];
     uint32_t row = harms_headline_row(&change->harms);
     free(findings.items);
     if (first.kind == FOUND_HARMS && row != HARM_ROWS)
-        return value_pair_of_harm(&change->harms, row);
-    return value_pair_of_comparison(first.comparison ? first.comparison : change->deciding);
+        return summarise_harm(&change->harms, row);
+    return summarise_metric_change(first.comparison ? first.comparison : change->deciding);
 }

@@ -1,12 +1,13 @@
-/* Reduces a finding to one number for A and one for B, to show in a tile, a bar chart or a table
- * row. */
+/* Summarises one result of a comparison, such as a harm or a metric, as two numbers: one for A (the
+ * original scenario) and one for B (the changed one). Reports show the numbers in a summary box, a
+ * bar chart or a table row. */
 #ifndef SIM_ANALYSIS_COMPARE_FIGURES_H
 #define SIM_ANALYSIS_COMPARE_FIGURES_H
 
 #include "sim/analysis/compare/report.h"
 
-struct pair_figure {
-    enum { FIGURE_OF_TIMES, FIGURE_OF_AMOUNT, FIGURE_OF_OBJECTIVE } kind;
+struct result_summary {
+    enum { SUMMARY_OF_TIMES, SUMMARY_OF_AMOUNT, SUMMARY_OF_OBJECTIVE } kind;
     char title[160];
     const char *unit; /* label for a chart axis */
     bool is_time;
@@ -14,24 +15,26 @@ struct pair_figure {
     struct short_text texts[2];
     uint64_t totals[2]; /* denominators if the values are counts, else 0 */
     const char *result; /* the verdict, such as "better" or "missed" */
-    uint32_t objective; /* index into B's objectives, for FIGURE_OF_OBJECTIVE */
+    uint32_t objective; /* index into the changed scenario's objectives, for SUMMARY_OF_OBJECTIVE */
 };
 
-struct pair_figure value_pair_of_harm(const struct harm_comparison *harms, uint32_t row);
-struct pair_figure value_pair_of_acks(const struct harm_comparison *harms);
-/* Returns A's and B's values of the statistic or rate that best shows how this metric
+struct result_summary summarise_harm(const struct harm_comparison *harms, uint32_t row);
+struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *harms);
+/* Returns both scenarios' values of the statistic or rate that best shows how this metric
  * changed. */
-struct pair_figure value_pair_of_comparison(const struct comparison *c);
-/* Returns A's and B's values of the objective, harm or metric that the headline names first. */
-struct pair_figure value_pair_of_headline(const struct compare_report *report);
+struct result_summary summarise_metric_change(const struct comparison *c);
+/* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
+ * names first. */
+struct result_summary summarise_main_result(const struct compare_report *report);
 
 /* Rewrites counts such as "3 of 20" as percentages such as "15 %". */
-void value_pair_to_percentages(struct pair_figure *figure);
+void result_summary_use_percentages(struct result_summary *summary);
 /* Capitalises the title, unless the title is a metric's key. */
-void value_pair_capitalise_title(struct pair_figure *figure);
+void result_summary_capitalise_title(struct result_summary *summary);
 /* Returns the name of the metric for use in charts. */
 const char *chart_metric_name(const struct comparison *c);
-/* Returns true if an objective or check that B misses would come first in the headline. */
+/* Returns true if the report should begin with any objective or check that the changed scenario
+ * misses, ahead of the comparison with the original scenario. */
 bool compare_missed_limit_comes_first(const struct compare_report *report);
 
 #endif

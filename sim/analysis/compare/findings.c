@@ -1,12 +1,12 @@
-/* Orders and describes the findings of a comparison, worst first: harms, unexercised settings and
- * metrics. */
+/* This file orders and describes the findings of a comparison, worst first. A finding is about
+ * harms, about one metric, or about changed settings that no run tested. */
 #include <stdlib.h>
 
 #include "sim/analysis/compare/report.h"
 
 /* ---- their order ---- */
 
-/* Returns the worst rating of any scenario compared with A. */
+/* Returns the worst rating of any scenario compared with the original. */
 enum rating compare_verdict(const struct compare_report *report)
 {
     enum rating verdict = RATING_SAME;
@@ -15,6 +15,8 @@ enum rating compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
+/* Returns whether a changed scenario passes, fails or is undecided when `compare` is used as a CI
+ * check. Both its objectives and its comparison with the original scenario count. */
 enum verdict scenario_gate_verdict(const struct variant *variant)
 {
     return objectives_verdict(&variant->objectives, change_gate(&variant->change));
@@ -39,28 +41,30 @@ enum light compare_light(const struct compare_report *report)
     return light_of(passed, harmed);
 }
 
-/* Returns the rating that decides a metric's position in the list of findings. It is capped so that
- * the metric is listed neither before the metric that decided the verdict, nor before a more
- * important harm. */
-static enum rating metric_sort_verdict(const struct change_verdict *change,
-                                       const struct comparison *c)
+/* Returns the rating by which a metric is sorted among the findings. All changed metrics get the
+ * same rating, so that the metric that decided the verdict stays ahead of the others. The rating is
+ * never worse than the overall one, so that a harm that decided the verdict comes first. */
+static enum rating metric_sort_rating(const struct change_verdict *change,
+                                      const struct comparison *c)
 {
     enum rating rating =
         c == change->deciding || c->verdict != RATING_SAME ? change->of_criteria : RATING_SAME;
     return rating_rank(rating) < rating_rank(change->rating) ? change->rating : rating;
 }
 
-/* Returns the sort key of a finding; lower comes first. A harm that B has comes before all
- * improvements, even if A has it too. */
+/* Returns the sort key of a finding; lower comes first. A harm of the changed scenario comes before
+ * all improvements, even if the original has that harm too. */
 static int finding_sort_key(const struct compare_report *report,
                             const struct compare_finding *finding)
 {
     const struct change_verdict *change = &report->variants[finding->side].change;
     const struct harm_comparison *harms = &change->harms;
-    if (change->reason) /* the deciding criterion's sentence gives the reason */
+    /* If a special reason, such as a missed objective, set the verdict, the deciding metric comes
+     * first: the sentence about that metric is the one that states the reason. */
+    if (change->reason)
         return 2 * rating_rank(change->rating) - (finding->comparison == change->deciding);
     if (finding->kind == FOUND_METRIC)
-        return 2 * rating_rank(metric_sort_verdict(change, finding->comparison));
+        return 2 * rating_rank(metric_sort_rating(change, finding->comparison));
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * rating_rank(RATING_UNSURE);
     bool only_checks = change->rating == RATING_BETTER && !harms->harms[1];
@@ -114,13 +118,13 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
     return false;
 }
 
-/* Judges every other scenario against A, and selects the metrics to print. */
+/* Judges each changed scenario against the original, and selects the metrics to print. */
 void compare_judge(struct compare_report *report, double tolerance)
 {
     const struct criteria *criteria = &report->criteria;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         struct variant *variant = &report->variants[side];
-        variant->change = (report->is_part ? change_judge_one_fault : change_judge)(
+        variant->change = (report->is_part ? judge_change_under_fault : change_judge)(
             report->runs, criteria, 0, side, tolerance);
         change_weigh_objectives(&variant->change, &report->variants[0].objectives,
                                 &variant->objectives);
@@ -136,7 +140,8 @@ void compare_judge(struct compare_report *report, double tolerance)
 
 /* ---- in words ---- */
 
-/* Appends a sentence about an objective or check that B misses or leaves undecided. */
+/* Appends a sentence about an objective or check that a changed scenario misses or leaves
+ * undecided. */
 void missed_limit_sentence(const struct variant *variant, struct text *text)
 {
     const struct objective_answer *undecided =
@@ -161,6 +166,7 @@ void veto_sentence(const struct compare_report *report, uint32_t side, struct te
              text_of(&report->variants[side].change.veto));
 }
 
+/* Returns the verdict in capitals that begins the sentence about harms. */
 static const char *harms_headline(const struct variant *variant, uint32_t row)
 {
     const struct harm_comparison *harms = &variant->change.harms;
@@ -169,7 +175,7 @@ static const char *harms_headline(const struct variant *variant, uint32_t row)
     if (harms->verdict == RATING_UNSURE)
         return "CANNOT TELL";
     if (harms->verdict == RATING_BETTER)
-        return variant->change.veto.count ? VETOED_HEADLINE : "B IS BETTER";
+        return variant->change.veto.count ? NOT_ADVISED_HEADLINE : "B IS BETTER";
     if (row == ROW_MISSED)
         return "CHECK FAILED";
     return harms->rows[row].runs[0] ? "BOTH SIDES HAVE HARM" : "B HAS HARM";
@@ -191,7 +197,8 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
                  a ? short_count(a).text : "none");
 }
 
-/* Appends why more runs with a harm do not prove that B is worse. */
+/* Appends why the evidence is too weak to call the changed scenario worse, although it seems to
+ * have more of this harm. */
 static void add_why_unsure(const struct harm_change *change, struct text *text)
 {
     if (change->unseen)
@@ -213,7 +220,8 @@ static void describe_harms(const struct variant *variant, struct text *text)
         text_add(text, "Harm occurred only under A, but that does not show that B is better.");
         return;
     }
-    /* If the overall verdict is already certain, an unsure harm gets no headline of its own. */
+    /* Give the harm no verdict in capitals if something else settles the overall verdict: a special
+     * reason, or a proven regression while the harm's increase is not significant. */
     if (variant->change.reason ||
         (harms->verdict == RATING_UNSURE && variant->change.rating == RATING_WORSE))
         text_add(text, "Also, ");
@@ -237,7 +245,7 @@ static void describe_harms(const struct variant *variant, struct text *text)
     text_add(text, ".");
 }
 
-/* Appends a "However, ..." sentence about a time that got longer although B is better
+/* Appends a "However, ..." sentence about a time that got longer although the change is better
  * overall. */
 static void add_outweighed_regression(const struct change_verdict *change, struct text *text)
 {
@@ -251,6 +259,7 @@ static void add_outweighed_regression(const struct change_verdict *change, struc
     text_add(text, ".");
 }
 
+/* Appends the sentences that report one finding, such as "B IS WORSE: ...". */
 void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
                       struct text *text)
 {
@@ -271,6 +280,7 @@ void finding_sentence(const struct compare_report *report, const struct compare_
     }
 }
 
+/* Adds a table of how many runs have each harm, in the original scenario and in scenario `side`. */
 void compare_harms_table(const struct compare_report *report, uint32_t side, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"runs with harm", .at = 2, .heading = true},
@@ -292,8 +302,8 @@ void compare_harms_table(const struct compare_report *report, uint32_t side, str
     }
 }
 
-/* Appends the command that explains a run with the headline's harm. Returns false if there is no
- * such run. */
+/* Appends the `raftsim explain` command for a run that has the harm that the report names first.
+ * Returns false if there is no such run. */
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;

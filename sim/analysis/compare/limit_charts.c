@@ -18,7 +18,7 @@ const struct objective_answer *find_matching_objective(const struct objective_an
     return NULL;
 }
 
-/* A setting's name that is wider than this gets a line of its own in the chart. */
+/* A configuration's name that is wider than this gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
@@ -33,8 +33,8 @@ void bar_add(struct diagram *diagram, double top, struct value value, enum colou
                      words);
 }
 
-static void add_setting_bar(struct diagram *diagram, const struct objective_answer *answer,
-                            const char *name, double top)
+static void add_configuration_bar(struct diagram *diagram, const struct objective_answer *answer,
+                                  const char *name, double top)
 {
     static const enum colour colours[] = {
         [OBJECTIVE_MET] = GREEN, [OBJECTIVE_UNDECIDED] = ORANGE, [OBJECTIVE_MISSED] = VERMILION};
@@ -49,44 +49,46 @@ static void add_setting_bar(struct diagram *diagram, const struct objective_answ
     text_close(&words);
 }
 
-static struct diagram build_objective_chart(const struct judged_settings *settings,
+static struct diagram build_objective_chart(const struct judged_settings *configurations,
                                             const struct objective_answer *wanted)
 {
     enum { LANE_PIXELS = 46 };
     const struct bound *limit = wanted->limit;
     double lane = 1;
-    for (uint32_t i = 0; i < settings->count; i++)
-        lane = text_width(settings->names[i].text) > NAME_COLUMNS ? 1.4 : lane;
+    for (uint32_t i = 0; i < configurations->count; i++)
+        lane = text_width(configurations->names[i].text) > NAME_COLUMNS ? 1.4 : lane;
     struct diagram diagram = {.x = {.label = "value", .time = limit->time, .to = limit->number},
-                              .y = {.label = "", .lanes = true, .to = settings->count * lane},
-                              .height = (uint32_t)(settings->count * lane * LANE_PIXELS)};
+                              .y = {.label = "", .lanes = true, .to = configurations->count * lane},
+                              .height = (uint32_t)(configurations->count * lane * LANE_PIXELS)};
     objective_name_text(wanted, &diagram.title);
     text_add(&diagram.note, "%s per setting",
-             short_counted(settings->answers[0]->runs, "run").text);
+             short_counted(configurations->answers[0]->runs, "run").text);
     text_add(&diagram.y.ticks, "'' 0");
-    for (uint32_t i = 0; i < settings->count; i++) {
+    for (uint32_t i = 0; i < configurations->count; i++) {
         const struct objective_answer *answer =
-            find_matching_objective(settings->answers[i], wanted);
+            find_matching_objective(configurations->answers[i], wanted);
         if (answer)
-            add_setting_bar(&diagram, answer, settings->names[i].text,
-                            (settings->count - i - 1) * lane + 1);
+            add_configuration_bar(&diagram, answer, configurations->names[i].text,
+                                  (configurations->count - i - 1) * lane + 1);
     }
     diagram.x.to = diagram.x.to > 0 ? diagram.x.to * 1.06 : 1;
     diagram_mark(&diagram, (double[]){limit->number, diagram.y.to}, BLACK, "limit");
     return diagram;
 }
 
-bool limit_charts_draw(const struct judged_settings *settings, const char *folder, const char *name,
-                       struct doc *page, struct error *error)
+/* Draws one bar chart per objective, with the objective's limit as a vertical line, and adds the
+ * charts to the web page. Returns false if drawing failed. */
+bool limit_charts_draw(const struct judged_settings *configurations, const char *folder,
+                       const char *name, struct doc *page, struct error *error)
 {
-    if (!settings->count || !settings->answers[settings->count - 1]->count)
+    if (!configurations->count || !configurations->answers[configurations->count - 1]->count)
         return true;
-    const struct objective_answers *last = settings->answers[settings->count - 1];
+    const struct objective_answers *last = configurations->answers[configurations->count - 1];
     bool drawn = true;
     doc_print(page, "<div class=\"figures\">\n");
     for (uint32_t place = 0; drawn && place < last->count; place++) {
-        uint32_t i = (settings->first + place) % last->count;
-        struct diagram diagram = build_objective_chart(settings, &last->items[i]);
+        uint32_t i = (configurations->first + place) % last->count;
+        struct diagram diagram = build_objective_chart(configurations, &last->items[i]);
         struct text file = {0};
         text_add(&file, FILE_NAME, name, i + 1);
         drawn = diagram_draw(&diagram, folder, text_of(&file), error) != DRAWN_FAILED;
@@ -99,6 +101,7 @@ bool limit_charts_draw(const struct judged_settings *settings, const char *folde
     return drawn;
 }
 
+/* Registers the names of all files that limit_charts_draw may write into the output folder. */
 void limit_charts_declare_files(struct out_folder *folder, const char *name)
 {
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)

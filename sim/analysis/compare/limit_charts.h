@@ -1,4 +1,5 @@
-/* Draws one chart per objective, which shows its value under several settings next to its limit. */
+/* Draws one chart per objective, which shows the objective's limit and the value that each compared
+ * configuration reached. */
 #ifndef SIM_ANALYSIS_COMPARE_LIMIT_CHARTS_H
 #define SIM_ANALYSIS_COMPARE_LIMIT_CHARTS_H
 
@@ -6,7 +7,9 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/gnuplot/web.h"
 
-/* The settings to plot. There is one chart for each objective of the last setting. */
+/* The configurations to plot, such as the scenarios of `compare` or the candidate timeouts of
+ * `tune`. Each gets one bar per chart. The last configuration's objectives determine which charts
+ * are drawn. */
 struct judged_settings {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
@@ -19,8 +22,8 @@ const struct objective_answer *find_matching_objective(const struct objective_an
                                                        const struct objective_answer *wanted);
 /* Draws NAME-objective-1.svg and so on, and adds them to the page. Returns false if drawing
  * failed. */
-bool limit_charts_draw(const struct judged_settings *settings, const char *folder, const char *name,
-                       struct doc *page, struct error *error);
+bool limit_charts_draw(const struct judged_settings *configurations, const char *folder,
+                       const char *name, struct doc *page, struct error *error);
 void limit_charts_declare_files(struct out_folder *folder, const char *name);
 /* Adds a labelled horizontal bar just below the y position `top`, and widens the x axis to fit
  * it. */

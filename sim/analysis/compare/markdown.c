@@ -1,5 +1,5 @@
-/* Writes a comparison as Markdown for a code review: the verdict, the main values and a seed to
- * investigate. */
+/* This file writes a comparison as Markdown for a code review: the verdict, the main values and a
+ * seed to investigate. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "sim/scenario/edits.h"
 #include "sim/show/comment.h"
 
+/* Appends a list item with one compared scenario's label, file and settings. */
 static void add_scenario_bullet(const struct compare_report *report, uint32_t side,
                                 struct text *text)
 {
@@ -99,49 +100,49 @@ static void add_changes_and_objectives(const struct compare_report *report, stru
     text_close(&lines);
 }
 
-/* Adds a row unless its title is already in `titles`, because several criteria may report the same
+/* Adds a row unless its title is already in `titles`, because several metrics may report the same
  * rate. */
-static void add_row_once(struct pair_figure figure, struct text *titles, struct doc *doc)
+static void add_row_once(struct result_summary summary, struct text *titles, struct doc *doc)
 {
-    char line[sizeof figure.title + 2];
-    snprintf(line, sizeof line, "\n%s\n", figure.title);
+    char line[sizeof summary.title + 2];
+    snprintf(line, sizeof line, "\n%s\n", summary.title);
     if (strstr(text_of(titles), line))
         return;
     text_add(titles, "%s", line);
-    doc_row(doc, figure.title);
-    doc_cell(doc, figure.texts[0].text);
-    doc_cell(doc, figure.texts[1].text);
-    doc_cell(doc, figure.result);
+    doc_row(doc, summary.title);
+    doc_cell(doc, summary.texts[0].text);
+    doc_cell(doc, summary.texts[1].text);
+    doc_cell(doc, summary.result);
 }
 
-/* Adds a table of A's and B's values for the headline's result, all harms, and the metrics that
- * changed. */
+/* Adds a table of both scenarios' values. It lists the result that the opening verdict names, all
+ * harms that occurred, and the metrics that changed. */
 static void add_summary_table(const struct compare_report *report, struct doc *doc)
 {
     static const struct doc_column columns[] = {
         {.title = "result"}, {.title = "A"}, {.title = "B"}, {.title = "change"}, {0}};
     const struct change_verdict *change = &report->variants[1].change;
-    struct pair_figure lead = value_pair_of_headline(report);
+    struct result_summary lead = summarise_main_result(report);
     struct text titles = {0};
     doc_table(doc, columns);
-    if (lead.kind != FIGURE_OF_OBJECTIVE)
+    if (lead.kind != SUMMARY_OF_OBJECTIVE)
         add_row_once(lead, &titles, doc);
     if (change->harms.acks.rating != RATING_SAME)
-        add_row_once(value_pair_of_acks(&change->harms), &titles, doc);
+        add_row_once(summarise_riskier_ack_runs(&change->harms), &titles, doc);
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
         uint32_t row = harms_row_by_seriousness(&change->harms, place);
         if (change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1])
-            add_row_once(value_pair_of_harm(&change->harms, row), &titles, doc);
+            add_row_once(summarise_harm(&change->harms, row), &titles, doc);
     }
-    add_row_once(value_pair_of_comparison(change->deciding), &titles, doc);
+    add_row_once(summarise_metric_change(change->deciding), &titles, doc);
     for (uint32_t i = 0; i < report->metric_count; i++)
         if (report_comparison(report, 1, i)->verdict != RATING_SAME)
-            add_row_once(value_pair_of_comparison(report_comparison(report, 1, i)), &titles, doc);
+            add_row_once(summarise_metric_change(report_comparison(report, 1, i)), &titles, doc);
     text_close(&titles);
 }
 
-/* Adds the warnings that must stay visible outside the collapsed "Details" section: failed
- * checks, and settings that were not exercised or not used. */
+/* Adds the warnings that must stay visible outside the collapsed "Details" section: failed checks,
+ * and settings that were not tested or not used. */
 static void add_warnings(const struct compare_report *report, const char *headline, struct doc *doc)
 {
     const struct variant *b = &report->variants[1];
@@ -157,6 +158,7 @@ static void add_warnings(const struct compare_report *report, const char *headli
     free(findings.items);
 }
 
+/* Prints the whole comparison as Markdown, with the details in a collapsed section. */
 void compare_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;

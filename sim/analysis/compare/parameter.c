@@ -30,7 +30,7 @@ struct amount amount_read(const char *text, size_t size)
     return amount;
 }
 
-bool parameter_add(struct parameter *parameter, const char *value, size_t size)
+bool parameter_add_value(struct parameter *parameter, const char *value, size_t size)
 {
     struct text setting = {0};
     if (parameter->count == SIDES_MAX - 1)
@@ -62,8 +62,8 @@ struct range {
     char suffix[16]; /* unit appended to each value except times, such as "%" or "KiB" */
 };
 
-/* Parses one end or the step of a range. Sizes and bandwidths are converted to the unit of the
- * first one that is read. */
+/* Parses FROM, TO or STEP of a range "FROM..TO:STEP". A size or bandwidth is converted to the first
+ * unit that the range uses: in "512KiB..2MiB", TO becomes 2048 KiB. */
 static struct amount read_range_part(const char *text, size_t size, struct range *range)
 {
     char part[40], one[sizeof range->suffix + 1];
@@ -105,8 +105,9 @@ static bool parse_range(const char *text, struct range *range)
     return range->from.unit != AMOUNT_NONE;
 }
 
-/* Returns a step of 1, 2 or 5 times a power of ten. It is an integer if both ends are, as node and
- * byte counts require. */
+/* Returns the step for a range that gives none: 1, 2 or 5 times a power of ten. If the range starts
+ * and ends at whole numbers, the step is whole too, because nodes and bytes cannot be
+ * fractional. */
 static double default_step(const struct range *range)
 {
     double least = (range->to.number - range->from.number) / USUAL_STEPS;
@@ -145,7 +146,7 @@ static bool add_amount_as_value(struct parameter *parameter, struct amount amoun
         text_add(&value, "%s", duration_write((uint64_t)(amount.number * NS_PER_MS + .5)).text);
     else
         text_add(&value, "%.10g%s", amount.number, suffix);
-    bool added = parameter_add(parameter, text_of(&value), value.count);
+    bool added = parameter_add_value(parameter, text_of(&value), value.count);
     text_close(&value);
     return added;
 }
@@ -185,10 +186,10 @@ static size_t list_item_length(const char *text)
     return at;
 }
 
-/* Rejects a mix of percentages and plain numbers: in "0,0.5,1%" the second value would mean 50
- * %. */
-static bool reject_mixed_percentages(const struct parameter *parameter, const char *text,
-                                     struct error *error)
+/* Returns false, with an error, if the values mix percentages and nonzero plain numbers. Such a mix
+ * is ambiguous: in "0,0.5,1%", the 0.5 would mean 50%. */
+static bool validate_percentages(const struct parameter *parameter, const char *text,
+                                 struct error *error)
 {
     const char *plain = NULL;
     bool has_percent = false;
@@ -223,13 +224,13 @@ bool parameter_read(struct parameter *parameter, const char *text, struct error 
         text_close(&item);
         if (is_range && range_error(&range))
             return refuse(error, "--matrix %.200s: %s", text, range_error(&range));
-        if (!size ||
-            !(is_range ? add_range(parameter, &range) : parameter_add(parameter, value, size)))
+        if (!size || !(is_range ? add_range(parameter, &range)
+                                : parameter_add_value(parameter, value, size)))
             return refuse(error,
                           "--matrix %.200s: expected values separated by commas, for at most %d "
                           "combinations",
                           text, SIDES_MAX - 1);
         value += size;
     } while (*value++ == ',');
-    return reject_mixed_percentages(parameter, text, error);
+    return validate_percentages(parameter, text, error);
 }

@@ -17,12 +17,13 @@ struct parameter {
  * caller closes `parameter` even on failure. */
 bool parameter_read(struct parameter *parameter, const char *text, struct error *error);
 /* Adds a value. Returns false if there is no room. */
-bool parameter_add(struct parameter *parameter, const char *value, size_t size);
+bool parameter_add_value(struct parameter *parameter, const char *value, size_t size);
 const char *parameter_value(const struct parameter *parameter, uint32_t index);
 void parameter_close(struct parameter *parameter);
 
-/* A value parsed as a number: a time in ms, a percentage or a plain number. Sizes and bandwidths
- * are parsed only in ranges. */
+/* A value parsed as a number with a unit. Times are in ms. amount_read parses times, percentages
+ * and plain numbers. Sizes and bandwidths are recognised only within a --matrix range, such as
+ * 1KiB..8KiB. */
 struct amount {
     enum {
         AMOUNT_NONE,

@@ -87,6 +87,8 @@ bool parameter_is_boolean(const char *value)
     return strcmp(value, "true") == 0 || strcmp(value, "false") == 0;
 }
 
+/* Returns true if the label of a value, such as "5 nodes" or "pre-vote on", already shows which
+ * parameter it belongs to. */
 bool parameter_labels_include_name(const struct parameter *parameter)
 {
     return parameter->of_files || is_node_count(parameter) ||
@@ -125,6 +127,7 @@ void parameter_plain_value(const char *value, struct text *text)
         text_add(text, "%s", !parameter_is_boolean(value) ? value : *value == 't' ? "on" : "off");
 }
 
+/* Appends a value as a label for a sentence or a legend, such as "pre-vote on" or "5 nodes". */
 void parameter_label(const struct parameter *parameter, const char *value, struct text *text)
 {
     struct text plain = {0};

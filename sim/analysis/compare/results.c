@@ -1,4 +1,5 @@
-/* Prints the convergence, term churn and failover of A and B in one table. */
+/* Prints the convergence, term churn and failover of A (the original scenario) and B (the changed
+ * one) in one table. */
 #include <string.h>
 
 #include "sim/analysis/compare/figures.h"
@@ -9,7 +10,9 @@
 struct side_by_side {
     struct doc *doc;
     const struct results *sides[2];
-    const char *name; /* the result's name; empty once its first row has printed it */
+    /* The heading of the current group of rows, such as "Failover". It is emptied once the group's
+     * first row has printed it. */
+    const char *name;
 };
 
 static struct text *begin_row(struct side_by_side *table, const char *what)
@@ -129,7 +132,8 @@ static const struct result_times *failover_times_for_cause(const struct leader_r
     return NULL;
 }
 
-/* Adds a row for each cause of failover in A, and then for each cause that only B has. */
+/* Adds a row for each cause of failover in the original scenario, and then for each cause that only
+ * the changed one has. */
 static void add_failover_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
@@ -148,14 +152,14 @@ static void add_failover_rows(struct side_by_side *table, bool partitions)
         }
 }
 
-/* Adds a row for the result that the headline names. An objective gets no row, because it has
- * its own lines above the table. */
+/* Adds a row for the harm or metric that the report's opening verdict names. An objective gets no
+ * row, because the report lists objectives above this table. */
 static void add_headline_row(const struct compare_report *report, struct doc *doc)
 {
-    struct pair_figure lead = value_pair_of_headline(report);
-    if (lead.kind == FIGURE_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
+    struct result_summary lead = summarise_main_result(report);
+    if (lead.kind == SUMMARY_OF_OBJECTIVE || strcmp(lead.texts[0].text, lead.texts[1].text) == 0)
         return;
-    value_pair_capitalise_title(&lead);
+    result_summary_capitalise_title(&lead);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
         if (starts_with(lead.title, result_name(kind)))
             return; /* the table has a row of this name */

@@ -9,8 +9,9 @@
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
 
-/* Treats several --with files as the values of one more parameter. If there is no other
- * parameter, A's own file is the first value. */
+/* Adds a parameter whose values are the scenario files given with --with, so that several files are
+ * compared like the values of a --matrix. Without any --matrix, the original scenario's file is the
+ * first value. Returns false if there are too many files. */
 static bool add_files_parameter(struct compare_report *report, const struct sides_request *request)
 {
     struct parameter *files = &report->axes[report->axis_count++];
@@ -18,11 +19,11 @@ static bool add_files_parameter(struct compare_report *report, const struct side
     *files = (struct parameter){.path = copy_text("scenario"), .of_files = true};
     if (!request->matrix->count) {
         report->first_row = 0;
-        parameter_add(files, request->file, strlen(request->file));
+        parameter_add_value(files, request->file, strlen(request->file));
     }
     for (uint32_t i = 0; i < request->files->count; i++)
-        fits = fits &&
-               parameter_add(files, request->files->items[i], strlen(request->files->items[i]));
+        fits = fits && parameter_add_value(files, request->files->items[i],
+                                           strlen(request->files->items[i]));
     return fits;
 }
 
@@ -69,7 +70,8 @@ static void append_settings(struct variant *variant, const struct settings *sett
         variant->items[variant->settings.count++] = settings->items[i];
 }
 
-/* If a compared file has no objectives of its own, reads it again with those of A. */
+/* If a compared file has no objectives of its own, reads it again with those of the original
+ * scenario. */
 static bool inherit_objectives(struct variant *variant, const struct variant *first,
                                struct error *error)
 {
@@ -119,7 +121,7 @@ static bool read_compared_scenario(struct compare_report *report,
 
 /* Returns true if the system setting reads plain numbers as milliseconds, as etcd's
  * election-timeout does. */
-static bool is_time_setting(const char *preset, const char *path)
+static bool is_millisecond_setting(const char *preset, const char *path)
 {
     struct system_value second;
     for (size_t at = 0; preset && at < system_setting_count(); at++)
@@ -135,7 +137,7 @@ static bool has_millisecond_values(const struct parameter *axis, const char *pre
         if (amount_read(value, strlen(value)).unit != AMOUNT_PLAIN)
             return false;
     }
-    return is_time_setting(preset, axis->path) || ends_with(axis->path, ".ms");
+    return is_millisecond_setting(preset, axis->path) || ends_with(axis->path, ".ms");
 }
 
 const struct scenario *first_invalid_scenario(const struct compare_report *report)
@@ -202,7 +204,8 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
         for (uint32_t i = 0; report->is_gate && i < variant->objectives.count; i++)
-            /* When used as a CI gate, never defer an objective to a later sweep. */
+            /* An objective marked needs_sweep is left for `raftsim sweep` to decide, and changes no
+             * verdict. In a CI gate, an undecided objective must count, so clear the mark. */
             variant->objectives.items[i].needs_sweep = false;
         variant->missed = missed_objective(&variant->objectives);
         if (!*variant->missed.name)
@@ -221,8 +224,8 @@ static void close_results(struct compare_report *report)
     report->metric_count = 0;
 }
 
-/* Runs all scenarios on the requested seeds and judges them against A, discarding earlier
- * results. */
+/* Runs all scenarios on the requested seeds and judges each changed scenario against the original,
+ * discarding earlier results. */
 void sides_compare(struct compare_report *report, const struct comparison_request *request)
 {
     close_results(report);
@@ -296,6 +299,8 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     return name;
 }
 
+/* Returns true if this KEY=VALUE setting names a real cluster's configuration file, as --settings
+ * does. */
 bool is_deployed_config_setting(const char *setting)
 {
     return setting_has_key(setting, DEPLOYED_KEY);

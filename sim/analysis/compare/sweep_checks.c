@@ -64,6 +64,8 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
             missed[i] = first_failed_check(runs->sides[i].listener.context);
 }
 
+/* Returns the name and measured value of the first missed objective. The name is empty if no
+ * objective was missed. */
 struct missed_limit missed_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);

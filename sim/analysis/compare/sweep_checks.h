@@ -1,6 +1,6 @@
 /* Finds the checks in sweep.expect that a compared scenario fails because a value is worse than
- * allowed. Failing with a better value than expected is not reported, because such a check only
- * documents a known problem. */
+ * allowed. Some checks document a known problem, for example by requiring a long outage. If such a
+ * check fails because the problem is gone, it is not reported. */
 #ifndef SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 #define SIM_ANALYSIS_COMPARE_SWEEP_CHECKS_H
 

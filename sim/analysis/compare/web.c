@@ -1,4 +1,4 @@
-/* Writes the comparison as a web page, with the same tables as in the terminal. */
+/* This file writes the comparison as a web page, with the same tables as in the terminal. */
 #include "sim/show/gnuplot/web.h"
 
 #include <stdlib.h>
@@ -7,6 +7,7 @@
 #include "sim/analysis/compare/figures.h"
 #include "sim/analysis/compare/limit_charts.h"
 
+/* Adds the top of the page: the verdict, the objectives, notes, and any failed runs. */
 static void add_verdict(const struct compare_report *report, struct doc *doc)
 {
     struct text sentence = {0};
@@ -20,30 +21,33 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     compare_print_failures(report, doc);
 }
 
-static void add_headline_tile(struct pair_figure lead, struct doc *doc)
+/* Adds a summary box with both scenarios' values of the result that the verdict names first. */
+static void add_headline_tile(struct result_summary lead, struct doc *doc)
 {
     struct text note = {0};
     text_add(&note, "Result for B: %s.", lead.result);
-    value_pair_capitalise_title(&lead);
+    result_summary_capitalise_title(&lead);
     web_tile(doc, &(struct web_tile){lead.title,
                                      {{lead.texts[0].text, "A"}, {lead.texts[1].text, "B"}},
                                      text_of(&note)});
     text_close(&note);
 }
 
+/* Adds the row of summary boxes: the verdict's main result, convergence, term churn and
+ * failover. */
 static void add_tiles(const struct compare_report *report, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    add_headline_tile(value_pair_of_headline(report), doc);
+    add_headline_tile(summarise_main_result(report), doc);
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct short_text figures[2], names[2];
+        struct short_text values[2], names[2];
         struct text note = {0}, captions[2] = {{0}, {0}};
         struct web_tile tile = {.title = result_name(kind)};
         for (uint32_t i = 0; i < 2; i++) {
             const struct results *results = &report->runs->sides[i].results;
-            figures[i] = results_main_value(results, kind);
+            values[i] = results_main_value(results, kind);
             names[i] = side_name(report, i);
-            tile.numbers[i] = (struct web_number){figures[i].text, names[i].text};
+            tile.numbers[i] = (struct web_number){values[i].text, names[i].text};
             results_caption(results, kind, &captions[i]);
         }
         if (strcmp(text_of(&captions[0]), text_of(&captions[1])) == 0)
@@ -59,7 +63,7 @@ static void add_tiles(const struct compare_report *report, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
-static void add_headline_bar_chart(const struct pair_figure *lead, const char *folder,
+static void add_headline_bar_chart(const struct result_summary *lead, const char *folder,
                                    const char *name, struct doc *doc)
 {
     struct text bars = {0};
@@ -88,12 +92,14 @@ static void add_distribution_charts(const struct compare_report *report, const c
     text_close(&curves);
 }
 
+/* Draws one chart per objective, with a bar for each compared scenario, and adds the charts to the
+ * page. Returns false if drawing failed. */
 bool compare_draw_objectives(const struct compare_report *report, const char *folder,
                              const char *name, struct doc *page, struct error *error)
 {
     struct judged_settings settings = {.count = report->side_count};
     if (!report->axis_count)
-        settings.first = value_pair_of_headline(report).objective;
+        settings.first = summarise_main_result(report).objective;
     for (uint32_t side = 0; side < report->side_count; side++) {
         settings.names[side] = side_name(report, side);
         settings.answers[side] = &report->variants[side].objectives;
@@ -113,13 +119,13 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     struct text path = {0}, sides = {0};
     add_verdict(report, &doc);
     add_tiles(report, &doc);
-    struct pair_figure lead = value_pair_of_headline(report);
-    if (lead.kind == FIGURE_OF_AMOUNT)
+    struct result_summary lead = summarise_main_result(report);
+    if (lead.kind == SUMMARY_OF_AMOUNT)
         add_headline_bar_chart(&lead, folder, name, &doc);
-    if (lead.kind != FIGURE_OF_OBJECTIVE)
+    if (lead.kind != SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
     bool drawn = compare_draw_objectives(report, folder, name, &doc, error);
-    if (lead.kind == FIGURE_OF_OBJECTIVE)
+    if (lead.kind == SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
     web_section(&doc, "results", "Convergence, term churn and failover");
     compare_print_results(report, &doc);
