@@ -43,11 +43,13 @@ enum harm_id harm_find(const char *name)
     return find_harm_by_name(name, strlen(name));
 }
 
+/* Bundles what the functions that detect harms need to know about the run. */
 struct harm_view harm_view_of(const struct cluster_state *cluster, const struct measures *measures)
 {
     return (struct harm_view){cluster, measures, health_of(cluster)->stall.typical_timeout_ns};
 }
 
+/* Checks the run for one harm. The result's count is 0 if the harm is absent or not observable. */
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
 {
     const struct harm *harm = harm_at(id);
@@ -78,14 +80,15 @@ bool metric_list_contains(const char *list, const char *metric)
     return false;
 }
 
-/* Returns the set of harms that lie in the table from `id` up to, but excluding, long-outage. */
-static uint32_t harms_from_id_to_long_outage(enum harm_id id)
+/* Returns the harms that harms.def lists from `id` up to, but excluding, long-outage. */
+static uint32_t harms_between_id_and_long_outage(enum harm_id id)
 {
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
 
-/* Returns the harms that rank below long-outage in this run. In table order, they start at the
- * first harm that cost less time than the outage, and end just before long-outage. */
+/* Harms normally rank in the order of harms.def, but long-outage can move up. It moves ahead of the
+ * first harm in `set` that cost less time than the outage. Returns the set of harms that
+ * long-outage overtakes in this way. */
 uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *signs)
 {
     if (!harms_have(set, HARM_long_outage))
@@ -93,10 +96,12 @@ uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *si
     for (enum harm_id id = 0; id < HARM_long_outage; id++)
         if (harms_have(set, id) && signs[id].cost_ns &&
             signs[id].cost_ns < signs[HARM_long_outage].cost_ns)
-            return harms_from_id_to_long_outage(id);
+            return harms_between_id_and_long_outage(id);
     return 0;
 }
 
+/* Returns the most serious harm in the set. That is the first in harms.def, except that
+ * long-outage, if present, comes before the harms in `outweighed`. */
 enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
 {
     return harms_first_in_table(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
@@ -110,7 +115,8 @@ enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
     return id;
 }
 
-/* Returns the lesser harms that follow from any harm in the set. */
+/* Returns the harms that are side effects of those in the set, such as clients-unserved for
+ * no-leader. */
 uint32_t harms_implied(uint32_t set)
 {
     uint32_t implied = 0;
@@ -139,33 +145,38 @@ uint32_t harms_read(const char *names)
     return set;
 }
 
-/* Returns the harms that rank below long-outage, given harm names listed most serious first. */
+/* Returns the harms that long-outage has overtaken in the ranking. `names` lists a run's harms,
+ * most serious first. Long-outage has overtaken a harm if it is listed before that harm, although
+ * harms.def has the opposite order. */
 uint32_t harms_read_outweighed(const char *names)
 {
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
-    return outage ? harms_from_id_to_long_outage(harms_first_in_table(harms_read(outage))) : 0;
+    return outage ? harms_between_id_and_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
 
-static uint64_t failover_ns(const struct scenario *scenario, uint64_t timeout_ns, bool of_partition)
+static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t timeout_ns,
+                                      bool of_partition)
 {
     const struct elector_options *elector = &scenario->elector_options;
     return ORDINARY_FAILOVER_TIMEOUTS * timeout_ns +
            (of_partition ? elector->timeout_ns + elector->check_ns : 0);
 }
 
-/* Returns the longest time that an ordinary failover of the Raft leader or a partition takes. */
+/* Returns how long an ordinary failover of the Raft leader or a partition may take. The time is
+ * computed from the timeouts, not measured. */
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition)
 {
-    return failover_ns(view->cluster->scenario, view->timeout_ns, of_partition);
+    return failover_allowance_ns(view->cluster->scenario, view->timeout_ns, of_partition);
 }
 
+/* Returns how long an ordinary failover may take, computed from the scenario's timeouts. */
 uint64_t scenario_failover_ns(const struct scenario *scenario)
 {
-    return failover_ns(scenario, typical_timeout_ns(scenario),
-                       scenario->layout.partition_count > 0);
+    return failover_allowance_ns(scenario, typical_timeout_ns(scenario),
+                                 scenario->layout.partition_count > 0);
 }
 
-const char *harm_leader_noun(const struct harm_view *view)
+const char *leader_or_controller_noun(const struct harm_view *view)
 {
     const struct elector_rules *elector = view->cluster->scenario->elector;
     return elector && elector->controller ? "controller" : "leader";
@@ -191,15 +202,16 @@ void harm_leaderless_text(const struct harm_view *view, struct text *text)
     if (without_ns == 0)
         return;
     if (without_ns == all_ns)
-        text_add(text, "there was no working %s for the entire %s", harm_leader_noun(view),
+        text_add(text, "there was no working %s for the entire %s", leader_or_controller_noun(view),
                  short_span(all_ns).text);
     else
-        text_add(text, "there was no working %s for %s%s of %s", harm_leader_noun(view),
+        text_add(text, "there was no working %s for %s%s of %s", leader_or_controller_noun(view),
                  episodes[count - 1].outcome == OUTCOME_OPEN ? "at least " : "",
                  short_span(without_ns).text, short_span(all_ns).text);
 }
 
-/* Returns the persistent harms during which this time metric keeps growing. */
+/* Returns the harms that make this time metric grow for as long as they last, such as no-leader for
+ * leaderless_ms. */
 uint32_t harms_that_lengthen(const struct metric *metric)
 {
     uint32_t states = 0;

@@ -1,6 +1,6 @@
-/* The table of harms. A harm is something that can go wrong in a run, such as lost data. Each entry
- * of the table has one function that detects its harm and one that describes it. docs/measures.md
- * defines the harms for users. */
+/* The table of harms. A harm is a bad outcome of a run, such as lost data. Each entry of the table
+ * has one function that detects its harm and one that describes it. docs/measures.md defines the
+ * harms for users. */
 #ifndef SIM_OBSERVE_HARMS_HARM_H
 #define SIM_OBSERVE_HARMS_HARM_H
 
@@ -36,48 +36,58 @@ struct harm_view harm_view_of(const struct cluster_state *cluster, const struct 
 
 /* The result of checking a run for one harm. */
 struct harm_sign {
-    uint64_t count; /* number of affected rules, records, clients etc.; 0 if the harm is absent */
+    /* how many rules were violated, records lost, etc.; 0 if the harm is absent */
+    uint64_t count;
     uint64_t length_ns; /* how long the harm has lasted, if it has a duration */
     uint32_t subject;   /* the node, partition or client to report; encoded per harm */
-    /* Total time lost to the harm, used to rank it against long-outage (see
-     * harms_ranked_below_long_outage). 0 if the harm is not ranked by time. */
+    /* Total time lost to the harm. If long-outage cost more time, this harm is reported as less
+     * serious than long-outage. 0 if the harm is not ranked by time. */
     uint64_t cost_ns;
     /* `limit_ns` and `limit_count` apply to HARM_STATE and HARM_EXCESS. */
     uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
     /* The remaining fields apply only to HARM_STATE. */
-    uint64_t ordinary_ns; /* a length_ns below this is normal, e.g. a request in flight */
-    bool stuck;           /* the cluster cannot recover by itself */
+    /* A condition shorter than this, such as a request in flight, is ignored. One between
+     * ordinary_ns and limit_ns can be a harm only if it is never seen to end. */
+    uint64_t ordinary_ns;
+    bool stuck; /* the cluster cannot recover by itself */
 };
 
-/* A scenario can expect a harm without naming it, through an expectation such as "liveness":
- * "absent". This struct lists the expectations that, when met, mark one harm as expected. Each
- * field except `word` is a space-separated list of metrics. A trailing * in a name matches any
- * suffix. */
+/* Lists the expectations that make one harm acceptable, although they do not name it. For example,
+ * a scenario that expects "liveness": "absent" also expects the harm no-leader. The run must meet
+ * the expectation. Each field except `word` is a space-separated list of metrics. A trailing * in a
+ * name matches any suffix. */
 struct admissions {
-    const char *word;  /* a key and a prefix of its value, such as "liveness=absent" */
-    const char *zero;  /* metrics that are expected to be 0 */
-    const char *null;  /* metrics that are expected to be null */
-    const char *low;   /* fractions with an upper bound below 1 */
-    const char *high;  /* metrics with a lower bound that only a run with the harm can meet */
-    const char *limit; /* metrics whose upper bound, if met, makes the harm expected */
+    const char *word; /* a key and a prefix of its value, such as "liveness=absent" */
+    const char *zero; /* metrics that are expected to be 0 */
+    const char *null; /* metrics that are expected to be null */
+    const char *low;  /* fractions that are expected to be below 1, such as availability */
+    const char *high; /* metrics expected to be so high that only this harm can explain it */
+    /* Metrics for which an upper bound allows the harm, as for `counts_in` in struct harm. For
+     * example, a limit on client waits allows a leader outage that fits within that limit. */
+    const char *limit;
 };
 
 struct harm {
     const char *name;      /* used in scenarios, JSON and results files, such as "no-leader" */
     const char *title;     /* a short heading, such as "no working leader at the end" */
     const char *predicate; /* completes "3 runs ...", such as "ended without a working leader" */
-    const char *help;      /* the definition for users, including the limit */
+    const char *help;      /* the definition for users, with any threshold, such as "over 1 s" */
     const char *metric;    /* the name of the metric that measures this harm */
     enum harm_kind kind;
-    bool shares_metric;     /* for HARM_STATE: the metric also grows in runs without this harm */
-    bool of_topics;         /* only a scenario with topics can have this harm */
-    uint32_t needs;         /* KNOWS_* bits that the driver needs to check this harm at all */
-    uint32_t needs_for_all; /* KNOWS_* bits that the driver needs to find every case */
+    /* `metric` also grows in runs without this harm, so the harm alone does not show that the value
+     * is still growing. Used only if `kind` is HARM_STATE. */
+    bool shares_metric;
+    bool of_topics; /* only a scenario with topics can have this harm */
+    /* What raftsim must be able to observe to check this harm at all, as KNOWS_* bits such as
+     * KNOWS_LOGS. A simulation reveals everything, but real servers do not. */
+    uint32_t needs;
+    uint32_t needs_for_all; /* further KNOWS_* bits that are needed to find every case */
     uint32_t implies; /* lesser harms that follow from this one and are not reported with it */
-    /* The metrics that this harm increases, separated by spaces; a trailing * matches any suffix.
-     * If the run meets an upper bound on one of these metrics, the harm counts as expected. While a
-     * HARM_STATE harm persists, the metrics' values are only lower bounds. */
+    /* The metrics that this harm increases, separated by spaces; a trailing * matches any suffix. A
+     * scenario that sets an upper bound on such a metric accepts the harm if it fits within that
+     * bound. If the harm is still going on at the end of the run, these metrics could grow
+     * further. */
     const char *counts_in;
     struct admissions admitted_by;
     /* Checks the run for this harm. It may be called in the middle of a run. */
@@ -87,16 +97,16 @@ struct harm {
 };
 
 const struct harm *harm_at(enum harm_id id);
-/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader". If the
- * runs were unsafe only because the user's library or elector failed, pass their scenario as
- * `failed` to get a phrase that says so. Otherwise pass NULL. */
+/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader".
+ * `failed` is normally NULL. If the runs stopped only because the user's library or elector failed,
+ * `failed` is their scenario. The phrase for HARM_safety then names that failure. */
 const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed);
 /* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name);
-/* Checks the run for one harm. The result is empty if the run's driver (the simulator or real
- * servers) cannot observe that harm. */
+/* Checks the run for one harm. The result is empty if the harm cannot be observed in this run, as
+ * can happen on real servers. */
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view);
-/* Returns the harms that the run's driver (the simulator or real servers) may fail to detect. */
+/* Returns the harms that may go undetected, because real servers reveal less than a simulation. */
 uint32_t harms_not_checked(const struct cluster_state *cluster);
 /* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
 bool metric_list_contains(const char *list, const char *metric);
@@ -115,48 +125,50 @@ static inline enum harm_id harms_first_in_table(uint32_t harms)
     return harms ? (enum harm_id)__builtin_ctz(harms) : HARM_COUNT;
 }
 
-/* Returns the harms that are less serious than long-outage in this run, although they precede
- * long-outage in the table. They start at the first harm in `harms` that cost less time than the
- * outage, and end just before long-outage. For several runs, take the union of the results. `signs`
- * is indexed by harm id. */
+/* Harms normally rank in the order of harms.def, but long-outage can move up. It moves ahead of the
+ * first harm in `harms` that cost less time than the outage. Returns the set of harms that
+ * long-outage overtakes in this way. For several runs, take the union of the results. `signs` holds
+ * the result of harm_detect for each harm id. */
 uint32_t harms_ranked_below_long_outage(uint32_t harms, const struct harm_sign *signs);
-/* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. `outweighed` is the
- * result of harms_ranked_below_long_outage. */
+/* Returns the most serious harm in the set, or HARM_COUNT if the set is empty. If the set contains
+ * long-outage, the harms in `outweighed` rank below long-outage. Get `outweighed` from
+ * harms_ranked_below_long_outage. */
 enum harm_id harms_most_serious(uint32_t harms, uint32_t outweighed);
 /* Removes the most serious harm from the set, which must not be empty, and returns it. */
 enum harm_id harms_pop_most_serious(uint32_t *harms, uint32_t outweighed);
-/* Returns all harms that follow from any harm in the set. */
+/* Returns the harms that are side effects of those in the set, such as clients-unserved for
+ * no-leader. */
 uint32_t harms_implied(uint32_t harms);
-/* Returns the persistent harms (HARM_STATE) during which this metric keeps growing. The set is
- * empty unless the metric is a duration with one value per run. */
+/* Returns the harms that make this metric grow for as long as they last, such as no-leader for
+ * leaderless_ms. Only HARM_STATE harms count. The set is empty unless the metric is a time for the
+ * whole run, rather than one per failover. */
 uint32_t harms_that_lengthen(const struct metric *metric);
 /* Convert a set of harms to and from space-separated names, as stored in files. The names are
  * written most serious first. Reading skips unknown names. */
 void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
-/* Parses names that harms_write wrote, and returns the harms that rank below long-outage. This
- * recovers the `outweighed` argument of harms_write. */
+/* Recovers the `outweighed` argument of harms_write from the order of the names that it wrote. */
 uint32_t harms_read_outweighed(const char *names);
 
 /* ---- helpers for the harm definitions in rows/ ---- */
 
 /* The lesser harms that accompany an outage. */
 #define CLIENT_TROUBLE (HARM_BIT(requests_failed) | HARM_BIT(backlog) | OUTAGE_DETAILS)
-/* Side effects of an outage. A scenario that expects any outage allows these harms too, even if
- * this run's outage is too short to count as a harm. */
+/* Side effects of an outage. A scenario that lists an outage harm as expected also allows these
+ * two, even in a run that does not have that outage harm. */
 #define OUTAGE_DETAILS (HARM_BIT(not_survived) | HARM_BIT(records_dropped))
 
 /* An ordinary failover, with a split vote or two, takes at most this many election timeouts. */
 enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
-/* Returns the longest time that an ordinary failover takes. For a partition, it includes the time
- * that the controller needs to expire a broker's session. */
+/* Returns how long an ordinary failover may take, computed from the timeouts. For a partition, this
+ * includes the time that the controller needs to expire a broker's session. */
 uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
-/* Returns the longest time that an ordinary failover takes, without needing a run. If the scenario
+/* Returns how long an ordinary failover may take, computed from the scenario alone. If the scenario
  * has topics, the time is that of a partition's failover. */
 uint64_t scenario_failover_ns(const struct scenario *scenario);
 /* Returns the word for the Raft leader: "controller" if it elects partition leaders, else
  * "leader". */
-const char *harm_leader_noun(const struct harm_view *view);
+const char *leader_or_controller_noun(const struct harm_view *view);
 /* Returns the total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view);
 /* Appends a clause such as "there was no working leader for 420 ms of 4 s". Appends nothing if

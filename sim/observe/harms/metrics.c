@@ -31,8 +31,8 @@ static const struct metric metrics[] = {
                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* data.lost and followers.behind need access to the nodes' logs. If the driver cannot see the logs,
- * expectations on these two metrics are skipped. */
+/* data.lost and followers.behind need access to the nodes' logs. If a run on real servers does not
+ * reveal the logs, expectations on these two metrics are skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
 static struct value harm_metric_value(const void *state, const struct measures *measures,
@@ -50,13 +50,14 @@ static struct value harm_metric_value(const void *state, const struct measures *
     view.measures = measures;
     if (period->window > 0 || harms_have(harms_not_checked(view.cluster), ids[row]))
         return (struct value){0};
-    struct harm_sign sign = harm_detect(ids[row], &view);
+    struct harm_sign result = harm_detect(ids[row], &view);
     if (row == OPEN)
-        return value_ms(sign.length_ns);
-    return value_of(sign.length_ns < sign.ordinary_ns ? 0 : (double)sign.count);
+        return value_ms(result.length_ns);
+    return value_of(result.length_ns < result.ordinary_ns ? 0 : (double)result.count);
 }
 
-static void save_final_harm_view(void *state, const struct cluster_state *cluster)
+/* Saves the final cluster state, from which harm_metric_value later detects the harms. */
+static void save_final_cluster_state(void *state, const struct cluster_state *cluster)
 {
     *(struct harm_view *)state = harm_view_of(cluster, NULL);
 }
@@ -66,6 +67,6 @@ const struct family family_harms = {
     .count = ROWS,
     .row_needs = row_needs,
     .state_size = sizeof(struct harm_view),
-    .finish = save_final_harm_view,
+    .finish = save_final_cluster_state,
     .value = harm_metric_value,
 };

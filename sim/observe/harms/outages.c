@@ -5,8 +5,8 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Short outages count as a harm if their total exceeds both a third of the run and this many
- * ordinary failovers. */
+/* Short leader outages are a harm if their total time exceeds both a third of the run and
+ * MANY_OUTAGES times the length of an ordinary failover. */
 enum { MANY_OUTAGES = 3 };
 /* A client's request timeout is added to the time that the client may wait. The added timeout is
  * capped at these values, which are the defaults of real clients. */
@@ -30,10 +30,10 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
 
 struct interval leader_outage_interval(const struct harm_view *view, uint32_t position)
 {
-    const struct episode *episodes;
-    measures_episodes(view->measures, &episodes);
-    struct interval outage = {episodes[position].begin_ns,
-                              min_u64(episodes[position].end_ns, view->cluster->now_ns)};
+    const struct episode *outages;
+    measures_episodes(view->measures, &outages);
+    struct interval outage = {outages[position].begin_ns,
+                              min_u64(outages[position].end_ns, view->cluster->now_ns)};
     /* If the startup election looks too long, count it only from when a quorum had started. */
     if (position == 0 && outage.to_ns - outage.from_ns > harm_failover_ns(view, false))
         outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
@@ -43,8 +43,8 @@ struct interval leader_outage_interval(const struct harm_view *view, uint32_t po
 /* Returns true if many short leader outages together take enough of the run to be a harm. */
 bool short_outages_add_up(const struct harm_view *view)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(view->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(view->measures, &outages);
     uint64_t all_ns = 0;
     /* Without clients or partitions there are no client waits to check, so look for a series of
      * frequent leader outages instead. */
@@ -61,27 +61,30 @@ bool short_outages_add_up(const struct harm_view *view)
            all_ns > view->cluster->now_ns / 3;
 }
 
-/* Returns the consumer that `id` refers to, or NULL if it is a partition or another client. */
-const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id)
+/* Returns the settings of the consumer that `id` refers to. `id` can also refer to a partition or
+ * to another kind of client; the result is then NULL. */
+const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id)
 {
     if (id.kind == FLOW_PARTITION)
         return NULL;
     if (flow_is_of_client(id))
         return scenario->clients[id.number - 1].group ? &scenario->clients[id.number - 1] : NULL;
     for (const struct client_plan *plan = scenario->clients;; plan++) {
-        uint32_t flows = plan->kind == CLIENT_CONSUMES ? scenario->topics[plan->topic].count : 0;
-        if (id.number < flows)
+        uint32_t partitions =
+            plan->kind == CLIENT_CONSUMES ? scenario->topics[plan->topic].count : 0;
+        if (id.number < partitions)
             return plan;
-        id.number -= flows;
+        id.number -= partitions;
     }
 }
 
-/* Returns the longest request timeout of the clients behind `id`: one client, or all producers of a
- * partition. Clients that do not wait for replies are ignored. */
-static uint64_t flow_timeout_ns(const struct scenario *scenario, struct flow_id id)
+/* Returns the request timeout of the client that `id` refers to. If `id` refers to a partition,
+ * returns the longest timeout among its producers. Clients that do not wait for replies are
+ * ignored. */
+static uint64_t longest_request_timeout_ns(const struct scenario *scenario, struct flow_id id)
 {
-    if (flow_consumer(scenario, id))
-        return flow_consumer(scenario, id)->timeout_ns;
+    if (find_consumer_plan(scenario, id))
+        return find_consumer_plan(scenario, id)->timeout_ns;
     uint64_t longest_ns = 0;
     for (uint32_t number = 1; number <= scenario->client_count; number++) {
         const struct client_plan *plan = &scenario->clients[number - 1];
@@ -96,7 +99,9 @@ static uint64_t flow_timeout_ns(const struct scenario *scenario, struct flow_id 
     return longest_ns;
 }
 
-/* Returns the failover time plus, for a client, the interval until it sends its next request. */
+/* Returns how long a client or partition may wait, not counting the client's request timeout. That
+ * is the time allowed for an ordinary failover, or for a healthy request if that is longer. For a
+ * client, the interval between its requests is added. */
 static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
@@ -110,7 +115,8 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
 /* Returns how long an ordinary failover may keep this client or partition waiting. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
-    return wait_limit_without_timeout_ns(view, id) + flow_timeout_ns(view->cluster->scenario, id);
+    return wait_limit_without_timeout_ns(view, id) +
+           longest_request_timeout_ns(view->cluster->scenario, id);
 }
 
 static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
@@ -126,11 +132,11 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
 static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
                                   uint32_t partition)
 {
-    const struct episode *episodes;
+    const struct episode *outages;
     const struct partition_gap *gaps;
     uint64_t total_ns = 0;
-    for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
-        total_ns += overlap_ns(during, episodes[i].begin_ns, episodes[i].end_ns);
+    for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;)
+        total_ns += overlap_ns(during, outages[i].begin_ns, outages[i].end_ns);
     for (size_t i = measures_partition_gaps(view->measures, &gaps);
          i-- > 0 && total_ns < during.to_ns - during.from_ns;)
         if (partition == ALL_PARTITIONS || gaps[i].partition == partition)
@@ -139,26 +145,26 @@ static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval 
 }
 
 /* Returns true if a node crashed or paused, or there was an outage, during the interval. */
-static bool node_failed_during(const struct harm_view *view, struct interval during)
+static bool had_node_failure_or_outage(const struct harm_view *view, struct interval during)
 {
     if (outage_overlap_ns(view, during, ALL_PARTITIONS))
         return true;
     const struct fault_query query = {.during = timespan(during.from_ns, during.to_ns),
                                       .causes = CAUSE_BIT(CRASH) | CAUSE_BIT(PAUSE)};
-    for (const struct deed *deed = NULL; (deed = fault_previous(view->cluster, &query, deed));)
-        if (deed->began_ns >= during.from_ns)
+    for (const struct deed *fault = NULL; (fault = fault_previous(view->cluster, &query, fault));)
+        if (fault->began_ns >= during.from_ns)
             return true;
     return false;
 }
 
-/* Returns how long this client wait may last before it is a harm. If a node failed during the wait
- * or shortly before it, the client's request timeout is added: a client that sent a request to an
- * unresponsive node retries only after that timeout. */
+/* Returns how long this client wait may last before it is a harm. If there was a node failure or an
+ * outage during the wait or shortly before it, the client's request timeout is added: a client that
+ * sent a request to an unresponsive node retries only after that timeout. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
-    bool excused = wait_length_ns(wait) > limit_ns && node_failed_during(view, during);
+    bool excused = wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, during);
     return excused ? failover_wait_limit_ns(view, wait->flow) : limit_ns;
 }
 
@@ -166,14 +172,14 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
-    if (!node_failed_during(view, during))
+    if (!had_node_failure_or_outage(view, during))
         return 0;
     /* A consumer waits for one partition, so count no failovers of other partitions. */
     uint32_t partition = wait->flow.kind == FLOW_CONSUMER
                              ? flow_partition(measures_service(view->measures), wait->flow)
                              : ALL_PARTITIONS;
     return outage_overlap_ns(view, during, partition) +
-           flow_timeout_ns(view->cluster->scenario, wait->flow);
+           longest_request_timeout_ns(view->cluster->scenario, wait->flow);
 }
 
 /* Returns true if the client's requests kept failing for longer than an ordinary failover plus the
@@ -184,14 +190,15 @@ static bool did_requests_keep_failing(const struct harm_view *view,
     const struct cluster_state *cluster = view->cluster;
     uint64_t from_ns = client->flow.since_ns;
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        from_ns = max_u64(from_ns, deed->running ? deed->began_ns : fault_end_ns(deed));
+        const struct deed *fault = &cluster->deeds[i];
+        from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
     }
     return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
                                   harm_failover_ns(view, cluster->brokers);
 }
 
-/* Returns since when the client has been waiting for a successful request, or NS_MAX. */
+/* Returns the time at which the client's current wait for a successful request began, or NS_MAX if
+ * the client is not waiting. */
 uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct service *service = measures_service(view->measures);
@@ -202,14 +209,16 @@ uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
     return waits ? client->flow.since_ns : NS_MAX;
 }
 
-uint32_t flow_id_encode(struct flow_id id)
+/* Packs the id of a client, consumer or partition into one nonzero number. */
+uint32_t encode_client_or_partition(struct flow_id id)
 {
     return id.number * FLOW_KINDS + id.kind;
 }
 
-struct flow_id flow_id_decode(uint32_t subject)
+/* Unpacks the number that encode_client_or_partition returned. */
+struct flow_id decode_client_or_partition(uint32_t encoded)
 {
-    return (struct flow_id){subject / FLOW_KINDS, subject % FLOW_KINDS};
+    return (struct flow_id){encoded / FLOW_KINDS, encoded % FLOW_KINDS};
 }
 
 /* Appends the name of the client, consumer group or partition that `id` refers to. */
@@ -217,8 +226,8 @@ void flow_text(const struct scenario *scenario, struct flow_id id, struct text *
 {
     if (id.kind == FLOW_PARTITION)
         text_add(text, "%s", partition_name(scenario, id.number).text);
-    else if (flow_consumer(scenario, id))
-        text_add(text, "group %s", flow_consumer(scenario, id)->group);
+    else if (find_consumer_plan(scenario, id))
+        text_add(text, "group %s", find_consumer_plan(scenario, id)->group);
     else if (scenario->client_count == 1)
         text_add(text, "the client");
     else

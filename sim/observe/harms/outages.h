@@ -1,5 +1,6 @@
-/* Helpers for the harms that concern outages. They tell how long an ordinary outage may last, and
- * how long a client has been waiting. */
+/* Helpers for the harms that concern outages. They tell how long a normal failover may keep a
+ * client waiting, and how long a client has been waiting. A struct flow_id says who waits: a client
+ * (for its commands or reads), a partition's producers, or a consumer of one partition. */
 #ifndef SIM_OBSERVE_HARMS_OUTAGES_H
 #define SIM_OBSERVE_HARMS_OUTAGES_H
 
@@ -21,28 +22,32 @@ uint64_t quorum_start_ns(const struct scenario *scenario);
 /* Returns the start and end of the run's leaderless period number `position` (0 is the startup
  * election). A long startup is counted only from when a majority of the voters had started. */
 struct interval leader_outage_interval(const struct harm_view *view, uint32_t position);
-/* Returns true if the leader's outages together take so much of the run that they are a harm. */
+/* Returns true if the periods without a leader, even if each is short, together take so much of the
+ * run that they are a harm. */
 bool short_outages_add_up(const struct harm_view *view);
 
 /* Returns how long an ordinary failover may keep this client or partition waiting, including the
  * client's request timeout. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id);
-/* Returns how long this wait may last before it is a harm. The client's request timeout is included
- * only if a node failure or an outage explains the wait. */
+/* Returns how long a client or partition may wait for a successful request before the wait counts
+ * as an outage. The client's request timeout is included only if a node failure or a leader outage
+ * explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait);
-/* Returns since when a client has been waiting for a successful request, or NS_MAX if it is not
- * waiting. A client that has stopped sending counts as waiting only if it was never served, or if
- * its requests kept failing under the current faults. */
+/* Returns the time at which the client's current wait for a successful request began, or NS_MAX if
+ * the client is not waiting. A client that has stopped sending is normally not waiting. The
+ * exceptions are a client that was never served, and one whose requests kept failing under the
+ * current faults. */
 uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
 
-/* Convert a flow_id to and from the nonzero number that is stored in harm_sign.subject. */
-uint32_t flow_id_encode(struct flow_id id);
-struct flow_id flow_id_decode(uint32_t subject);
+/* Convert the id of a client, consumer or partition to and from one nonzero number. A detected harm
+ * stores that number as its `subject`, to say who was affected. */
+uint32_t encode_client_or_partition(struct flow_id id);
+struct flow_id decode_client_or_partition(uint32_t encoded);
 /* Returns the consumer that `id` refers to, or NULL if it refers to a partition or another kind of
  * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
-const struct client_plan *flow_consumer(const struct scenario *scenario, struct flow_id id);
+const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);
 /* Appends a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
 void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text);
 

@@ -1,9 +1,10 @@
 #include "sim/observe/harms/series.h"
 
 /* A series of outages is a harm if its total downtime exceeds a tenth of the elapsed time plus an
- * allowance. The allowance is the time of two ordinary failovers. Long election timeouts would
- * inflate the allowance, so it is capped at three times the series' mean outage. The factor is
- * three because a rolling restart of three nodes can cause three outages. */
+ * allowance. The allowance is the smaller of:
+ * - two ordinary failovers;
+ * - three times the series' mean outage, because a rolling restart of three nodes can cause three
+ *   outages. This cap keeps long election timeouts from inflating the allowance. */
 enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
 /* The cap on the allowance is never lower than this, because a few brief outages may fall close
  * together by chance. */

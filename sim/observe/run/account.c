@@ -18,8 +18,8 @@ static bool is_expectation_metric_in(const char *list, const struct expectation 
            metric_list_contains(list, expectation->text);
 }
 
-/* Returns true if `bound` is an upper bound on a time that keeps growing while the harm
- * persists. */
+/* Returns true if `bound` is an upper bound on a time metric that grows for as long as harm `id`
+ * lasts, such as leaderless_ms for no-leader. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound)
 {
@@ -40,8 +40,10 @@ static bool can_metric_still_grow(const struct run *run, const struct expectatio
            measure_samples(run->measures, &ref, expectation->window).unended > 0;
 }
 
-/* Returns the largest limit that the scenario sets on a time which grows during this harm, or 0. */
-uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
+/* Returns the longest duration that the scenario allows for this harm, or 0 if it sets no limit.
+ * That is the largest upper bound on a time metric that the harm increases, such as leaderless_ms
+ * for no-leader. */
+uint64_t longest_allowed_harm_duration_ns(const struct run *run, enum harm_id id)
 {
     const struct scenario *scenario = run->scenario;
     const struct expectations *const lists[] = {&scenario->expect, &scenario->sweep_expect,
@@ -59,32 +61,39 @@ uint64_t account_largest_bound_ns(const struct run *run, enum harm_id id)
     return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
-/* Returns true if the expectation is on the harm's own metric, which covers all of the harm. */
+/* Returns true if the expectation checks the metric that measures this harm directly, such as
+ * data.lost for data-lost. */
 static bool is_on_harm_metric(enum harm_id id, const struct expectation *expectation)
 {
     return strcmp(harm_at(id)->metric, expectation->text) == 0;
 }
 
-/* Returns how much the harm adds to the bounded metric: its length in ms, or its count. */
-static double harm_contribution(const struct harm_sign *sign, const struct bound *bound)
+/* Returns the size of the harm in the unit of `bound`: its length in ms if the bound is a time, and
+ * otherwise its count. */
+static double harm_size_in_unit_of(const struct harm_sign *result, const struct bound *bound)
 {
-    return bound->time ? (double)sign->length_ns / (double)NS_PER_MS : (double)sign->count;
+    return bound->time ? (double)result->length_ns / (double)NS_PER_MS : (double)result->count;
 }
 
-/* Returns true if the expectation matches `word`, a pattern such as "safety=broken:". */
-static bool matches_key_and_value_prefix(const char *word, const struct expectation *expectation)
+/* Returns true if the expectation matches `pattern`, which has the form "KEY=PREFIX". For example,
+ * "safety=broken:" matches an expectation with the key "safety" whose value starts with
+ * "broken:". */
+static bool matches_key_and_value_prefix(const char *pattern, const struct expectation *expectation)
 {
     size_t key = strlen(expectation->metric);
-    if (!word || strncmp(word, expectation->metric, key) != 0 || word[key] != '=')
+    if (!pattern || strncmp(pattern, expectation->metric, key) != 0 || pattern[key] != '=')
         return false;
-    const char *value = &word[key + 1];
+    const char *value = &pattern[key + 1];
     return strncmp(value, expectation->word, strlen(value)) == 0;
 }
 
-/* Returns true if an expectation's lower bound is so high that a healthy cluster would miss it. A
- * healthy cluster meets "leaders.count": ">= 1", for example. Returns false if the expectation also
- * sets an upper bound on the harm's duration, because the scenario then expects the harm to end. */
-static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
+/* Returns true if an expectation's lower bound is too high for a healthy cluster to meet, unlike
+ * "leaders.count": ">= 1", for example. The first case that applies decides:
+ * - True if the bound is on the harm's own metric, and either the harm is a HARM_STATE or the bound
+ *   is a fraction between 0 and 1.
+ * - False if the expectation also limits the harm's duration, and so expects the harm to end.
+ * - Otherwise true if the bound is at least the length or count at which the harm begins. */
+static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *result,
                                  const struct expectation_result *finding)
 {
     const struct expectation *expectation = finding->expectation;
@@ -96,10 +105,12 @@ static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *sign,
         if (bound_limits_harm_time(id, expectation, &expectation->bounds[i]))
             return false;
     return finding->bound->number >=
-           (finding->bound->time ? value_ms(sign->limit_ns).number : (double)sign->limit_count);
+           (finding->bound->time ? value_ms(result->limit_ns).number : (double)result->limit_count);
 }
 
-/* Returns true if this expectation, which the run met, could not have been met without the harm. */
+/* Returns true if the expectation asks for harm `id`, because only a run with that harm could meet
+ * it. For example, "leaders.count": "== 0" asks for no-leader. The run must have met the
+ * expectation. */
 static bool expectation_requires_harm(const struct run *run, enum harm_id id,
                                       const struct expectation_result *finding)
 {
@@ -120,16 +131,16 @@ static bool expectation_requires_harm(const struct run *run, enum harm_id id,
         return true;
     if (is_expectation_metric_in(by->low, expectation) && !bound_holds(bound, value_of(1)))
         return true;
-    double without = finding->got.number - harm_contribution(&run->account.signs[id], bound);
+    double without = finding->got.number - harm_size_in_unit_of(&run->account.signs[id], bound);
     return is_expectation_metric_in(by->high, expectation) && !is_upper_bound(bound) &&
            !bound_holds(bound, value_of(without > 0 ? without : 0)) &&
            bound_exceeds_normal(id, &run->account.signs[id], finding);
 }
 
-/* Returns true if a met expectation allows the harm, by setting an upper bound on a metric that
- * includes the harm. Normally the metric must have measured the whole harm. But metrics time the
- * same outage slightly differently, so half of the harm is enough if the whole harm would also fit
- * within the bound. */
+/* Returns true if an upper bound that the run met allows harm `id`. For example, "leaderless_ms":
+ * "<= 10s" allows an outage of 8 s. The metric must really include that outage, so its value must
+ * be at least 8 s. Metrics time the same outage slightly differently, so 4 s (half) is enough, as
+ * long as the full 8 s would also fit within the bound. */
 static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
                                        const struct expectation_result *finding)
 {
@@ -141,7 +152,7 @@ static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
         !(is_expectation_metric_in(harm_at(id)->counts_in, finding->expectation) ||
           is_expectation_metric_in(harm_at(id)->admitted_by.limit, finding->expectation)))
         return false;
-    double share = harm_contribution(&whole, finding->bound),
+    double share = harm_size_in_unit_of(&whole, finding->bound),
            seen = finding->got.number + rounding_ms;
     return (!finding->bound->time && is_on_harm_metric(id, finding->expectation)) ||
            seen >= share || (finding->bound->number >= share && seen >= share / 2);
@@ -178,7 +189,8 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 
 /* ---- which harms the run has ---- */
 
-/* Detects the harms at the end of the run, and stores them in run->account. */
+/* Detects the harms at the end of the run, and stores them in run->account, the run's summary of
+ * harms. */
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -201,22 +213,24 @@ void account_detect_harms(struct run *run)
 }
 
 /* Returns true if a condition that was still going on at the end of the run, such as a missing
- * leader, counts as a harm. It counts if it lasted longer than its limit_ns. It also counts if it
- * was never seen to end. That second rule does not apply if the scenario's "until" stopped the run
- * while the cluster could still recover. */
+ * leader, counts as a harm. It counts in two cases:
+ * - It lasted longer than its kind of harm allows (limit_ns).
+ * - It was never seen to end, and is not so short as to be normal (ordinary_ns). This case does not
+ *   apply if the scenario's "until" stopped the run while the cluster could still recover. */
 static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
 {
     const struct account *account = &run->account;
-    const struct harm_sign *sign = &account->signs[id];
-    uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
-    bool in_doubt = harms_have(account->open, id) && (run->end != RUN_UNTIL || sign->stuck);
-    return length_ns > sign->limit_ns || (in_doubt && length_ns >= sign->ordinary_ns);
+    const struct harm_sign *result = &account->signs[id];
+    uint64_t length_ns = result->length_ns + account->lasted_on_ns[id];
+    bool in_doubt = harms_have(account->open, id) && (run->end != RUN_UNTIL || result->stuck);
+    return length_ns > result->limit_ns || (in_doubt && length_ns >= result->ordinary_ns);
 }
 
 /* Returns true if the user's objective, instead of raftsim's built-in time limit, decides whether
- * this outage was too long. The objective must set an upper bound on a time metric, and that metric
- * must have measured at least half of the outage. An objective on client waits also qualifies if
- * the whole outage fits within the objective's bound. */
+ * this outage was too long. The objective must set an upper bound on a time metric. The metric's
+ * value must also be at least half of the outage's length, or still be growing; otherwise the
+ * metric has missed this outage. An objective on client waits also qualifies if the whole outage
+ * fits within the objective's bound. */
 static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id,
                                           const struct expectation *objective)
 {
@@ -260,7 +274,8 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
-/* Decides, after any extra time, which harms the run had and which the scenario expected. */
+/* Decides finally which harms the run had and which the scenario expected. If the run was continued
+ * past its end to see how an outage ends, that outcome is taken into account. */
 void account_finalize_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -268,8 +283,9 @@ void account_finalize_harms(struct run *run)
         if (is_ongoing_condition_a_harm(run, harms_first_in_table(left)))
             account->harms |= 1U << harms_first_in_table(left);
     drop_harms_covered_by_objectives(run);
-    /* Clients were still waiting in the extra time. Clear cost_ns, so that long-outage cannot rank
-     * above clients-unserved. */
+    /* If clients went on waiting after the end of the run, clients-unserved stays more serious than
+     * long-outage, however long the outage was. A cost_ns of 0 turns off the comparison of their
+     * lengths. */
     if (account->lasted_on_ns[HARM_clients_unserved])
         account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed =
@@ -277,7 +293,9 @@ void account_finalize_harms(struct run *run)
     account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
 }
 
-/* Lists the run's worst partition outages, starting with those behind its most serious harm. */
+/* Stores the run's worst partition outages in `outages`, and returns their number. If the run's
+ * most serious harm is partitions-down or clients-unserved, the outages that lasted to the end of
+ * the run come first. */
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
@@ -288,10 +306,10 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- text ---- */
 
-/* Describes a client wait that became too long only in the extra time after the run, and returns
- * true. Appends nothing and returns false if there is no such wait, or if that wait was already the
- * longest when the run ended. */
-static bool describe_wait_in_extra_time(const struct run *run, struct text *text)
+/* Describes a client wait that became too long only when the simulation was continued past the end
+ * of the run, and returns true. Appends nothing and returns false if there is no such wait. The
+ * same goes if the harm found at the end of the run already names that client. */
+static bool describe_wait_after_run_end(const struct run *run, struct text *text)
 {
     const enum harm_id id = HARM_clients_unserved;
     const struct account *account = &run->account;
@@ -315,7 +333,7 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
     const struct run *seen_in = harms_have(account->from_sequel, id) ? run->sequel : run;
     const struct harm_view view = harm_view_of(seen_in->cluster, seen_in->measures);
     must(harms_have(account->harms, id));
-    if (id == HARM_clients_unserved && describe_wait_in_extra_time(run, text))
+    if (id == HARM_clients_unserved && describe_wait_after_run_end(run, text))
         return;
     harm_at(id)->text(&view, &account->signs[id], text);
     if (seen_in != run)
@@ -328,9 +346,10 @@ void account_harm_text(const struct run *run, enum harm_id id, struct text *text
                  short_span(account->lasted_on_ns[id]).text);
 }
 
-/* Returns true if the expectation is a time limit on a whole-run metric that the harm increases. A
- * limit on one kind of failover, or on a window, may be unrelated to the harm. */
-static bool is_whole_run_limit_on_harm(const struct expectation *check, enum harm_id id)
+/* Returns true if the expectation is an upper bound on a time that the harm increases, measured
+ * over the whole run. A bound on one kind of failover, or on only a time window of the run, may be
+ * unrelated to the harm. */
+static bool is_whole_run_bound_on_harm_time(const struct expectation *check, enum harm_id id)
 {
     struct metric_ref ref;
     const char *statistic = NULL;
@@ -339,20 +358,22 @@ static bool is_whole_run_limit_on_harm(const struct expectation *check, enum har
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
-/* Appends a sentence that quotes the scenario's time limit which allowed this harm, if there is
- * exactly one. */
+/* Appends a sentence that quotes the limit under which this harm counts as expected, such as
+ * "leaderless_ms <= 10s" for a shorter outage. Appends nothing unless there is exactly one such
+ * limit. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
 {
     const struct expectation *limit = NULL;
     uint32_t count = 0;
     for (uint32_t i = 0; i < scenario->expect.count; i++)
-        if (is_whole_run_limit_on_harm(&scenario->expect.items[i], id) && count++ == 0)
+        if (is_whole_run_bound_on_harm_time(&scenario->expect.items[i], id) && count++ == 0)
             limit = &scenario->expect.items[i];
     if (count == 1 && !harms_have(harms_expected_by_name(scenario), id))
         text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 
-/* Appends the descriptions of the run's harms, and returns the set that it described. */
+/* Appends the descriptions of the run's harms, except those that are side effects of another.
+ * Returns a bit mask of the harms that it described. */
 uint32_t account_text(const struct run *run, struct text *text)
 {
     uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
@@ -364,13 +385,14 @@ uint32_t account_text(const struct run *run, struct text *text)
     return described;
 }
 
-/* Returns the harmful conditions still going on at the run's end, except normal short waits. */
+/* Returns a bit mask of the conditions, such as no-leader, that were still going on at the run's
+ * end. A condition of normal length, such as a request in flight, is left out. */
 uint32_t account_ongoing_conditions(const struct account *account)
 {
     uint32_t states = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
-        if (sign->length_ns > 0 && sign->length_ns >= sign->ordinary_ns)
+        const struct harm_sign *result = &account->signs[harms_first_in_table(left)];
+        if (result->length_ns > 0 && result->length_ns >= result->ordinary_ns)
             states |= 1U << harms_first_in_table(left);
     }
     return states;

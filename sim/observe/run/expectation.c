@@ -43,7 +43,8 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
     if (ref.metric->kind != METRIC_RUN)
         return !statistic || strcmp(statistic, "max") == 0 || strcmp(statistic, "first") == 0 ||
                strcmp(statistic, "count") == 0;
-    /* A miss on a harm's metric is not final: the metric may count a condition that ends later. */
+    /* A harm's metric can fall again, so its miss is not final. For example, clients.unserved
+     * returns to 0 once the clients are served. */
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (strcmp(harm_at(id)->metric, ref.metric->name) == 0)
             return false;
@@ -66,7 +67,8 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
         snprintf(text, size, "%s", short_number(value.number, 6).text);
 }
 
-/* Returns the name of the matching total-time metric, such as "failover[crash].total_ms". */
+/* Given a failover or startup metric, such as "failover[crash].detect_ms", returns the name of the
+ * metric for the whole election: "failover[crash].total_ms". */
 struct episodes_metric episodes_metric(const char *metric)
 {
     struct episodes_metric total;
@@ -74,17 +76,19 @@ struct episodes_metric episodes_metric(const char *metric)
     return total;
 }
 
-void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
+/* Writes why a metric has no value, such as "no failover happened". */
+void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
                       bool unended)
 {
     bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
     snprintf(text, size, "%s",
-             unended                     ? "it did not end"
-             : failover && episodes == 0 ? "no failover happened"
-                                         : "it did not happen");
+             unended                      ? "it did not end"
+             : failover && elections == 0 ? "no failover happened"
+                                          : "it did not happen");
 }
 
-/* Returns true if a null value misses an upper bound only because no failover happened. */
+/* For a metric without a value: returns true if it misses an upper bound only because there was no
+ * failover to measure. `unended` is true if a failover began but did not end. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended)
 {
     return (bound->op == BOUND_LE || bound->op == BOUND_LT) && !unended && !ref->startup &&
@@ -152,8 +156,8 @@ static bool judges_only_best_runs(const struct expectation *objective, const str
 /* Refuses an unknown CAUSE in a metric name "failover[CAUSE]...". The cause is checked by itself to
  * get a better "did you mean": the whole name "failover[kill].total_ms" is closer in spelling to
  * many other metrics than to "failover[crash].total_ms". */
-static bool check_failover_cause_name(const struct scenario *scenario,
-                                      const struct expectation *expectation, struct error *error)
+static bool validate_failover_cause_name(const struct scenario *scenario,
+                                         const struct expectation *expectation, struct error *error)
 {
     static const char prefix[] = "failover[";
     char cause[SUGGEST_MAX];
@@ -204,10 +208,10 @@ static bool validate_metric_expectation(const struct scenario *scenario,
     struct suggestion nearest;
     const char *statistic;
     if (!expectation_resolve(expectation, &ref, &statistic)) {
-        if (!check_failover_cause_name(scenario, expectation, error))
+        if (!validate_failover_cause_name(scenario, expectation, error))
             return false;
-        /* If no name is close to the metric's name, append the statistic and try again. The
-         * statistic may be part of a metric's name, as in "leaders.count". */
+        /* Suggest a known metric with a similar name. If there is none, append the statistic and
+         * try again, because it may be part of a metric's name, as in "leaders.count". */
         char name[128];
         snprintf(name, sizeof name, "%s", expectation->metric);
         metric_resolve(name, &ref, &nearest);
@@ -240,8 +244,8 @@ static bool validate_metric_expectation(const struct scenario *scenario,
     return validate_bound_units(scenario, expectation, unit_of(ref.metric, statistic), error);
 }
 
-static bool check_rule_name(const struct scenario *scenario, const struct place *place,
-                            const char *rule, struct error *error)
+static bool validate_rule_name(const struct scenario *scenario, const struct place *place,
+                               const char *rule, struct error *error)
 {
     struct suggestion nearest = {.word = rule};
     for (size_t i = 0; i < invariant_count(); i++) {
@@ -255,8 +259,10 @@ static bool check_rule_name(const struct scenario *scenario, const struct place 
                      suggest_hint(&nearest).text);
 }
 
-static bool check_safety_value(const struct scenario *scenario,
-                               const struct expectation *expectation, struct error *error)
+/* Returns false, with an error, unless an expectation on "safety" is "holds" or "broken:RULE" with
+ * a known rule. Expectations with other keys pass. */
+static bool validate_safety_expectation(const struct scenario *scenario,
+                                        const struct expectation *expectation, struct error *error)
 {
     const char *word = expectation->word;
     bool safety = strcmp(expectation->metric, "safety") == 0;
@@ -268,7 +274,7 @@ static bool check_safety_value(const struct scenario *scenario,
                          "expected \"holds\" or \"broken:RULE\", got \"%s\"", word);
     const char *rule = word + strlen(BROKEN);
     return strcmp(rule, LIBRARY_FAILED) == 0 ||
-           check_rule_name(scenario, &expectation->place, rule, error);
+           validate_rule_name(scenario, &expectation->place, rule, error);
 }
 
 static bool uses_first_or_last(const struct expectation *expectation)
@@ -279,10 +285,11 @@ static bool uses_first_or_last(const struct expectation *expectation)
            (strcmp(statistic, "first") == 0 || strcmp(statistic, "last") == 0);
 }
 
-/* Refuses expectations that make sense only for a single run: a required violation,
- * linearizability, and "first" or "last", because the runs of a sweep have no order. */
-static bool check_valid_for_sweep(const struct scenario *scenario,
-                                  const struct expectation *expectation, struct error *error)
+/* Refuses, in a sweep expectation or objective, what makes sense only for a single run. That is:
+ * expecting a violation ("broken:RULE"), checking linearizability, and the statistics "first" and
+ * "last", because the runs of a sweep have no order. */
+static bool validate_for_sweep(const struct scenario *scenario,
+                               const struct expectation *expectation, struct error *error)
 {
     if (uses_first_or_last(expectation))
         return refuse_at(error, scenario, &expectation->place,
@@ -299,8 +306,8 @@ static bool check_valid_for_sweep(const struct scenario *scenario,
     return true;
 }
 
-/* Returns false, with an error, if runs stop at their failover, too early to measure an
- * objective. */
+/* Returns false, with an error, if an objective cannot be measured because the scenario ends each
+ * run as soon as its failover is over. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
@@ -315,8 +322,8 @@ bool objectives_check_measured(const struct scenario *scenario, struct error *er
     return true;
 }
 
-static bool check_harm_name(const struct scenario *scenario, const struct given_name *harm,
-                            struct error *error)
+static bool validate_harm_name(const struct scenario *scenario, const struct given_name *harm,
+                               struct error *error)
 {
     struct suggestion nearest = {.word = harm->name};
     if (harm_find(harm->name) < HARM_COUNT)
@@ -327,17 +334,20 @@ static bool check_harm_name(const struct scenario *scenario, const struct given_
                      suggest_hint(&nearest).text);
 }
 
-static bool check_harm_or_rule_name(const struct scenario *scenario, const struct given_names *list,
-                                    const struct given_name *given, struct error *error)
+/* Returns false, with an error, if `given` is not a valid name for its list. The list of expected
+ * harms takes harm names, and the other lists take the names of safety rules. */
+static bool validate_harm_or_rule_name(const struct scenario *scenario,
+                                       const struct given_names *list,
+                                       const struct given_name *given, struct error *error)
 {
     if (list == &scenario->expected_harms)
-        return check_harm_name(scenario, given, error);
+        return validate_harm_name(scenario, given, error);
     if (list == &scenario->continue_after && strcmp(given->name, UNTIL_LOSS) == 0)
         return true;
     if (list == &scenario->accept && strcmp(given->name, LIBRARY_FAILED) == 0)
         return refuse_at(error, scenario, &given->place,
                          "cannot accept %s, because a run cannot continue after it", given->name);
-    return check_rule_name(scenario, &given->place, given->name, error);
+    return validate_rule_name(scenario, &given->place, given->name, error);
 }
 
 static bool validate_expectation(const struct scenario *scenario, const struct expectations *list,
@@ -345,13 +355,14 @@ static bool validate_expectation(const struct scenario *scenario, const struct e
 {
     bool is_objective = list == &scenario->objectives;
     bool ok = expectation->word
-                  ? check_safety_value(scenario, expectation, error)
+                  ? validate_safety_expectation(scenario, expectation, error)
                   : (is_objective && objective_is_needless(expectation)) ||
                         validate_metric_expectation(scenario, expectation, is_objective, error);
-    return ok && (list == &scenario->expect || check_valid_for_sweep(scenario, expectation, error));
+    return ok && (list == &scenario->expect || validate_for_sweep(scenario, expectation, error));
 }
 
-/* Validates the metric, rule and harm names in the scenario's expectations, and their units. */
+/* Checks that the scenario's expectations name only known metrics, rules and harms, and that each
+ * bound has the unit of its metric. Returns false if the scenario has any error. */
 bool expectations_check(struct scenario *scenario, struct error *error)
 {
     const struct given_names *names[] = {&scenario->expected_harms, &scenario->continue_after,
@@ -362,7 +373,7 @@ bool expectations_check(struct scenario *scenario, struct error *error)
     struct error one;
     for (size_t k = 0; k < countof(names); k++)
         for (uint32_t i = 0; i < names[k]->count && !error_list_is_full(errors); i++)
-            if (!check_harm_or_rule_name(scenario, names[k], &names[k]->items[i], &one))
+            if (!validate_harm_or_rule_name(scenario, names[k], &names[k]->items[i], &one))
                 error_list_add(errors, &names[k]->items[i].place, &one, error);
     for (size_t k = 0; k < countof(lists); k++)
         for (uint32_t i = 0; i < lists[k]->count && !error_list_is_full(errors); i++)

@@ -11,14 +11,15 @@
  * it once after reading the scenario. Call it even if reading failed, so that its errors are added
  * to the scenario's other errors. */
 bool expectations_check(struct scenario *scenario, struct error *error);
-/* Returns false, with an error, if the scenario stops each run at its failover and so cannot
- * measure one of its objectives. */
+/* Returns false, with an error, if an objective cannot be measured because the scenario ends each
+ * run as soon as its failover is over. */
 bool objectives_check_measured(const struct scenario *scenario, struct error *error);
 /* Looks up the expectation's metric, and returns false if it is unknown. `*statistic` becomes NULL
  * if there is none, or if the suffix is part of the metric's name, as in "term.last". */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic);
-/* Returns false if the scenario's runs stop at their failover, too early for this expectation. */
+/* Returns false if the expectation cannot be measured because the scenario ends each run as soon as
+ * its failover is over. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref);
 /* Returns true if the value meets the bound. A null value meets only "== null". */
@@ -30,17 +31,21 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
 /* Formats a metric's value, for example as "326.4 ms", "3", "0.998" or "null". */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value);
-/* Writes why a value is null, such as "no failover happened". `episodes` is the number of failovers
- * or startup elections that the metric covers. `unended` is true if some have not ended. */
-void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t episodes,
+/* Writes why a metric has no value, such as "no failover happened". `elections` is the number of
+ * failovers or startup elections that the metric covers. `unended` is true if some of those
+ * elections have not ended. */
+void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
                       bool unended);
-/* Returns true if a null value misses the bound only because there was no failover to measure. */
+/* For a metric without a value: returns true if it misses `bound` only because there was no
+ * failover to measure. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended);
-/* The name of the total-time metric that belongs to a failover or startup metric, such as
- * "failover[crash].total_ms". It has one sample per failover or startup election. */
+/* A metric name, in a struct so that it can be returned by value. */
 struct episodes_metric {
     char name[64];
 };
+/* Given a failover or startup metric, such as "failover[crash].detect_ms", returns the name of the
+ * metric for the whole election: "failover[crash].total_ms". That metric has one sample per
+ * election, so it can be used to count them. */
 struct episodes_metric episodes_metric(const char *metric);
 
 #endif

@@ -9,9 +9,11 @@ enum { FAILURE_KEY_SIZE = 240 };
 
 struct run_failure {
     enum verdict verdict; /* VERDICT_PASS if the run did not fail */
-    enum harm_id harm;    /* the harm that alone failed a strict run, or HARM_COUNT */
-    bool library;         /* the user's library failed */
-    bool loses;           /* committed data was lost, and `key` is the rule that shows it */
+    /* If the run failed only because "strict" forbids unexpected harms, this is the most serious of
+     * those harms. Otherwise HARM_COUNT. */
+    enum harm_id harm;
+    bool library; /* the user's library failed */
+    bool loses;   /* committed data was lost, and `key` is the rule that shows it */
     /* Identifies the failure: a rule, harm or expectation, the library's message, or the reason why
      * the run is undecided. */
     char key[FAILURE_KEY_SIZE];

@@ -15,20 +15,22 @@ struct extreme {
     uint64_t seed;
 };
 
+/* The samples that all runs have contributed to one objective. */
 struct objective_pool {
-    double *least, *most; /* see statistic_range */
+    double *least, *most; /* a lower and an upper bound for each sample */
     size_t count, least_room, most_room;
     struct extreme lowest, highest;
     bool cut_off, unmeasured, not_stored;
 };
 
-static void count_unfired_fault(struct objective_tally *tally, double item)
+static void count_unfired_fault(struct objective_tally *tally, double action_index)
 {
-    if (!tally->scenario->objectives.count || !(item >= 0 && item < tally->scenario->item_count))
+    if (!tally->scenario->objectives.count ||
+        !(action_index >= 0 && action_index < tally->scenario->item_count))
         return;
     if (!tally->unfired)
         tally->unfired = allocate(tally->scenario->item_count, sizeof *tally->unfired);
-    tally->unfired[(size_t)item]++;
+    tally->unfired[(size_t)action_index]++;
 }
 
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -79,7 +81,7 @@ void objectives_close(struct objective_tally *tally)
     tally->unfired = NULL;
 }
 
-/* ---- one answer ---- */
+/* ---- one objective ---- */
 
 static bool is_lower_bound(const struct bound *limit)
 {
@@ -93,7 +95,7 @@ static bool statistic_is(const char *statistic, const char *name)
 
 /* Sorts the samples and returns the named statistic, such as "p99". An objective without a
  * statistic applies its `limit` to every sample, so the worst sample is returned. The result is
- * unknown if it depends on a time that never ended. */
+ * unknown if it depends on an infinite sample, such as a failover that never ended. */
 static struct value compute_statistic(double *items, size_t count, const char *statistic,
                                       const struct bound *limit)
 {
@@ -126,148 +128,148 @@ struct statistic_range statistic_range(double *least, double *most, size_t count
                                     low.known && (!high.known || high.number > low.number)};
 }
 
-static void leave_undecided(struct objective_answer *answer, const char *reason)
+static void leave_undecided(struct objective_answer *result, const char *reason)
 {
-    answer->state = OBJECTIVE_UNDECIDED;
-    snprintf(answer->reason, sizeof answer->reason, "%s", reason);
+    result->state = OBJECTIVE_UNDECIDED;
+    snprintf(result->reason, sizeof result->reason, "%s", reason);
 }
 
 /* Formats the measured value. A time close to its limit stays in ms with decimals, so that rounding
  * does not make a miss look equal to the limit. */
-static void format_measured_value(struct objective_answer *answer, const struct metric *metric,
+static void format_measured_value(struct objective_answer *result, const struct metric *metric,
                                   const char *statistic, bool at_least)
 {
     char text[32];
-    double number = answer->value.number, limit = answer->limit->number;
-    if (!answer->value.known)
+    double number = result->value.number, limit = result->limit->number;
+    if (!result->value.known)
         snprintf(text, sizeof text, "never ended");
-    else if (answer->limit->share)
+    else if (result->limit->share)
         snprintf(text, sizeof text, "%.20s %%", short_number(100 * number, 4).text);
-    else if (answer->limit->time && number >= 1000 && fabs(number - limit) > 10)
+    else if (result->limit->time && number >= 1000 && fabs(number - limit) > 10)
         snprintf(text, sizeof text, "%.20s s", short_number(number / 1000, 2).text);
     else
-        value_text(text, sizeof text, metric, statistic, answer->value);
-    snprintf(answer->value_text, sizeof answer->value_text, "%s%s", at_least ? "at least " : "",
+        value_text(text, sizeof text, metric, statistic, result->value);
+    snprintf(result->value_text, sizeof result->value_text, "%s%s", at_least ? "at least " : "",
              text);
 }
 
-static bool is_too_high(const struct objective_answer *answer)
+static bool is_too_high(const struct objective_answer *result)
 {
-    return answer->beyond && !is_lower_bound(answer->limit) && answer->limit->op != BOUND_NE &&
-           (!answer->value.known || answer->value.number >= answer->limit->number);
+    return result->beyond && !is_lower_bound(result->limit) && result->limit->op != BOUND_NE &&
+           (!result->value.known || result->value.number >= result->limit->number);
 }
 
-/* Compares the statistic of the samples with the objective's limit, and fills in the answer. */
-static void compare_samples_with_limit(struct objective_answer *answer,
+/* Compares the statistic of the samples with the objective's limit, and fills in `result`. */
+static void compare_samples_with_limit(struct objective_answer *result,
                                        const struct objective_pool *pool,
                                        const struct metric *metric, const char *statistic)
 {
-    const struct bound *limit = answer->limit;
+    const struct bound *limit = result->limit;
     struct statistic_range range =
         statistic_range(pool->least, pool->most, pool->count, statistic, limit);
     struct value least = range.least;
-    answer->value = least;
-    answer->beyond = !bound_holds(limit, least);
-    answer->state = answer->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
-    bool low = least.known && (answer->beyond ? !is_too_high(answer) : is_lower_bound(limit));
-    answer->has_seed = pool->count > 0 && !statistic_is(statistic, "count");
-    answer->seed = low ? pool->lowest.seed : pool->highest.seed;
-    format_measured_value(answer, metric, statistic, range.can_grow);
-    if (!answer->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
-        leave_undecided(answer, "it had not ended; set a longer duration");
+    result->value = least;
+    result->beyond = !bound_holds(limit, least);
+    result->state = result->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
+    bool low = least.known && (result->beyond ? !is_too_high(result) : is_lower_bound(limit));
+    result->has_seed = pool->count > 0 && !statistic_is(statistic, "count");
+    result->seed = low ? pool->lowest.seed : pool->highest.seed;
+    format_measured_value(result, metric, statistic, range.can_grow);
+    if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
+        leave_undecided(result, "it had not ended; set a longer duration");
 }
 
 /* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
-static void judge_objective_limit(struct objective_answer *answer,
+static void judge_objective_limit(struct objective_answer *result,
                                   const struct objective_tally *tally,
                                   const struct objective_pool *pool)
 {
     struct metric_ref ref;
     const char *statistic;
-    if (!tally->runs || !expectation_resolve(answer->objective, &ref, &statistic))
+    if (!tally->runs || !expectation_resolve(result->objective, &ref, &statistic))
         return;
     if (pool->not_stored) {
-        leave_undecided(answer, "the results file cannot tell; run the scenario again");
+        leave_undecided(result, "the results file cannot tell; run the scenario again");
         return;
     }
     bool empty = !pool->count && !statistic_is(statistic, "count");
     if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_completed(&ref))) {
         const char *obstacle =
-            why_objective_is_unmeasurable(tally->scenario, answer->objective, &ref);
-        leave_undecided(answer, obstacle ? obstacle : "no run has a value for it");
-        answer->needs_sweep =
-            !pool->cut_off && !expectation_is_measured(tally->scenario, answer->objective, &ref);
+            why_objective_is_unmeasurable(tally->scenario, result->objective, &ref);
+        leave_undecided(result, obstacle ? obstacle : "no run has a value for it");
+        result->needs_sweep =
+            !pool->cut_off && !expectation_is_measured(tally->scenario, result->objective, &ref);
         return;
     }
-    if (empty && is_lower_bound(answer->limit) && ref.metric->unit == UNIT_MS) {
-        leave_undecided(answer, "no failover happened");
+    if (empty && is_lower_bound(result->limit) && ref.metric->unit == UNIT_MS) {
+        leave_undecided(result, "no failover happened");
     } else if (empty) {
         bool of_controller =
             tally->scenario->layout.partition_count && ref.metric->kind == METRIC_EPISODE;
-        answer->state = OBJECTIVE_MET;
-        snprintf(answer->value_text, sizeof answer->value_text, "no %sfailover",
+        result->state = OBJECTIVE_MET;
+        snprintf(result->value_text, sizeof result->value_text, "no %sfailover",
                  of_controller ? "controller " : "");
     } else {
-        compare_samples_with_limit(answer, pool, ref.metric, statistic);
+        compare_samples_with_limit(result, pool, ref.metric, statistic);
     }
-    uint64_t needed = objective_runs_needed(answer->objective);
+    uint64_t needed = objective_runs_needed(result->objective);
     if (pool->count && pool->count < tally->runs) /* some runs have no sample, so more are needed */
         needed = (needed * tally->runs + pool->count - 1) / pool->count;
-    if (pool->cut_off && (!is_too_high(answer) || ref.metric->unit == UNIT_FRACTION)) {
-        leave_undecided(answer, "a run was stopped early");
-    } else if (answer->state == OBJECTIVE_MET && !empty && tally->runs < needed) {
-        answer->state = OBJECTIVE_UNDECIDED;
-        answer->runs_needed = needed;
-        snprintf(answer->reason, sizeof answer->reason, "needs %.20s runs",
+    if (pool->cut_off && (!is_too_high(result) || ref.metric->unit == UNIT_FRACTION)) {
+        leave_undecided(result, "a run was stopped early");
+    } else if (result->state == OBJECTIVE_MET && !empty && tally->runs < needed) {
+        result->state = OBJECTIVE_UNDECIDED;
+        result->runs_needed = needed;
+        snprintf(result->reason, sizeof result->reason, "needs %.20s runs",
                  short_count(needed).text);
     }
 }
 
 /* Changes a met objective to undecided if some random fault never fired in any run. The objective
  * was then not tested against that fault. */
-static void mark_undecided_if_untested(struct objective_answer *answer,
+static void mark_undecided_if_untested(struct objective_answer *result,
                                        const struct objective_tally *tally)
 {
     for (uint32_t i = 0; tally->unfired && i < tally->scenario->item_count; i++) {
-        if (answer->state != OBJECTIVE_MET || tally->unfired[i] < tally->runs)
+        if (result->state != OBJECTIVE_MET || tally->unfired[i] < tally->runs)
             continue;
-        answer->state = OBJECTIVE_UNDECIDED;
-        answer->untested = true;
-        snprintf(answer->reason, sizeof answer->reason, "the random %.24s fired in no run",
+        result->state = OBJECTIVE_UNDECIDED;
+        result->untested = true;
+        snprintf(result->reason, sizeof result->reason, "the random %.24s fired in no run",
                  tally->scenario->items[i].action->name);
     }
 }
 
-/* ---- all answers ---- */
+/* ---- all objectives ---- */
 
 struct objective_answers objectives_judge(struct objective_tally *tally)
 {
     static const struct objective_pool none;
     const struct expectations *objectives = &tally->scenario->objectives;
-    struct objective_answers answers = {.runs = tally->runs};
+    struct objective_answers results = {.runs = tally->runs};
     for (uint32_t i = 0; i < objectives->count; i++)
         for (uint32_t b = 0; b < objectives->items[i].bound_count; b++) {
-            struct objective_answer *answer = &answers.items[answers.count++];
-            *answer = (struct objective_answer){.objective = &objectives->items[i],
+            struct objective_answer *result = &results.items[results.count++];
+            *result = (struct objective_answer){.objective = &objectives->items[i],
                                                 .limit = &objectives->items[i].bounds[b],
                                                 .state = OBJECTIVE_UNDECIDED,
                                                 .value_text = "not measured"};
-            judge_objective_limit(answer, tally, tally->pools ? &tally->pools[i] : &none);
-            mark_undecided_if_untested(answer, tally);
+            judge_objective_limit(result, tally, tally->pools ? &tally->pools[i] : &none);
+            mark_undecided_if_untested(result, tally);
         }
-    return answers;
+    return results;
 }
 
 /* Returns true if this one run proves that the objective is missed, whatever other runs show. */
-static bool does_one_run_prove_miss(const struct objective_answer *answer)
+static bool does_one_run_prove_miss(const struct objective_answer *result)
 {
     struct metric_ref ref;
     const char *statistic;
-    if (!expectation_resolve(answer->objective, &ref, &statistic) || !statistic)
+    if (!expectation_resolve(result->objective, &ref, &statistic) || !statistic)
         return true;
-    if (!is_too_high(answer))
-        return statistic_is(statistic, "min") && answer->limit->op != BOUND_NE;
-    bool no_mean_fits = !answer->value.known || answer->limit->number <= 0;
+    if (!is_too_high(result))
+        return statistic_is(statistic, "min") && result->limit->op != BOUND_NE;
+    bool no_mean_fits = !result->value.known || result->limit->number <= 0;
     return statistic_is(statistic, "max") || statistic_is(statistic, "count") ||
            (statistic_is(statistic, "mean") && no_mean_fits);
 }
@@ -277,26 +279,26 @@ struct objective_answers run_objectives(const struct run *run)
 {
     struct objective_tally tally = {.scenario = run->scenario};
     objectives_add_run(&tally, run);
-    struct objective_answers answers = objectives_judge(&tally);
+    struct objective_answers results = objectives_judge(&tally);
     objectives_close(&tally);
-    for (uint32_t i = 0; i < answers.count; i++) {
-        struct objective_answer *answer = &answers.items[i];
-        bool too_few = answer->runs_needed || answer->untested ||
-                       objective_is_needless(answer->objective) ||
-                       (answer->state == OBJECTIVE_MISSED && !does_one_run_prove_miss(answer));
-        bool hidden = run->sequel_options.driver && answer->state == OBJECTIVE_UNDECIDED &&
-                      !answer->value.known; /* real servers do not report every metric */
-        answer->needs_sweep |= too_few || hidden;
+    for (uint32_t i = 0; i < results.count; i++) {
+        struct objective_answer *result = &results.items[i];
+        bool too_few = result->runs_needed || result->untested ||
+                       objective_is_needless(result->objective) ||
+                       (result->state == OBJECTIVE_MISSED && !does_one_run_prove_miss(result));
+        bool hidden = run->sequel_options.driver && result->state == OBJECTIVE_UNDECIDED &&
+                      !result->value.known; /* real servers do not report every metric */
+        result->needs_sweep |= too_few || hidden;
         if (too_few)
-            leave_undecided(answer, "a sweep decides");
+            leave_undecided(result, "a sweep decides");
     }
-    return answers;
+    return results;
 }
 
 enum verdict run_verdict_with_objectives(const struct run *run)
 {
-    struct objective_answers answers = run_objectives(run);
-    return objectives_verdict(&answers, run->verdict);
+    struct objective_answers results = run_objectives(run);
+    return objectives_verdict(&results, run->verdict);
 }
 
 double objectives_election_rate_limit(const struct scenario *scenario)
@@ -308,47 +310,49 @@ double objectives_election_rate_limit(const struct scenario *scenario)
 }
 
 /* Judges the objective on unnecessary elections per month, given an estimate and its bounds. */
-void objectives_judge_election_rate(struct objective_answers *answers, struct value rate,
+void objectives_judge_election_rate(struct objective_answers *results, struct value rate,
                                     struct confidence bounds, const char *value_text)
 {
-    for (uint32_t i = 0; i < answers->count; i++) {
-        struct objective_answer *answer = &answers->items[i];
-        if (!objective_is_needless(answer->objective))
+    for (uint32_t i = 0; i < results->count; i++) {
+        struct objective_answer *result = &results->items[i];
+        if (!objective_is_needless(result->objective))
             continue;
-        bool beyond = !bound_holds(answer->limit, rate.known ? rate : value_of(bounds.low));
-        *answer = (struct objective_answer){.objective = answer->objective,
-                                            .limit = answer->limit,
+        bool beyond = !bound_holds(result->limit, rate.known ? rate : value_of(bounds.low));
+        *result = (struct objective_answer){.objective = result->objective,
+                                            .limit = result->limit,
                                             .state = beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET,
                                             .value = rate,
                                             .beyond = beyond};
-        snprintf(answer->value_text, sizeof answer->value_text, "%s", value_text);
-        if (!beyond && !bound_holds(answer->limit, value_of(bounds.high)))
-            leave_undecided(answer, "the rate may be above the limit");
+        snprintf(result->value_text, sizeof result->value_text, "%s", value_text);
+        if (!beyond && !bound_holds(result->limit, value_of(bounds.high)))
+            leave_undecided(result, "the rate may be above the limit");
     }
 }
 
-const struct objective_answer *objectives_find(const struct objective_answers *answers,
+const struct objective_answer *objectives_find(const struct objective_answers *results,
                                                enum objective_state state)
 {
-    for (uint32_t i = 0; i < answers->count; i++)
-        if (answers->items[i].state == state && !answers->items[i].needs_sweep)
-            return &answers->items[i];
+    for (uint32_t i = 0; i < results->count; i++)
+        if (results->items[i].state == state && !results->items[i].needs_sweep)
+            return &results->items[i];
     return NULL;
 }
 
-const struct objective_answer *objectives_find_beyond_limit(const struct objective_answers *answers)
+/* Returns the first result whose measured value violates its objective's limit, or NULL. The
+ * objective may still be undecided, because one bad run need not prove a miss. */
+const struct objective_answer *objectives_find_beyond_limit(const struct objective_answers *results)
 {
-    for (uint32_t i = 0; i < answers->count; i++)
-        if (answers->items[i].beyond)
-            return &answers->items[i];
+    for (uint32_t i = 0; i < results->count; i++)
+        if (results->items[i].beyond)
+            return &results->items[i];
     return NULL;
 }
 
 /* Returns the more serious of `verdict` and the objectives' own verdict. */
-enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict)
+enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict)
 {
-    enum verdict own = objectives_find(answers, OBJECTIVE_MISSED)      ? VERDICT_EXPECTATION
-                       : objectives_find(answers, OBJECTIVE_UNDECIDED) ? VERDICT_UNDECIDED
+    enum verdict own = objectives_find(results, OBJECTIVE_MISSED)      ? VERDICT_EXPECTATION
+                       : objectives_find(results, OBJECTIVE_UNDECIDED) ? VERDICT_UNDECIDED
                                                                        : VERDICT_PASS;
     return own < verdict ? own : verdict;
 }

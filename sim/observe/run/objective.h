@@ -13,10 +13,14 @@ struct objective_answer {
     const struct expectation *objective;
     const struct bound *limit;
     enum objective_state state;
-    struct value value; /* unknown if nothing happened, it never ended, or it was not measured */
-    bool beyond;        /* the value is outside the limit, whether or not that proves a miss */
-    bool needs_sweep;   /* only a sweep of whole runs can decide; this changes no verdict */
-    bool untested;      /* undecided, because a random fault fired in no run */
+    /* The measured value. Unknown if there was no failover to measure, if the failover or outage
+     * never ended, or if the metric was not measured. */
+    struct value value;
+    bool beyond; /* the value is outside the limit, whether or not that proves a miss */
+    /* The objective cannot be decided from these runs, but needs a sweep: many runs, each simulated
+     * to its end. Such a result does not affect the verdict. */
+    bool needs_sweep;
+    bool untested; /* undecided, because a random fault fired in no run */
     bool has_seed;
     uint64_t seed;        /* the seed of the run with the worst value */
     uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */
@@ -38,7 +42,9 @@ struct objective_tally {
     const struct scenario *scenario;
     uint64_t runs;
     struct objective_pool *pools; /* one per objective; NULL until the first sample */
-    uint64_t *unfired; /* per scenario action: runs in which it never began; may be NULL */
+    /* For each random fault, the number of runs in which it never began. Indexed like the
+     * scenario's actions. May be NULL. */
+    uint64_t *unfired;
 };
 
 /* The lowest and highest value that a statistic can have. The two differ if some of the measured
@@ -48,14 +54,14 @@ struct statistic_range {
     bool can_grow;
 };
 /* Returns the range of a statistic, given a lower bound (`least`) and an upper bound (`most`) for
- * each sample. Sorts both arrays. A time that was still growing is INFINITY in `most`, and a time
- * that never ended is INFINITY in both. `limit` is an objective's limit, or NULL for a check in
- * sweep.expect. */
+ * each sample. Sorts both arrays. A duration that was still growing when its run ended is INFINITY
+ * in `most`. A failover or outage that never ended is INFINITY in both. `limit` is an objective's
+ * limit, or NULL for a check in sweep.expect. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit);
 
-/* Adds a judged run. For a run from a worker process or a results file, see
- * packed_objectives_add. */
+/* Adds a run's samples to the tally. Call it after run_judge, which collects them. For a run from a
+ * worker process or a results file, see packed_objectives_add. */
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -77,17 +83,20 @@ enum verdict run_verdict_with_objectives(const struct run *run);
 double objectives_election_rate_limit(const struct scenario *scenario);
 /* Judges the objective needless_per_month, given the estimated number of unnecessary elections per
  * month and its 95 % confidence bounds. `rate` is unknown if only the bounds could be estimated. */
-void objectives_judge_election_rate(struct objective_answers *answers, struct value rate,
+void objectives_judge_election_rate(struct objective_answers *results, struct value rate,
                                     struct confidence bounds, const char *value_text);
 
-/* Returns the first answer in this state, ignoring those that need a sweep, or NULL. */
-const struct objective_answer *objectives_find(const struct objective_answers *answers,
+/* Returns the first objective's result that has this state, or NULL. Results with `needs_sweep`
+ * set, which these runs cannot decide, are skipped. */
+const struct objective_answer *objectives_find(const struct objective_answers *results,
                                                enum objective_state state);
-/* Returns the first answer whose value is outside its limit, or NULL. */
+/* Returns the first objective's result whose measured value violates the objective's limit, or
+ * NULL. The objective may still be undecided, because one bad run need not prove a miss. */
 const struct objective_answer *
-objectives_find_beyond_limit(const struct objective_answers *answers);
-/* Returns `verdict`, or the answers' verdict (EXPECTATION or UNDECIDED) if it is more serious. */
-enum verdict objectives_verdict(const struct objective_answers *answers, enum verdict verdict);
+objectives_find_beyond_limit(const struct objective_answers *results);
+/* Returns the more serious of `verdict` and the objectives' own verdict. A missed objective gives
+ * VERDICT_EXPECTATION, like a missed expectation. An undecided one gives VERDICT_UNDECIDED. */
+enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict);
 
 /* Returns the fewest runs that can meet the objective, which is 1 unless it is a percentile. */
 uint64_t objective_runs_needed(const struct expectation *objective);

@@ -43,11 +43,13 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     return NULL;
 }
 
-/* Returns true if the user demanded a result: --strict or the objective is on the command line. */
+/* Returns true if the user insists that the objective be decided, by giving --strict or the
+ * objective itself on the command line. Being unable to measure it then makes the verdict
+ * undecided. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective)
 {
-    /* Count "strict" only if it came from the command line, because every starter scenario sets it
-     * in its file. */
+    /* Count "strict" only if it came from the command line, because every scenario that `raftsim
+     * new` generates sets it in its file. */
     const struct expectation *strict = expectation_find(scenario, STRICT_KEY);
     return (strict && starts_with(strict->place.path, "--")) ||
            starts_with(objective->place.path, "--");
@@ -63,8 +65,8 @@ static void add_sample(struct run *run, uint32_t position, enum expectation_samp
         (struct expectation_sample){position, kind, value};
 }
 
-/* Returns true if the run ended normally, and `until` did not end it before the objective's
- * window. */
+/* Returns true if the run ended normally. If the scenario's `until` condition ended it, the
+ * objective's time window, if any, must have begun by then. */
 static bool is_run_complete_for(const struct run *run, const struct expectation *objective)
 {
     if (run->end == RUN_UNTIL)
@@ -73,10 +75,12 @@ static bool is_run_complete_for(const struct run *run, const struct expectation 
     return run->end == RUN_DURATION || run->end == RUN_NOTHING_LEFT;
 }
 
-/* Returns true if `until` ended the run while the measured time was still growing, even if that
- * time is not yet long enough to be a harm. */
-static bool is_time_still_growing(const struct run *run, const struct expectation *objective,
-                                  const struct metric_ref *ref)
+/* Returns true if the scenario's `until` condition ended the run during an outage or wait that the
+ * objective's metric measures. The metric's value is then only a lower bound. The outage or wait
+ * need not be long enough to be a harm. */
+static bool was_metric_still_growing_at_end(const struct run *run,
+                                            const struct expectation *objective,
+                                            const struct metric_ref *ref)
 {
     if (run->end != RUN_UNTIL || objective->window || metric_is_completed(ref))
         return false;
@@ -96,13 +100,15 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
 {
     if (ref->metric->kind != METRIC_EPISODE && partitions_stay_down(run))
         return true;
-    const struct episode *episodes;
-    return measures_completed_episodes(run->measures, &episodes) &&
-           episodes[0].outcome == OUTCOME_OPEN;
+    const struct episode *elections;
+    return measures_completed_episodes(run->measures, &elections) &&
+           elections[0].outcome == OUTCOME_OPEN;
 }
 
-/* Returns true if an objective on this metric counts a stuck partition leader as a failover. The
- * metric must measure a partition's whole failover time, and must not be limited to one cause. */
+/* Returns true if an objective on this metric also treats the time behind a stuck partition leader
+ * as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for example
+ * because its disk hangs. The metric must measure a partition's whole failover time, and must not
+ * be limited to one cause. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)
@@ -111,9 +117,10 @@ bool objective_counts_stuck_leaders(const struct metric_ref *ref)
     return metric_list_contains("failover_ms", ref->metric->name);
 }
 
-/* Adds a failover sample for each stuck partition leader. The sample lasts until the partition has
- * a working leader again, as for a stuck Raft leader. If the run was extended, the end times come
- * from the extended rerun. */
+/* Adds a failover time for each partition leader that was stuck: unable to acknowledge writes, but
+ * not replaced. The time lasts until the partition has a working leader again, as for a stuck Raft
+ * leader. If the simulation was continued past the run's end, the end times come from that
+ * continuation. */
 static void add_stuck_leader_samples(struct run *run, uint32_t position)
 {
     const struct expectation *objective = &run->scenario->objectives.items[position];
@@ -169,7 +176,7 @@ static void collect_objective_samples(struct run *run, uint32_t position,
     bool at_least;
     struct samples samples = run_samples(run, objective, ref, &at_least);
     at_least = at_least || run_was_cut_short(run, objective, ref) ||
-               is_time_still_growing(run, objective, ref);
+               was_metric_still_growing_at_end(run, objective, ref);
     size_t first = run->objective_sample_count;
     for (uint32_t i = 0; i < samples.count; i++)
         add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
@@ -185,14 +192,14 @@ static void collect_objective_samples(struct run *run, uint32_t position,
         add_sample(run, position, SAMPLE_CUT_OFF, 0);
 }
 
-/* Adds a sample for each random fault that never fired. This is done even without objectives,
- * because objectives can be applied to a results file later. */
-static void sample_unfired_random_faults(struct run *run)
+/* Adds a SAMPLE_NOT_FIRED marker for each random fault that never fired. This is done even without
+ * objectives, because objectives can be applied to a results file later. */
+static void record_unfired_random_faults(struct run *run)
 {
     const struct item_outcomes *outcomes = measures_state(run->measures, &family_items);
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
-        const struct item *item = &run->scenario->items[i];
-        if (item->chaos && !item->optional && !action_does(item->action, EFFECT(HEALS)) &&
+        const struct item *entry = &run->scenario->items[i];
+        if (entry->chaos && !entry->optional && !action_does(entry->action, EFFECT(HEALS)) &&
             !outcomes->items[i].began)
             add_sample(run, 0, SAMPLE_NOT_FIRED, i);
     }
@@ -203,7 +210,7 @@ void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;
     run->objective_sample_count = 0;
-    sample_unfired_random_faults(run);
+    record_unfired_random_faults(run);
     for (uint32_t i = 0; i < objectives->count; i++) {
         struct metric_ref ref;
         const char *statistic;

@@ -10,11 +10,13 @@ void run_sample_objectives(struct run *run);
 const char *why_objective_is_unmeasurable(const struct scenario *scenario,
                                           const struct expectation *objective,
                                           const struct metric_ref *ref);
-/* Returns true if the objective must be decided: --strict was given, or the objective itself came
- * from a command-line flag. A run that stops at its failover, too early to measure the objective,
- * then counts as cut off. */
+/* Returns true if the user insists that the objective be decided: --strict was given, or the
+ * objective itself came from a command-line flag. If the runs end too early to measure such an
+ * objective, the verdict is undecided; any other objective would just be left to a sweep. */
 bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
-/* Returns true if an objective on this metric counts a stuck partition leader as a failover. */
+/* Returns true if an objective on this metric also treats the time behind a stuck partition leader
+ * as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for example
+ * because its disk hangs. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref);
 
 #endif

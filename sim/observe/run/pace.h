@@ -24,10 +24,10 @@ struct pace {
     uint64_t since_events, since_ns; /* start of the current batch of PACE_EVENTS events */
 };
 
-/* A run's current event counts and time. */
+/* A snapshot of a run's progress. */
 struct pace_point {
-    uint64_t events, waiting;
-    uint64_t now_ns, end_ns;
+    uint64_t events, waiting; /* the number of events processed so far, and still queued */
+    uint64_t now_ns, end_ns;  /* the simulated time, and the time at which the run will end */
 };
 
 /* Returns false if the run must be stopped, and sets pace->kind to the reason. */

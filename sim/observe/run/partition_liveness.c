@@ -34,6 +34,8 @@ static void track_eligible_replicas(void *state, const struct cluster_state *clu
         ((struct partition_liveness *)state)->eligible[record->index] = is->isr | is->elr;
 }
 
+/* Prepares the check for a new run: sets the time of the first check, and starts tracking which
+ * replicas may lead each partition. */
 void partition_liveness_open(struct partition_liveness *state, const struct cluster_state *cluster)
 {
     const struct scenario *scenario = cluster->scenario;
@@ -168,14 +170,14 @@ static bool is_any_partition_stuck(struct partition_liveness *state,
                                    const struct measures *measures, uint64_t before_ns)
 {
     const struct partition_gap *gaps;
-    const struct partition_episode *episodes;
+    const struct partition_episode *elections;
     for (size_t i = 0, count = measures_partition_gaps(measures, &gaps); i < count; i++)
         if (gaps[i].to_ns == NS_MAX && !gaps[i].waits && gaps[i].from_ns <= before_ns &&
             is_partition_stuck(state, cluster, gaps[i].partition))
             return true;
-    for (uint32_t i = 0, count = measures_partitions(measures, &episodes); i < count; i++)
-        if (episodes[i].cause == PARTITION_LOST_START && episodes[i].outcome == PARTITION_OPEN &&
-            is_partition_stuck(state, cluster, episodes[i].partition))
+    for (uint32_t i = 0, count = measures_partitions(measures, &elections); i < count; i++)
+        if (elections[i].cause == PARTITION_LOST_START && elections[i].outcome == PARTITION_OPEN &&
+            is_partition_stuck(state, cluster, elections[i].partition))
             return true;
     return false;
 }

@@ -4,40 +4,46 @@
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/steps.h"
 
-struct sequel_plan {
-    uint32_t bounded;  /* the ongoing harms on which an expectation sets a time limit */
-    uint64_t limit_ns; /* the time at which the extended rerun gives up */
+/* Says how long to continue a run past its end to see how an outage ends. */
+struct continuation_plan {
+    uint32_t bounded;  /* bit mask of the ongoing harms whose duration the scenario limits */
+    uint64_t limit_ns; /* the time at which to stop waiting for the harms to end */
 };
 
-/* Returns true if the extended rerun should keep waiting for this harmful condition to end. If an
- * expectation limits the condition's time, wait until it ends. If a leader is missing, wait until
- * liveness can be judged. Otherwise wait until the condition has lasted long enough to be a
- * harm. */
-static bool should_await_end_of_harm(const struct run *run, const struct sequel_plan *plan,
+/* Returns true if the simulation should continue past the run's end to see this condition end. The
+ * first case that applies decides:
+ * - If the scenario limits its duration, as with "leaderless_ms": "<= 10s", wait until it ends.
+ * - If a user's elector has left a partition without a leader, wait until liveness is violated.
+ * - If the scenario expects the harm, do not wait.
+ * - If the Raft leader is missing, wait until liveness is violated.
+ * - Otherwise wait until the condition has lasted long enough to be a harm. */
+static bool should_continue_for_harm(const struct run *run, const struct continuation_plan *plan,
                                      enum harm_id id)
 {
     const struct account *account = &run->account;
-    const struct harm_sign *sign = &account->signs[id];
-    uint64_t length_ns = sign->length_ns + account->lasted_on_ns[id];
+    const struct harm_sign *result = &account->signs[id];
+    uint64_t length_ns = result->length_ns + account->lasted_on_ns[id];
     if (harms_have(plan->bounded, id))
         return true;
     bool judged = run->liveness.absent || (account->ran_on_ns && run->sequel->liveness.absent);
     if (id == HARM_partitions_down && run->scenario->elector->build && !judged)
         return true;
     return !harms_have(account->expected, id) &&
-           (length_ns <= sign->limit_ns || (id == HARM_no_leader && !judged));
+           (length_ns <= result->limit_ns || (id == HARM_no_leader && !judged));
 }
 
-static bool should_await_end_of_any_harm(const struct run *run, const struct sequel_plan *plan,
-                                         uint32_t states)
+/* Returns true if the simulation should continue for any condition in the bit mask `states`. */
+static bool should_continue_for_any_harm(const struct run *run,
+                                         const struct continuation_plan *plan, uint32_t states)
 {
     for (; states; states &= states - 1)
-        if (should_await_end_of_harm(run, plan, harms_first_in_table(states)))
+        if (should_continue_for_harm(run, plan, harms_first_in_table(states)))
             return true;
     return false;
 }
 
-/* Returns the ongoing harmful conditions that have lasted longer than a request in flight. */
+/* Returns a bit mask of the ongoing conditions, such as no-leader, that are not too short to
+ * matter. A client that merely has a request in flight, for example, is left out. */
 static uint32_t unusually_long_conditions(const struct account *account)
 {
     uint32_t states = 0;
@@ -48,53 +54,54 @@ static uint32_t unusually_long_conditions(const struct account *account)
     return states;
 }
 
-/* Decides how long the extended rerun may last. It runs until all temporary faults have ended. It
- * then continues for the liveness deadline, or for the longest time limit on an ongoing harm if
- * that is longer. */
-static struct sequel_plan plan_extra_time(const struct run *run)
+/* Decides how long the simulation may continue past the run's end. It may run until all temporary
+ * faults have ended, and then for the time within which liveness requires a leader. If an ongoing
+ * harm has a longer time limit, that limit is used instead. */
+static struct continuation_plan plan_continuation(const struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
     const struct fault_query running = {.running = true};
-    struct sequel_plan plan = {0};
+    struct continuation_plan plan = {0};
     uint64_t from_ns = cluster->now_ns, wait_ns = liveness_longest_ns(run->scenario);
     for (uint32_t left = run->account.open; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        uint64_t bound_ns = account_largest_bound_ns(run, id);
+        uint64_t bound_ns = longest_allowed_harm_duration_ns(run, id);
         plan.bounded |= bound_ns ? 1U << id : 0;
         wait_ns = max_u64(wait_ns, max_u64(bound_ns, run->account.signs[id].limit_ns) + NS_PER_S);
     }
     if (harms_have(run->account.open, HARM_partitions_down) && run->scenario->elector->build)
         wait_ns = max_u64(wait_ns, 2 * partition_election_limit_ns(run->scenario));
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &running, deed));)
-        if (fault_end_ns(deed) < NS_MAX)
-            from_ns = max_u64(from_ns, fault_end_ns(deed));
-    plan.limit_ns = from_ns + min_u64(wait_ns, SEQUEL_MAX_NS);
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &running, fault));)
+        if (fault_end_ns(fault) < NS_MAX)
+            from_ns = max_u64(from_ns, fault_end_ns(fault));
+    plan.limit_ns = from_ns + min_u64(wait_ns, CONTINUATION_MAX_NS);
     return plan;
 }
 
-/* Returns true if this harmful condition still counts as the same outage when it ends and soon
- * returns. */
-static bool may_recur(const struct account *account, enum harm_id id)
+/* Returns true if a quick return of this condition counts as part of the same outage. An example is
+ * a new leader that is lost again at once. */
+static bool is_recurrence_the_same_outage(const struct account *account, enum harm_id id)
 {
     return harms_have(account->open_at_end, id) && account->signs[id].ordinary_ns == 0;
 }
 
-/* Raises limit_ns of the harm clients-unserved during the extra time. The harm covers several
- * client waits, each with its own deadline, and limit_ns reflects the earliest deadline. If the
- * wait with that deadline has ended in time, limit_ns moves to the next deadline. `later` is the
- * harm as detected now. */
+/* Allows the harm clients-unserved more time, while the simulation continues past the run's end.
+ * Several clients may be waiting, each with its own deadline, and the harm's limit_ns reflects the
+ * earliest. Once that client has been served in time, the next client's deadline applies instead.
+ * `later` is the harm as detected now. */
 static void extend_unserved_limit(struct account *account, const struct harm_sign *later)
 {
-    struct harm_sign *sign = &account->signs[HARM_clients_unserved];
+    struct harm_sign *result = &account->signs[HARM_clients_unserved];
     if (later->length_ns < account->ran_on_ns || later->length_ns > later->limit_ns ||
-        sign->length_ns + account->lasted_on_ns[HARM_clients_unserved] > sign->limit_ns)
+        result->length_ns + account->lasted_on_ns[HARM_clients_unserved] > result->limit_ns)
         return;
     uint64_t left_ns = later->limit_ns - later->length_ns;
-    sign->limit_ns = max_u64(sign->limit_ns, sign->length_ns + account->ran_on_ns + left_ns);
+    result->limit_ns = max_u64(result->limit_ns, result->length_ns + account->ran_on_ns + left_ns);
 }
 
-/* Updates which of the harmful conditions at the run's end are still going on. If a new leader is
- * lost again at once, the same outage continues. A client's next wait, however, is a new wait. */
+/* Called while the simulation continues past the run's end. Checks which of the conditions found at
+ * that end, such as a missing leader, are still going on. If a new leader is lost again at once,
+ * the same outage continues. A client's next wait, however, is a new wait. */
 static void update_ongoing_conditions(struct run *run, const struct harm_view *view)
 {
     struct account *account = &run->account;
@@ -102,97 +109,107 @@ static void update_ongoing_conditions(struct run *run, const struct harm_view *v
     account->open = 0;
     for (uint32_t left = account->open_at_end; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        struct harm_sign sign = harm_detect(id, view);
-        bool is_back = may_recur(account, id) && sign.ordinary_ns == 0;
-        if (!sign.count || (sign.length_ns < after_ns && !is_back))
+        struct harm_sign result = harm_detect(id, view);
+        bool is_back = is_recurrence_the_same_outage(account, id) && result.ordinary_ns == 0;
+        if (!result.count || (result.length_ns < after_ns && !is_back))
             continue;
         if (id == HARM_clients_unserved)
-            extend_unserved_limit(account, &sign);
+            extend_unserved_limit(account, &result);
         account->open |= 1U << id;
         account->lasted_on_ns[id] = after_ns;
     }
 }
 
-/* Returns the harmful conditions that are still going on, or that ended within the last election
- * timeout and may recur. */
+/* Returns a bit mask of the conditions, such as no-leader, that are still going on. It includes
+ * those that ended within the last election timeout, if their return would count as the same
+ * outage. */
 static uint32_t ongoing_or_recent_conditions(const struct account *account, uint64_t timeout_ns)
 {
     uint32_t states = account->open;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        if (may_recur(account, id) && account->lasted_on_ns[id] + timeout_ns > account->ran_on_ns)
+        if (is_recurrence_the_same_outage(account, id) &&
+            account->lasted_on_ns[id] + timeout_ns > account->ran_on_ns)
             states |= 1U << id;
     return states;
 }
 
-/* Returns the extended rerun's current time limit. The planned limit is raised if judging liveness
- * takes longer than estimated, as on lossy links or when few nodes can win an election. */
-static uint64_t current_rerun_limit_ns(const struct run *run, const struct sequel_plan *plan)
+/* Returns the time at which to stop simulating past the run's end. That is the planned limit,
+ * raised in two cases. Without a leader, liveness may allow more time than was estimated, as on
+ * lossy links or when few nodes can win an election. And waiting clients get their full time
+ * limit. */
+static uint64_t continuation_limit_ns(const struct run *run, const struct continuation_plan *plan)
 {
-    const struct run *sequel = run->sequel;
+    const struct run *continued = run->sequel;
     uint64_t limit_ns = plan->limit_ns, judged_ns = 0;
-    if (harms_have(run->account.open, HARM_no_leader) && sequel->cluster->now_ns >= limit_ns &&
-        !sequel->liveness.absent && !liveness_needs(&sequel->liveness, sequel->cluster, &judged_ns))
+    if (harms_have(run->account.open, HARM_no_leader) && continued->cluster->now_ns >= limit_ns &&
+        !continued->liveness.absent &&
+        !liveness_needs(&continued->liveness, continued->cluster, &judged_ns))
         limit_ns = max_u64(limit_ns, judged_ns + NS_PER_S);
     if (harms_have(run->account.open, HARM_clients_unserved))
         limit_ns = max_u64(
             limit_ns, run->simulated_ns +
                           min_u64(run->account.signs[HARM_clients_unserved].limit_ns + NS_PER_S,
-                                  SEQUEL_MAX_NS));
+                                  CONTINUATION_MAX_NS));
     return limit_ns;
 }
 
-/* Steps the extended rerun until the ongoing harms are decided or its time limit is reached. */
-static void run_extra_time(struct run *run, const struct sequel_plan *plan)
+/* Simulates past the run's end, in small steps. Stops when no ongoing condition, such as a missing
+ * leader, is worth waiting for any longer, or when the time limit is reached. */
+static void simulate_past_run_end(struct run *run, const struct continuation_plan *plan)
 {
-    struct run *sequel = run->sequel;
+    struct run *continued = run->sequel;
     struct account *account = &run->account;
-    const struct harm_view view = harm_view_of(sequel->cluster, sequel->measures);
+    const struct harm_view view = harm_view_of(continued->cluster, continued->measures);
     uint64_t at_ns = run->simulated_ns;
     bool goes_on = true;
     while (goes_on) {
         at_ns += max_u64(view.timeout_ns / 20 + 1, (at_ns - run->simulated_ns) / 50);
-        goes_on = run_until(sequel, at_ns);
-        if (sequel->cluster->now_ns <= run->simulated_ns)
+        goes_on = run_until(continued, at_ns);
+        if (continued->cluster->now_ns <= run->simulated_ns)
             return; /* The rerun stopped before it reached the end of the original run. */
         update_ongoing_conditions(run, &view);
         goes_on = goes_on &&
-                  should_await_end_of_any_harm(
+                  should_continue_for_any_harm(
                       run, plan, ongoing_or_recent_conditions(account, view.timeout_ns)) &&
-                  at_ns < current_rerun_limit_ns(run, plan);
+                  at_ns < continuation_limit_ns(run, plan);
     }
 }
 
-/* Adds or removes a harm according to the extended rerun. Some harms appear only after the run's
- * end, such as the loss of records that the next leader lacks. */
-static void update_harm_after_extra_time(struct run *run, enum harm_id id)
+/* Checks for harm `id` again after simulating past the run's end, and adds or removes it. Some
+ * harms appear only after the run's end, such as the loss of records that the next leader lacks. */
+static void recheck_harm_after_run_end(struct run *run, enum harm_id id)
 {
     struct account *account = &run->account;
     const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
-    struct harm_sign sign = harm_detect(id, &view);
-    if (!sign.count) {
-        account->harms &= ~(1U << id); /* the nodes that held lost data came back */
+    struct harm_sign result = harm_detect(id, &view);
+    if (!result.count) {
+        /* for example, the nodes with the only copy of data came back */
+        account->harms &= ~(1U << id);
     } else if (!harms_have(account->harms, id)) {
         account->harms |= 1U << id;
         account->from_sequel |= 1U << id;
-        account->signs[id] = sign;
+        account->signs[id] = result;
     }
 }
 
-/* Returns the options for rerunning the seed past the run's end. */
+/* Returns the options for running the seed again, past the original run's end. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
 {
     struct run_options options = run->sequel_options;
-    uint64_t events = run->cluster->popped + SEQUEL_EVENTS_MAX;
-    options.run_on_ns = SEQUEL_MAX_NS;
-    options.rehearse_ns = limit_ns;
+    uint64_t events = run->cluster->popped + CONTINUATION_EVENTS_MAX;
+    options.run_on_ns = CONTINUATION_MAX_NS;
+    options.rehearsal_end_ns = limit_ns;
     options.event_limit = options.event_limit ? min_u64(options.event_limit, events) : events;
     return options;
 }
 
+/* Runs the seed again, past the run's end, to see how an ongoing outage ends. Returns false if
+ * nothing was simulated past that end. */
 bool rerun_with_extra_time(struct run *run)
 {
     struct account *account = &run->account;
-    /* Also extend a run that `until` stopped if it has objectives: they need each wait's full
+    /* Normally only a run that reached its duration is continued. A run that the scenario's `until`
+     * condition stopped is continued too if there are objectives, which need each wait's full
      * length. */
     bool for_objective =
         run->end == RUN_UNTIL && run->scenario->objectives.count && !run->scenario->until_failover;
@@ -201,19 +218,19 @@ bool rerun_with_extra_time(struct run *run)
         return false;
     if (!unusually_long_conditions(account))
         return false;
-    const struct sequel_plan plan = plan_extra_time(run);
-    if (!should_await_end_of_any_harm(run, &plan, unusually_long_conditions(account)) ||
+    const struct continuation_plan plan = plan_continuation(run);
+    if (!should_continue_for_any_harm(run, &plan, unusually_long_conditions(account)) ||
         (for_objective && !plan.bounded))
         return false;
     const struct run_options options = sequel_options(run, plan.limit_ns);
     if (!run->sequel)
         run->sequel = run_new();
     run_prepare(run->sequel, run->scenario, run->seed, &options);
-    run_extra_time(run, &plan);
+    simulate_past_run_end(run, &plan);
     run_finish(run->sequel);
     if (!account->ran_on_ns)
         return false;
-    update_harm_after_extra_time(run, HARM_data_lost);
-    update_harm_after_extra_time(run, HARM_not_survived);
+    recheck_harm_after_run_end(run, HARM_data_lost);
+    recheck_harm_after_run_end(run, HARM_not_survived);
     return true;
 }

@@ -1,22 +1,22 @@
-/* Gives extra time to a run that ends during an outage, to see how the outage ends. The same seed
- * is run again with a later end; the code calls this extended rerun the sequel. The original run
- * keeps its hash, metrics and observers. See "Extra time" in reports/methods.md. */
+/* Continues a run past its duration to see how an outage ends. To do so, the same seed is run again
+ * with a later end. This second run is called the continuation, and is stored in run->sequel. The
+ * original run keeps its hash, metrics and observers. See "Extra time" in reports/methods.md. */
 #ifndef SIM_OBSERVE_RUN_SEQUEL_H
 #define SIM_OBSERVE_RUN_SEQUEL_H
 
 #include "sim/observe/run/state.h"
 
-/* The most time and events that the extended rerun may add after the end of the original run. */
-#define SEQUEL_MAX_NS (3600 * NS_PER_S)
-enum { SEQUEL_EVENTS_MAX = 5000000 };
+/* The most time and events that a continuation may add after the end of the original run. */
+#define CONTINUATION_MAX_NS (3600 * NS_PER_S)
+enum { CONTINUATION_EVENTS_MAX = 5000000 };
 
-/* Returns the options for rerunning the seed past the run's end. `limit_ns` is the time at which
- * the rerun is expected to end. With a user's library, a trial run precedes the rerun and stops at
- * `limit_ns`. The rerun itself does not stop there. */
+/* Returns the options for running the seed again, past the original run's end. `limit_ns` is the
+ * caller's estimate of when it will stop that second run. The estimate matters only with a user's
+ * library, which is first tried up to `limit_ns` in a forked process in case it crashes. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns);
-/* Reruns the seed with extra time if that can change the result. Stores in run->account how long
- * each ongoing harmful condition lasted, and which never ended. Call it after account_detect_harms.
- * Returns false if no extra time was simulated. */
+/* Reruns the seed past the run's end if that can change the result. Stores in run->account how long
+ * each ongoing condition, such as a missing leader, lasted, and which never ended. Call it after
+ * account_detect_harms. Returns false if nothing was simulated past the run's end. */
 bool rerun_with_extra_time(struct run *run);
 
 #endif

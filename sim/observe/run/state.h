@@ -32,9 +32,12 @@ struct expectation_result {
     const struct bound *bound; /* NULL for an expectation on safety or liveness */
     struct value got;
     bool held;
-    bool unchecked; /* neither met nor missed: the driver cannot observe it, or it is in doubt */
-    bool in_doubt;  /* unchecked because even extra time did not decide it */
-    bool unended;   /* a failover or election that the metric measures has not ended */
+    /* Neither met nor missed: real servers do not reveal the value, or `in_doubt` is set. */
+    bool unchecked;
+    /* The run could not decide the expectation, even where it was continued past its duration. For
+     * example, an outage had not ended, but was still within the bound. */
+    bool in_doubt;
+    bool unended;          /* a failover or election that the metric measures has not ended */
     bool nothing_happened; /* an upper bound failed only because there was no failover */
     bool at_least;         /* `got` is a lower bound, because the measured time has not ended */
     /* If nonzero, the result is in doubt: its percentile needs this many runs. */
@@ -45,16 +48,21 @@ struct expectation_result {
 /* An expectation's metric, looked up by name once per scenario. */
 struct asked {
     struct metric_ref ref;
-    bool whole; /* the statistic is part of the metric's name */
+    /* The expectation's whole key is the metric's name, with no statistic such as "p99" to apply.
+     * In "term.last", for example, "last" is part of the name. */
+    bool whole;
 };
 
-/* The kinds of sample that a run reports for an objective or a sweep expectation. Objectives are
- * judged from these samples alone. sweep.expect is judged from the metric values in the results
- * file, and the samples only correct those values. */
+/* The kinds of sample that a run reports for an objective, or for a check in sweep.expect. An
+ * objective is judged from these samples alone. A check in sweep.expect uses the metric values in
+ * the results file, and needs samples only where those values do not suffice. An example is an
+ * outage whose full length became known after the end of the run. */
 enum expectation_sample_kind {
     SAMPLE_MEASURED,
-    SAMPLE_AT_LEAST,   /* a lower bound, because the measured time has not ended */
-    SAMPLE_REPLACED,   /* use the run's other samples instead of its stored metric values */
+    SAMPLE_AT_LEAST, /* a lower bound, because the measured time has not ended */
+    /* For sweep.expect: ignore this value from the results file. The run reports what to use
+     * instead as SAMPLE_MEASURED or SAMPLE_AT_LEAST. */
+    SAMPLE_REPLACED,
     SAMPLE_CUT_OFF,    /* no value: the run was stopped early */
     SAMPLE_UNMEASURED, /* no value: the run cannot measure the metric */
     SAMPLE_NOT_STORED, /* no value: the objective was added after the run was stored */
@@ -65,9 +73,11 @@ enum expectation_sample_kind {
 };
 
 struct expectation_sample {
-    uint32_t expectation; /* its index; in a packed run, the objectives follow sweep.expect */
-    uint32_t kind;        /* enum expectation_sample_kind */
-    double value;         /* NaN for a failover or outage that has not ended */
+    /* The index of the objective or sweep.expect check that the sample belongs to. When a run is
+     * serialized, both lists are numbered together: first sweep.expect, then the objectives. */
+    uint32_t expectation;
+    uint32_t kind; /* enum expectation_sample_kind */
+    double value;  /* NaN for a failover or outage that has not ended */
 };
 
 struct liveness_message {
@@ -79,11 +89,17 @@ struct run_options {
     /* Simulated time limit if the scenario has no duration; 0 for one hour. */
     uint64_t time_limit_ns;
     const struct raft_backend *backend; /* NULL for the scenario's own backend */
-    const struct scenario *yardstick;   /* see struct cluster_state; must outlive the run */
-    const struct driver *driver;        /* NULL for the simulation; used only by run_execute */
-    bool stops_at_duration; /* never add extra time; for callers that need only metrics */
-    uint64_t run_on_ns;     /* extended rerun: how long it may continue past the duration */
-    uint64_t rehearse_ns;   /* when the trial run of a user's library stops; 0: at the end */
+    /* A scenario to compare with, or NULL. If its election timeouts are shorter, they decide what
+     * counts as an outage in this run too. It must outlive the run. */
+    const struct scenario *yardstick;
+    /* Runs the cluster on real processes; NULL to simulate it. Used only by run_execute. */
+    const struct driver *driver;
+    /* never simulate past the duration; for callers that need only metrics */
+    bool stops_at_duration;
+    uint64_t run_on_ns; /* how long the run may continue past its duration; normally 0 */
+    /* A user's library is first tried in a forked process, in case it crashes. That trial stops at
+     * this time, or at the end of the run if this is 0. */
+    uint64_t rehearsal_end_ns;
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
@@ -92,22 +108,26 @@ struct run_options {
 
 /* The harms of a run; see account.h. Each set is a bit mask of enum harm_id. */
 struct account {
-    uint32_t harms;      /* 0 if the run had no harm */
-    uint32_t expected;   /* the harms that the scenario lists, or that an expectation allows */
-    uint32_t outweighed; /* the harms that rank below long-outage in this run */
-    struct harm_sign signs[HARM_COUNT]; /* as found at the run's end */
-    /* The HARM_STATE conditions present at the end of the run, whether or not they count as
-     * harms. */
+    uint32_t harms;    /* 0 if the run had no harm */
+    uint32_t expected; /* the harms that the scenario lists, or that an expectation allows */
+    /* The harms that normally rank above long-outage, but not in this run, because its outage cost
+     * more time. See harms_ranked_below_long_outage. */
+    uint32_t outweighed;
+    /* the result of checking for each harm at the run's end */
+    struct harm_sign signs[HARM_COUNT];
+    /* The HARM_STATE conditions, such as no-leader, that were present at the end of the run,
+     * whether or not they count as harms. The simulation may then be continued past the run's end
+     * to see how they end. The remaining fields hold the result of that continuation. */
     uint32_t open_at_end;
-    uint32_t open; /* those conditions that still persisted after the extra time */
+    uint32_t open; /* the conditions in open_at_end that were never seen to end */
     uint64_t lasted_on_ns[HARM_COUNT]; /* how long each condition outlasted the run */
-    uint64_t ran_on_ns;                /* the extra time that was simulated, or 0 */
-    uint32_t from_sequel;              /* harms that appeared only in the extra time */
+    uint64_t ran_on_ns;                /* the time simulated past the run's end, or 0 */
+    uint32_t from_sequel;              /* harms that appeared only after the run's end */
 };
 
 /* Everything that a run needs: the world, observers and measures. It is reused from run to run. */
 struct run {
-    struct world *world;                 /* simulates the runs that have no other driver */
+    struct world *world; /* the simulated cluster; unused in a run on real processes */
     const struct cluster_state *cluster; /* the cluster of the latest run */
     struct observers observers;
     struct measures *measures;
@@ -130,13 +150,16 @@ struct run {
     bool only_unjudged;
     const struct expectation_result *doubt; /* the first undecided expectation, or NULL */
     struct account account;
-    bool may_run_on;
-    struct run_options sequel_options;
-    /* The extended rerun, or NULL until one is needed. It is reused, so it holds this run's data
-     * only if account.ran_on_ns is nonzero. */
+    bool may_run_on;                   /* the run may be continued past its duration */
+    struct run_options sequel_options; /* the options with which to run the seed again */
+    /* A second run of the same seed that continues past this run's end, to see how an outage ends.
+     * NULL until one is needed. It is reused, so it holds this run's data only if account.ran_on_ns
+     * is nonzero. */
     struct run *sequel;
-    struct run *replay; /* NULL until run_complete needs one */
-    bool completed;     /* run_complete has been called */
+    /* A second run of the same seed, in which run_complete finishes the failovers that were in
+     * progress at this run's end. NULL until one is needed. */
+    struct run *replay;
+    bool completed; /* run_complete has been called */
     uint64_t trace_hash;
     uint64_t events, simulated_ns;
     uint64_t edge_ns; /* the next time at which a window begins or ends */

@@ -120,13 +120,15 @@ struct rehearsal {
     struct run_options options;
 };
 
-/* Runs the scenario once as a trial of a user's library (see sim/backends/guard.h). */
-static void execute_trial_run(void *context)
+/* Runs the scenario in a forked process before the real run, to find out whether the user's library
+ * would kill or damage the process (see sim/backends/guard.h). */
+static void rehearse_run(void *context)
 {
     const struct rehearsal *rehearsal = context;
     set_up_world_and_observers(rehearsal->run, rehearsal->scenario, rehearsal->seed,
                                &rehearsal->options);
-    uint64_t until_ns = rehearsal->options.rehearse_ns ? rehearsal->options.rehearse_ns : NS_MAX;
+    uint64_t until_ns =
+        rehearsal->options.rehearsal_end_ns ? rehearsal->options.rehearsal_end_ns : NS_MAX;
     while (run_step(rehearsal->run) && rehearsal->run->cluster->now_ns <= until_ns)
         ;
     run_free(rehearsal->run);
@@ -140,7 +142,7 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
         if (options)
             rehearsal.options = *options;
         rehearsal.options.subscribe = NULL;
-        guard_rehearse(execute_trial_run, &rehearsal);
+        guard_rehearse(rehearse_run, &rehearsal);
     }
     set_up_world_and_observers(run, scenario, seed, options);
 }
@@ -188,7 +190,8 @@ static void stop_run_if_stuck(struct run *run)
         cluster->event_limit = cluster->popped;
 }
 
-/* Runs until the next observer deadline, or past event `last`. Returns false if the run is over. */
+/* Simulates until a timed check is due, such as that of liveness, and runs the check. Stops earlier
+ * once the run's total number of events exceeds `last`. Returns false if the run is over. */
 static bool run_to_next_deadline(struct run *run, uint64_t last)
 {
     run->end = world_run(run->world, last);
@@ -203,7 +206,8 @@ static bool run_to_next_deadline(struct run *run, uint64_t last)
     return true;
 }
 
-/* Simulates until more than `last` events have happened. Returns false if the run is over. */
+/* Simulates until the total number of events since the start of the run exceeds `last`. Returns
+ * false if the run is over. */
 bool run_events(struct run *run, uint64_t last)
 {
     do {

@@ -12,14 +12,16 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
                  const struct run_options *options);
 /* Runs one event. Returns false if the run is over. */
 bool run_step(struct run *run);
-/* Runs until more than `last` events have happened. Returns false if the run is over. */
+/* Runs until the total number of events since the start of the run exceeds `last`. Returns false if
+ * the run is over. */
 bool run_events(struct run *run, uint64_t last);
 /* Runs until the given time. Returns false if the run is over. */
 bool run_until(struct run *run, uint64_t at_ns);
 /* Prepares the run and runs it to its end. */
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
-/* Resumes a finished run that `until` stopped, with the extra time and event limit in `options`. */
+/* Lets a run go on after the scenario's `until` condition has stopped it, even after run_finish.
+ * `options` gives the event limit, and how long the run may continue past its duration. */
 void run_resume(struct run *run, const struct run_options *options);
 /* Finishes the measurements and stores the trace hash. */
 void run_finish(struct run *run);

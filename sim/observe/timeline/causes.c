@@ -10,9 +10,9 @@
 struct node_history {
     uint32_t leader;
     uint32_t heard;    /* the last heartbeat received, or the node's own start */
-    uint32_t silenced; /* the event that kept the next heartbeat from arriving */
+    uint32_t silenced; /* the leader's crash or pause, or the loss of its next heartbeat */
     uint32_t campaign; /* the node's last campaign since that heartbeat */
-    uint32_t vote;     /* the last vote that it was granted */
+    uint32_t vote;     /* the last vote that the node received as a candidate */
     uint64_t term;     /* the term of that vote */
     uint32_t down;     /* its last crash or pause */
     uint32_t written;  /* its last write */
@@ -23,11 +23,13 @@ struct pass {
     const struct cluster_state *cluster;
     struct node_history *nodes; /* [0 .. node_count] */
     struct map writes, refusals;
-    uint32_t *deeds; /* the RECORD_ACTION_BEGIN events of the active faults */
-    size_t deed_count, deed_room;
+    uint32_t *faults; /* the RECORD_ACTION_BEGIN events of the active faults */
+    size_t fault_count, fault_room;
 };
 
-static bool triggers_simulation_event(const struct record *record)
+/* Returns true for a trace event that is an input to the simulation, such as a delivered message or
+ * a finished write. The other trace events of the same simulation event are its effects. */
+static bool is_input_event(const struct record *record)
 {
     return record->kind == RECORD_DELIVERED || record->kind == RECORD_DURABLE ||
            record->kind == RECORD_ACTION_BEGIN || record->kind == RECORD_ACTION_END ||
@@ -40,14 +42,14 @@ static void track_active_faults(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->recording->recorded_events[at - 1].record;
     if (record->kind == RECORD_ACTION_BEGIN) {
-        pass->deeds =
-            make_room(pass->deeds, &pass->deed_room, pass->deed_count + 1, sizeof *pass->deeds);
-        pass->deeds[pass->deed_count++] = at;
+        pass->faults =
+            make_room(pass->faults, &pass->fault_room, pass->fault_count + 1, sizeof *pass->faults);
+        pass->faults[pass->fault_count++] = at;
         return;
     }
-    for (size_t i = 0; i < pass->deed_count; i++)
-        if (pass->recording->recorded_events[pass->deeds[i] - 1].record.value == record->value) {
-            pass->deeds[i] = pass->deeds[--pass->deed_count];
+    for (size_t i = 0; i < pass->fault_count; i++)
+        if (pass->recording->recorded_events[pass->faults[i] - 1].record.value == record->value) {
+            pass->faults[i] = pass->faults[--pass->fault_count];
             return;
         }
 }
@@ -55,12 +57,12 @@ static void track_active_faults(struct pass *pass, uint32_t at)
 static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t to, uint64_t at_ns)
 {
     const struct fault_query link = {.from = from, .to = to};
-    for (size_t i = pass->deed_count; i-- > 0;) {
-        uint64_t number = pass->recording->recorded_events[pass->deeds[i] - 1].record.value;
-        const struct deed *deed = &pass->cluster->deeds[number];
-        if (fault_targeted_link(deed, from, to) &&
-            at_ns <= fault_end_for_ns(pass->cluster, deed, &link))
-            return pass->deeds[i];
+    for (size_t i = pass->fault_count; i-- > 0;) {
+        uint64_t number = pass->recording->recorded_events[pass->faults[i] - 1].record.value;
+        const struct deed *fault = &pass->cluster->deeds[number];
+        if (fault_targeted_link(fault, from, to) &&
+            at_ns <= fault_end_for_ns(pass->cluster, fault, &link))
+            return pass->faults[i];
     }
     return 0;
 }
@@ -118,11 +120,12 @@ static void update_node_history(struct pass *pass, uint32_t at)
 
 /* ---- causes ---- */
 
-/* The trace events [first .. end) that one simulation event produced. */
+/* The trace events [first .. end) that one simulation event produced. A simulation event, such as a
+ * message arriving, yields a trace event for its trigger (if it has one) and for each effect. */
 struct event_range {
     uint32_t first, end;
-    uint32_t begun;     /* the trace event that triggered it, such as a delivery; 0: none */
-    uint32_t campaigns; /* the number of campaigns that began in it */
+    uint32_t trigger;   /* the trace event in the range that caused the others; 0: none */
+    uint32_t campaigns; /* the number of campaigns that began in the range */
 };
 
 /* Returns the range of trace events, starting at `first`, that one simulation event produced. */
@@ -133,8 +136,8 @@ static struct event_range event_range_from(const struct recording *recording, ui
         const struct recorded_event *recorded = &recording->recorded_events[range.end - 1];
         if (recorded->event != recording->recorded_events[first - 1].event)
             break;
-        if (!range.begun && triggers_simulation_event(&recorded->record))
-            range.begun = range.end;
+        if (!range.trigger && is_input_event(&recorded->record))
+            range.trigger = range.end;
         range.campaigns += recorded->record.kind == RECORD_CAMPAIGN;
     }
     return range;
@@ -158,7 +161,7 @@ static void link_to_send_or_write(struct pass *pass, uint32_t at)
     recorded->cause = begun ? (uint32_t)*begun : 0;
 }
 
-/* Links a granted vote to the candidate's previous vote in the same term. */
+/* Links a vote that a candidate receives to the previous vote that it received in the same term. */
 static void link_to_previous_vote(struct pass *pass, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];
@@ -194,8 +197,9 @@ static void set_campaign_cause(struct pass *pass, struct recorded_event *recorde
     recorded->besides = node->campaign ? node->silenced : 0;
 }
 
-/* Returns the cause of trace event `at` within its simulation event: the node's campaign if it
- * began one, or else the trigger of the simulation event, such as a delivery. */
+/* Returns the cause of trace event `at` among the trace events in `event`, which all stem from one
+ * step of the simulation. If the same node began a campaign in that step, the campaign is the
+ * cause. Otherwise the cause is what triggered the step, such as a delivery. */
 static uint32_t cause_within_event(const struct recording *recording,
                                    const struct event_range *event, uint32_t at)
 {
@@ -208,7 +212,7 @@ static uint32_t cause_within_event(const struct recording *recording,
             return i;
         campaigns--;
     }
-    return event->begun == at ? 0 : event->begun;
+    return event->trigger == at ? 0 : event->trigger;
 }
 
 static void set_event_cause(struct pass *pass, const struct event_range *event, uint32_t at)
@@ -242,7 +246,8 @@ static void set_event_cause(struct pass *pass, const struct event_range *event, 
         update_node_history(pass, at);
 }
 
-void recording_find_causes(struct recording *recording)
+/* Links every stored trace event to its causes, by setting its `cause` and `besides`. */
+void recording_link_event_causes(struct recording *recording)
 {
     struct pass pass = {.recording = recording, .cluster = recording->run->cluster};
     pass.nodes = allocate(pass.cluster->node_count + 1, sizeof *pass.nodes);
@@ -256,5 +261,5 @@ void recording_find_causes(struct recording *recording)
     map_close(&pass.writes);
     map_close(&pass.refusals);
     free(pass.nodes);
-    free(pass.deeds);
+    free(pass.faults);
 }

@@ -70,6 +70,9 @@ static void copy_partition_metadata(struct isr_change *change, const struct clus
     change->metadata = true;
 }
 
+/* Sets change->leader to the broker that actually leads the partition, which may differ from the
+ * one that the metadata names. That is the broker that took over in the latest epoch, or 0 if it is
+ * not running or no longer leads. */
 static void refresh_acting_leader(struct isr_history *history, const struct cluster_state *cluster,
                                   struct isr_change *change)
 {
@@ -98,8 +101,8 @@ static void observe_leadership(struct isr_history *history, const struct cluster
     refresh_acting_leader(history, cluster, change);
 }
 
-/* Updates the leader of each partition that the broker leads, after the broker is paused or
- * resumed. */
+/* Handles the pause or resumption of a broker. While the broker is paused, the partitions that it
+ * leads count as having no leader. */
 static void observe_pause_or_resume(struct isr_history *history,
                                     const struct cluster_state *cluster, uint32_t node)
 {
@@ -168,9 +171,10 @@ const char *isr_gauge_words(enum isr_gauge gauge)
     return words[gauge];
 }
 
-/* Returns a bit mask of the gauges that count the partition in this state. */
-static uint32_t gauges_counting_partition(const struct isr_change *change,
-                                          const struct metadata_layout *layout)
+/* Returns which of three conditions `change` leaves the partition in: no leader, under min ISR and
+ * under-replicated. The result has one bit per enum isr_gauge. */
+static uint32_t partition_conditions(const struct isr_change *change,
+                                     const struct metadata_layout *layout)
 {
     uint32_t in_sync = metadata_count(change->isr);
     uint32_t least = metadata_min_insync(layout, change->partition, change->factor);
@@ -208,7 +212,7 @@ static void add_isr_gauge_steps(struct steps *steps, const struct isr_history *h
         begun[change->partition] |= change->leader != 0;
         if (!begun[change->partition] || is_offsets_partition(scenario, change->partition))
             continue;
-        uint32_t is = gauges_counting_partition(change, &scenario->layout);
+        uint32_t is = partition_conditions(change, &scenario->layout);
         for (uint32_t gauge = 0; gauge < ISR_GAUGE_COUNT; gauge++)
             if ((is ^ gauges[change->partition]) >> gauge & 1)
                 add_step(steps, (struct step){change->at_ns, gauge, is >> gauge & 1});
@@ -267,8 +271,9 @@ static int compare_step_times(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Builds the time series of the partition gauges, such as "under-replicated". Returns its
- * length. */
+/* Builds time series of how many partitions are under-replicated, keep producers or consumers
+ * waiting, and so on (see ISR_GAUGES). Stores them in `*readings`, and returns the number of
+ * readings. */
 size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings)
 {

@@ -63,8 +63,9 @@ struct isr_reading {
     uint32_t counts[ISR_GAUGE_COUNT];
 };
 
-/* Stores a reading for each time at which a gauge changed, oldest first, and returns their number.
- * A partition counts only once it has had a leader. The caller frees *readings. */
+/* Builds the time series of the ISR_GAUGES, such as the number of under-replicated partitions.
+ * `*readings` gets one entry per change, oldest first. Returns the number of entries. A partition
+ * counts only once it has had a leader. The caller frees *readings. */
 size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings);
 

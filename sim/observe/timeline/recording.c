@@ -43,9 +43,10 @@ static bool has_kind_in(const struct recorded_event *recorded, const uint8_t *ki
     return kinds_have(kinds, recorded->record.kind);
 }
 
-/* ---- which messages become arrows ---- */
+/* ---- which messages a diagram draws as arrows ---- */
 
-static void mark_vote_messages_as_arrows(struct recording *recording)
+/* Flags the election messages to be drawn as arrows, and clears that flag on all other events. */
+static void reset_arrows_to_vote_messages(struct recording *recording)
 {
     for (size_t i = 0; i < recording->count; i++) {
         struct recorded_event *recorded = &recording->recorded_events[i];
@@ -55,8 +56,9 @@ static void mark_vote_messages_as_arrows(struct recording *recording)
     }
 }
 
-/* Marks a message to be drawn as an arrow if its delivery changed the receiver's state. A delivery
- * starts a simulation event, so it caused every change in that event. */
+/* Marks a message to be drawn as an arrow if its delivery changed the receiver's state. A change is
+ * due to a delivery if both have the same `event` number, because each delivery gets a new
+ * number. */
 static void mark_state_changing_messages(struct recording *recording)
 {
     struct recorded_event *arrival = NULL;
@@ -76,10 +78,11 @@ static void mark_state_changing_messages(struct recording *recording)
     }
 }
 
-static void find_causes_and_arrows(struct recording *recording)
+/* Links each trace event to its cause, and marks the messages that diagrams draw as arrows. */
+static void link_causes_and_mark_arrows(struct recording *recording)
 {
-    recording_find_causes(recording);
-    mark_vote_messages_as_arrows(recording);
+    recording_link_event_causes(recording);
+    reset_arrows_to_vote_messages(recording);
     mark_state_changing_messages(recording);
 }
 
@@ -110,14 +113,14 @@ static void add_range_if_among_longest(struct excerpts *excerpts, const struct r
 }
 
 static struct excerpts ranges_around_longest_outages(const struct recording *recording,
-                                                     uint32_t most)
+                                                     uint32_t max_outages)
 {
-    struct excerpts excerpts = {.most = most};
-    const struct episode *episodes;
+    struct excerpts excerpts = {.most = max_outages};
+    const struct episode *outages;
     const struct partition_episode *partitions;
-    uint32_t count = measures_episodes(recording->run->measures, &episodes);
+    uint32_t count = measures_episodes(recording->run->measures, &outages);
     for (uint32_t i = 0; i < count; i++)
-        add_range_if_among_longest(&excerpts, recording, episodes[i].begin_ns, episodes[i].end_ns);
+        add_range_if_among_longest(&excerpts, recording, outages[i].begin_ns, outages[i].end_ns);
     count = measures_partitions(recording->run->measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
         if (partitions[i].cause != PARTITION_LOST_START)
@@ -159,12 +162,13 @@ static bool remove_dropped(struct recording *recording)
     return removed;
 }
 
-/* Drops routine traffic before index `until`, except around the `most` longest outages. Returns
- * true if anything was dropped. The cause links and RECORDED_ARROW flags must be up to date: a
- * message's delivery is dropped together with its send, and flagged messages are kept. */
-static bool drop_routine_traffic(struct recording *recording, uint32_t most, size_t until)
+/* Drops routine traffic, such as heartbeats, before index `until`. Traffic around the longest
+ * outages is kept, for up to `max_outages` of them. Returns true if anything was dropped. Call
+ * link_causes_and_mark_arrows first: a delivery is dropped together with its cause, the send, and
+ * messages that are drawn as arrows are kept. */
+static bool drop_routine_traffic(struct recording *recording, uint32_t max_outages, size_t until)
 {
-    recording->excerpts = ranges_around_longest_outages(recording, most);
+    recording->excerpts = ranges_around_longest_outages(recording, max_outages);
     recording->whole_from_ns =
         until < recording->count ? recording->recorded_events[until].record.at_ns : NS_MAX;
     for (size_t i = 0; i < recording->count; i++) {
@@ -216,6 +220,7 @@ static bool is_redundant_stall_event(const struct recording *recording, const st
     return false;
 }
 
+/* Stores one trace event. If the recording is full, first drops older routine traffic. */
 static void store_trace_event(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -231,8 +236,9 @@ static void store_trace_event(void *state, const struct cluster_state *cluster,
         !is_offsets_partition(cluster->scenario, (uint32_t)record->index))
         record_partition_change(recording, cluster, record);
     if (recording->count == recording->full) {
-        find_causes_and_arrows(recording);
-        /* keep the last quarter, where an outage may have begun */
+        link_causes_and_mark_arrows(recording);
+        /* Drop only from the oldest three quarters of the events: an outage may just have begun in
+         * the newest quarter. */
         drop_routine_traffic(recording, EXCERPTS_MAX, recording->count / 4 * 3);
         recording->full = recording->count * 2 > FULL ? recording->count * 2 : FULL;
     }
@@ -255,7 +261,8 @@ void recording_open(void *state, const struct cluster_state *cluster)
                       (struct subscription){.observe = store_trace_event, .state = recording});
 }
 
-/* Flags the evidence of a violation, drops what does not fit on the HTML page, and links causes. */
+/* Flags the trace events in `evidence`, which prove a safety violation. Drops events that do not
+ * fit on the HTML page, and links each remaining event to its cause. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count)
 {
     for (size_t i = 0; i < recording->count; i++) {
@@ -269,10 +276,11 @@ void recording_finish(struct recording *recording, const struct record *evidence
             recorded->dropped = !user_log_line(recording->run->cluster, recorded->record.value);
     }
     remove_dropped(recording);
-    find_causes_and_arrows(recording);
-    for (uint32_t most = EXCERPTS_MAX; recording->count > PAGE_MAX && most; most /= 2)
-        if (drop_routine_traffic(recording, most, recording->count))
-            find_causes_and_arrows(recording);
+    link_causes_and_mark_arrows(recording);
+    for (uint32_t max_outages = EXCERPTS_MAX; recording->count > PAGE_MAX && max_outages;
+         max_outages /= 2)
+        if (drop_routine_traffic(recording, max_outages, recording->count))
+            link_causes_and_mark_arrows(recording);
 }
 
 void recording_close(struct recording *recording)

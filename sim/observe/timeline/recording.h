@@ -9,7 +9,8 @@
 enum recorded_flag {
     RECORDED_REJECT = 1,
     RECORDED_PREVOTE = 2,
-    /* drawn as an arrow, because it is about votes or its arrival changed something */
+    /* a message that diagrams draw as an arrow: it is about an election, or it changed its
+     * receiver's state */
     RECORDED_ARROW = 4,
     RECORDED_EVIDENCE = 8, /* part of the evidence for the violated safety rule */
 };
@@ -25,8 +26,8 @@ struct recorded_event {
     bool dropped;  /* marked for removal */
 };
 
-/* A change to a partition: a new leader or ISR in the metadata, when first applied, or a broker
- * that began or ceased to lead it. */
+/* A change to a partition. Either the metadata names a new leader or ISR, or a broker began or
+ * ceased to lead the partition. A metadata change is dated when the first node applies it. */
 struct partition_move {
     uint64_t at_ns;
     uint32_t partition;
@@ -50,26 +51,28 @@ struct recording {
     const struct run *run;
     struct recorded_event *recorded_events;
     size_t count, room;
-    size_t full;   /* the count at which routine traffic is next dropped */
+    /* When `count` reaches this value, older routine traffic, such as heartbeats and data messages,
+     * is dropped. */
+    size_t full;
     uint64_t seen; /* trace events observed, including dropped ones */
     uint64_t popped, event;
     uint64_t whole_from_ns;   /* routine traffic before this time has been dropped */
     struct excerpts excerpts; /* periods whose routine traffic is kept anyway */
     struct partition_move *moves;
     size_t move_count, move_room;
-    struct map sent; /* scratch map for recording_find_causes, kept to reuse its memory */
+    struct map sent; /* scratch map for recording_link_event_causes, kept to reuse its memory */
 };
 
 /* Subscribes to the cluster. The signature matches run_options.subscribe. */
 void recording_open(void *recording, const struct cluster_state *cluster);
-/* Flags the trace events in `evidence`, drops events that do not fit on the HTML page, and links
- * the rest to their causes. Call it after the run. */
+/* Call this after the run. It flags the trace events in `evidence`, which prove a safety violation.
+ * It drops events that do not fit on the HTML page, and links each remaining event to its cause. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count);
 /* Returns true if the recording still has all routine traffic (heartbeats and data) at this
  * time. */
 bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns);
 void recording_close(struct recording *recording);
 /* Sets the main and secondary cause (`cause` and `besides`) of every stored trace event. */
-void recording_find_causes(struct recording *recording);
+void recording_link_event_causes(struct recording *recording);
 
 #endif

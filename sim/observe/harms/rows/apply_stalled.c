@@ -13,13 +13,13 @@ static struct harm_sign detect_apply_stall(const struct harm_view *view)
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe_apply_stall(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_apply_stall(const struct harm_view *view, const struct harm_sign *result,
                                  struct text *text)
 {
     text_add(text, "the state machine of %s stalled for %s",
-             node_name(view->cluster, sign->subject), short_span(sign->length_ns).text);
-    if (sign->count > 1)
-        text_add(text, " (the longest of %s stalls)", short_count(sign->count).text);
+             node_name(view->cluster, result->subject), short_span(result->length_ns).text);
+    if (result->count > 1)
+        text_add(text, " (the longest of %s stalls)", short_count(result->count).text);
 }
 
 const struct harm harm_apply_stalled = {

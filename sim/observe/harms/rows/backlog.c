@@ -25,11 +25,11 @@ static struct harm_sign detect_backlog(const struct harm_view *view)
         return (struct harm_sign){0};
     return (struct harm_sign){.count = backlog->stretch.count,
                               .length_ns = backlog->slowest_ns,
-                              .subject = flow_id_encode(backlog->flow),
+                              .subject = encode_client_or_partition(backlog->flow),
                               .limit_ns = LONG_WAIT_NS};
 }
 
-static void describe_backlog(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_backlog(const struct harm_view *view, const struct harm_sign *result,
                              struct text *text)
 {
     const struct backlog *backlog = backlog_to_report(view);
@@ -39,7 +39,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
         text_add(text, " lagged behind %s for %s (records arrived up to %s late)",
                  partition_name(view->cluster->scenario, partition).text,
                  short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
-                 short_span(sign->length_ns).text);
+                 short_span(result->length_ns).text);
         return;
     }
     text_add(text, "there was a backlog of requests %s ",
@@ -47,7 +47,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
     flow_text(view->cluster->scenario, backlog->flow, text);
     text_add(text, " for %s (the slowest request took %s)",
              short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
-             short_span(sign->length_ns).text);
+             short_span(result->length_ns).text);
 }
 
 #define LATENCIES                                                                                  \

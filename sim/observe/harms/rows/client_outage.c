@@ -1,4 +1,5 @@
-/* Detects long waits of clients and partitions that have ended, and series of shorter waits. */
+/* Detects past periods in which a client or partition was not served: one long wait, or many
+ * shorter waits close together. */
 #include <stdlib.h>
 
 #include "sim/observe/harms/outages.h"
@@ -13,7 +14,7 @@ enum { FLOW_PARTITION_GAPS = FLOW_KINDS, JUDGED_KINDS };
 struct search {
     const struct harm_view *view;
     struct intervals leaderless; /* outages already reported as the harm long-outage */
-    bool leader_has_many;        /* the leader's short outages add up to long-outage too */
+    bool leader_has_many; /* many short leader outages were reported as the harm long-outage */
     struct outage_series (*series)[JUDGED_KINDS]; /* indexed by client or partition */
     struct harm_sign worst;
 };
@@ -36,11 +37,11 @@ static void add_outage_if_over_limit(struct intervals *all, struct interval outa
 /* Returns the long outages of the leader and of all partitions, sorted and with overlaps merged. */
 static struct intervals merged_long_outages(const struct harm_view *view)
 {
-    const struct episode *episodes;
+    const struct episode *outages;
     const struct partition_gap *gaps;
     struct intervals all = {0};
     size_t kept = 0;
-    for (uint32_t i = measures_episodes(view->measures, &episodes); i-- > 0;)
+    for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;)
         add_outage_if_over_limit(&all, leader_outage_interval(view, i),
                                  harm_failover_ns(view, false));
     for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
@@ -59,37 +60,39 @@ static struct intervals merged_long_outages(const struct harm_view *view)
     return all;
 }
 
-static void keep_longest_outage(struct search *search, struct harm_sign sign)
+static void keep_longest_outage(struct search *search, struct harm_sign outage)
 {
-    if (sign.length_ns > search->worst.length_ns)
-        search->worst = sign;
+    if (outage.length_ns > search->worst.length_ns)
+        search->worst = outage;
 }
 
-/* Counts a client's or partition's wait as an outage if it is too long, alone or together with the
- * earlier waits in `series`. sign.subject says who waited, and sign.limit_ns how long one wait may
- * last. Waits must be passed in time order. */
-static void report_wait_if_too_long(struct search *search, struct outage_series *series,
-                                    struct interval wait, struct harm_sign sign)
+/* Stores a client's or partition's wait in search->worst if it is too long and is the longest so
+ * far. Time that is already reported as a long leader outage is not held against the limit. A
+ * shorter wait can instead be too long together with the earlier waits in `series`. The caller sets
+ * two fields of `outage`: `subject` says who waited, and `limit_ns` how long one wait may last.
+ * Waits must be passed in time order. */
+static void record_wait_if_too_long(struct search *search, struct outage_series *series,
+                                    struct interval wait, struct harm_sign outage)
 {
     uint64_t reported_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
-    sign.count = 1;
-    sign.length_ns = wait.to_ns - wait.from_ns;
-    if (sign.length_ns - reported_ns > sign.limit_ns) {
-        keep_longest_outage(search, sign);
+    outage.count = 1;
+    outage.length_ns = wait.to_ns - wait.from_ns;
+    if (outage.length_ns - reported_ns > outage.limit_ns) {
+        keep_longest_outage(search, outage);
         return;
     }
-    if (reported_ns || search->leader_has_many || !outage_series_add(series, wait, sign.limit_ns))
+    if (reported_ns || search->leader_has_many || !outage_series_add(series, wait, outage.limit_ns))
         return;
-    sign.limit_ns = series->limit_ns;
-    sign.count = series->count;
-    sign.length_ns = series->total_ns;
-    keep_longest_outage(search, sign);
+    outage.limit_ns = series->limit_ns;
+    outage.count = series->count;
+    outage.length_ns = series->total_ns;
+    keep_longest_outage(search, outage);
 }
 
-/* Looks for outages among all recorded waits of clients and partitions. A wait that is still going
- * on and is already too long is skipped, because the harm clients-unserved reports it. A shorter
- * ongoing wait counts toward a series of short waits. */
-static void find_long_request_waits(struct search *search, const struct service *service)
+/* Checks whether the recorded waits of clients and partitions are too long or too frequent. A wait
+ * that is still going on is included only while it is within its limit. Beyond that limit, it is
+ * reported as a different harm, clients-unserved. */
+static void check_request_waits(struct search *search, const struct service *service)
 {
     const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
@@ -102,45 +105,48 @@ static void find_long_request_waits(struct search *search, const struct service 
         if (wait_length_ns(wait) < healthy_request_limit_ns(view->cluster) ||
             (lasts && wait_length_ns(wait) > limit_ns))
             continue;
-        report_wait_if_too_long(
+        record_wait_if_too_long(
             search, &search->series[wait->flow.number][wait->flow.kind],
             (struct interval){wait->from_ns, wait->to_ns},
-            (struct harm_sign){.subject = flow_id_encode(wait->flow), .limit_ns = limit_ns});
+            (struct harm_sign){.subject = encode_client_or_partition(wait->flow),
+                               .limit_ns = limit_ns});
     }
 }
 
-/* Checks the periods in which a partition could not acknowledge writes, even without a producer. */
-static void find_long_unwritable_periods(struct search *search, const struct partition_gap *gaps,
-                                         size_t count)
+/* Checks whether the periods in which a partition could not acknowledge writes are too long or too
+ * frequent. Such a period counts even if no producer was writing to the partition. */
+static void check_unwritable_periods(struct search *search, const struct partition_gap *gaps,
+                                     size_t count)
 {
     for (const struct partition_gap *gap = gaps; gap < gaps + count; gap++)
         if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
-            report_wait_if_too_long(
+            record_wait_if_too_long(
                 search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
                 (struct interval){gap->since_ns, gap->to_ns},
-                (struct harm_sign){
-                    .subject = flow_id_encode((struct flow_id){gap->partition, FLOW_PARTITION}),
-                    .limit_ns = harm_failover_ns(search->view, true)});
+                (struct harm_sign){.subject = encode_client_or_partition(
+                                       (struct flow_id){gap->partition, FLOW_PARTITION}),
+                                   .limit_ns = harm_failover_ns(search->view, true)});
 }
 
-static void find_long_coordinator_waits(struct search *search, const struct service *service)
+static void check_coordinator_waits(struct search *search, const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++) {
-        if (!flow_consumer(scenario, id))
+        if (!find_consumer_plan(scenario, id))
             continue;
         const struct coordinator_wait *wait = &service->coordinators[id.number - 1];
-        struct harm_sign sign = {.subject = flow_id_encode(id),
-                                 .limit_ns = failover_wait_limit_ns(search->view, id)};
+        struct harm_sign outage = {.subject = encode_client_or_partition(id),
+                                   .limit_ns = failover_wait_limit_ns(search->view, id)};
         struct outage_series alone = {0}, repeated = {0};
-        report_wait_if_too_long(search, &alone, wait->longest, sign);
+        record_wait_if_too_long(search, &alone, wait->longest, outage);
         for (size_t i = 0; i < wait->answered.count; i++)
-            report_wait_if_too_long(search, &repeated, wait->answered.items[i], sign);
+            record_wait_if_too_long(search, &repeated, wait->answered.items[i], outage);
     }
 }
 
-/* Finds the worst loss of service to a client or partition. That is either one long wait (count 1),
- * or a series of short waits with their number and total length. */
+/* Returns the worst loss of service to a client or partition. That is either one long wait or a
+ * series of short waits. The result's `count` is the number of waits, and `length_ns` their total
+ * length. */
 static struct harm_sign detect_client_outage(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
@@ -150,33 +156,33 @@ static struct harm_sign detect_client_outage(const struct harm_view *view)
         return (struct harm_sign){0};
     struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0}};
     search.series = allocate(flow_array_size(service), sizeof *search.series);
-    find_long_request_waits(&search, service);
-    find_long_unwritable_periods(&search, gaps, gap_count);
-    find_long_coordinator_waits(&search, service);
+    check_request_waits(&search, service);
+    check_unwritable_periods(&search, gaps, gap_count);
+    check_coordinator_waits(&search, service);
     free(search.series);
     intervals_close(&search.leaderless);
     return search.worst;
 }
 
-static void describe_client_outage(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_client_outage(const struct harm_view *view, const struct harm_sign *result,
                                    struct text *text)
 {
     static const char *const verbs[FLOW_KINDS] = {[FLOW_COMMANDS] = "was not served",
                                                   [FLOW_READS] = "could not read",
                                                   [FLOW_PARTITION] = "acknowledged no writes",
                                                   [FLOW_CONSUMER] = "received nothing from "};
-    struct flow_id flow = flow_id_decode(sign->subject);
-    flow_text(view->cluster->scenario, flow, text);
-    bool commits = flow_is_of_client(flow) && flow_consumer(view->cluster->scenario, flow);
-    text_add(text, " %s", commits ? "could not commit offsets" : verbs[flow.kind]);
-    if (flow.kind == FLOW_CONSUMER)
+    struct flow_id who = decode_client_or_partition(result->subject);
+    flow_text(view->cluster->scenario, who, text);
+    bool commits = flow_is_of_client(who) && find_consumer_plan(view->cluster->scenario, who);
+    text_add(text, " %s", commits ? "could not commit offsets" : verbs[who.kind]);
+    if (who.kind == FLOW_CONSUMER)
         text_add(text, "%s",
                  partition_name(view->cluster->scenario,
-                                flow_partition(measures_service(view->measures), flow))
+                                flow_partition(measures_service(view->measures), who))
                      .text);
-    text_add(text, " for %s", short_span(sign->length_ns).text);
-    if (sign->count > 1)
-        text_add(text, " across %s outages", short_count(sign->count).text);
+    text_add(text, " for %s", short_span(result->length_ns).text);
+    if (result->count > 1)
+        text_add(text, " across %s outages", short_count(result->count).text);
 }
 
 const struct harm harm_client_outage = {

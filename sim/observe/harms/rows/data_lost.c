@@ -16,8 +16,8 @@ static struct raft_set permanently_down_nodes(const struct cluster_state *cluste
             .running = true, .node = id, .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
         if (cluster->nodes[id]->running)
             continue;
-        for (const struct deed *deed = NULL; (deed = fault_next(cluster, &down, deed));)
-            if (fault_end_ns(deed) == NS_MAX)
+        for (const struct deed *fault = NULL; (fault = fault_next(cluster, &down, fault));)
+            if (fault_end_ns(fault) == NS_MAX)
                 raft_set_add(&gone, id);
     }
     return gone;
@@ -98,7 +98,7 @@ static struct data_loss count_data_loss(const struct harm_view *view)
     if (stream_find_loss(cluster->stream))
         data.overwritten = count_overwritten_entries(cluster);
     if (data.overwritten)
-        data.entries = 0; /* avoid counting them twice */
+        data.entries = 0; /* `overwritten` already counts the entries that the leader lacks */
     if (!cluster->brokers || !cluster_knows(cluster, KNOWS_REPLICAS))
         return data;
     const struct partition_logs *logs = measures_state(view->measures, &family_produce);
@@ -127,11 +127,11 @@ static struct harm_sign detect_data_loss(const struct harm_view *view)
     return (struct harm_sign){.count = max_u64(total_loss(count_data_loss(view)), proven)};
 }
 
-static void describe_data_loss(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_data_loss(const struct harm_view *view, const struct harm_sign *result,
                                struct text *text)
 {
     struct data_loss data = count_data_loss(view);
-    (void)sign;
+    (void)result;
     if (!total_loss(data))
         text_add(text, "at least one write was lost");
     if (data.overwritten)
@@ -166,7 +166,9 @@ const struct harm harm_data_lost = {
             "are on permanently failed nodes or lost disks",
     .metric = "data.lost",
     .kind = HARM_EVENT,
-    .needs = KNOWS_LOGS, /* every driver with topics and logs also has KNOWS_REPLICAS */
+    /* Lost records of partitions also need KNOWS_REPLICAS. It is not listed, because any run that
+     * has topics and reveals the Raft logs also reveals the partitions' logs. */
+    .needs = KNOWS_LOGS,
     .implies = HARM_BIT(not_survived),
     .counts_in = "data.lost produce.lost",
     .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},

@@ -20,9 +20,10 @@ static const struct catch_up *find_open_catch_up(const struct harm_view *view)
     return NULL;
 }
 
-/* Returns the number of lagging followers, given that one is catching up from a snapshot. Other
- * followers count only if they skipped entries or have lagged for over an election timeout.
- * lag.count omits nodes that are not running, so the snapshot's receiver may have to be added. */
+/* Returns the number of lagging followers while one follower, catch_up->node, is catching up from a
+ * snapshot. That follower always counts. The others count only if they have lagged for over an
+ * election timeout, or discarded committed entries without applying them. lag.count omits nodes
+ * that are not running, so 1 is added if catch_up->node is not running. */
 static uint64_t count_lagging_followers(const struct harm_view *view,
                                         const struct catch_up *catch_up, struct lag lag)
 {
@@ -33,9 +34,9 @@ static uint64_t count_lagging_followers(const struct harm_view *view,
 }
 
 /* Finds lagging followers. A follower that needs a snapshot counts as behind immediately. For other
- * followers, the lag is timed from the last start or end of a fault, because that event may have
- * removed the lag's cause. A lag shorter than an election timeout is normal, unless the follower
- * had already lagged for over an election timeout when the timing began. */
+ * followers, the lag is timed anew from each start or end of a fault, because that event may have
+ * removed the lag's cause. Up to one election timeout of lag is normal. A follower gets no such
+ * allowance if it was already more than a timeout behind before that event. */
 static struct harm_sign find_lagging_followers(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
@@ -60,38 +61,38 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
                               .limit_ns = harm_failover_ns(view, false)};
 }
 
-/* Finds lagging followers, and sets cost_ns so that a longer leader outage ranks above this harm.
- * If a follower skipped entries, the damage is permanent. cost_ns then stays 0, so that this harm
- * always ranks above the outage. */
+/* Finds lagging followers, and sets cost_ns to the length of the lag. A longer leader outage is
+ * then reported as the more serious harm. A follower that skipped committed entries is damaged
+ * permanently, so its harm gets cost_ns 0, which means "do not compare by length". */
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
-    struct harm_sign sign = find_lagging_followers(view);
-    sign.cost_ns = sign.count && !sign.stuck ? max_u64(sign.length_ns, 1) : 0;
-    return sign;
+    struct harm_sign result = find_lagging_followers(view);
+    result.cost_ns = result.count && !result.stuck ? max_u64(result.length_ns, 1) : 0;
+    return result;
 }
 
-static void describe_followers_behind(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_followers_behind(const struct harm_view *view, const struct harm_sign *result,
                                       struct text *text)
 {
     if (find_open_catch_up(view)) {
         catch_up_text(view->cluster, find_open_catch_up(view), text);
         return;
     }
-    if (sign->stuck) {
+    if (result->stuck) {
         text_add(text, "%s skipped committed entries instead of applying them",
-                 node_name(view->cluster, sign->subject));
-        if (sign->count > 1)
-            text_add(text, ", and so did %s more", short_count(sign->count - 1).text);
+                 node_name(view->cluster, result->subject));
+        if (result->count > 1)
+            text_add(text, ", and so did %s more", short_count(result->count - 1).text);
         return;
     }
-    if (!sign->subject)
+    if (!result->subject)
         text_add(text, "no node has applied the latest committed entries");
-    else if (sign->count == 1)
-        text_add(text, "%s has been lagging", node_name(view->cluster, sign->subject));
+    else if (result->count == 1)
+        text_add(text, "%s has been lagging", node_name(view->cluster, result->subject));
     else
-        text_add(text, "%s and %s more have been lagging", node_name(view->cluster, sign->subject),
-                 short_count(sign->count - 1).text);
-    text_add(text, " for %s", short_span(sign->length_ns).text);
+        text_add(text, "%s and %s more have been lagging",
+                 node_name(view->cluster, result->subject), short_count(result->count - 1).text);
+    text_add(text, " for %s", short_span(result->length_ns).text);
 }
 
 const struct harm harm_followers_behind = {
@@ -103,7 +104,9 @@ const struct harm harm_followers_behind = {
             "election timeout late",
     .metric = "followers.behind",
     .kind = HARM_STATE,
-    .needs_for_all = KNOWS_LOGS, /* without logs, only an unrestored snapshot is detected */
+    /* Finding every lagging follower needs the nodes' logs. Without them, only a follower that is
+     * still catching up from a snapshot is detected. */
+    .needs_for_all = KNOWS_LOGS,
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .admitted_by = {.zero = "entries.applied",
                     .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},

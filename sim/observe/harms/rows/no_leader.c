@@ -10,31 +10,32 @@ static bool any_voter_reaches_quorum(const struct cluster_state *cluster)
 
 static struct harm_sign detect_missing_leader(const struct harm_view *view)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(view->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(view->measures, &outages);
     if (health_of(view->cluster)->serving)
         return (struct harm_sign){0};
     must(count > 0);
     return (struct harm_sign){.count = 1,
-                              .length_ns = view->cluster->now_ns - episodes[count - 1].begin_ns,
+                              .length_ns = view->cluster->now_ns - outages[count - 1].begin_ns,
                               .limit_ns = harm_failover_ns(view, false),
                               .stuck = !any_voter_reaches_quorum(view->cluster)};
 }
 
-static void describe_missing_leader(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_missing_leader(const struct harm_view *view, const struct harm_sign *result,
                                     struct text *text)
 {
     uint64_t all_ns = view->cluster->now_ns;
-    if (sign->length_ns == all_ns) {
+    if (result->length_ns == all_ns) {
         harm_leaderless_text(view, text);
-    } else if (sign->length_ns == 0) {
-        text_add(text, "there was no working %s at the end", harm_leader_noun(view));
-    } else if (harm_leaderless_ns(view) > sign->length_ns + sign->limit_ns) {
+    } else if (result->length_ns == 0) {
+        text_add(text, "there was no working %s at the end", leader_or_controller_noun(view));
+    } else if (harm_leaderless_ns(view) > result->length_ns + result->limit_ns) {
         harm_leaderless_text(view, text); /* report the earlier outages too */
-        text_add(text, ", including the last %s", short_span(sign->length_ns).text);
+        text_add(text, ", including the last %s", short_span(result->length_ns).text);
     } else {
-        text_add(text, "there was no working %s for the last %s of %s", harm_leader_noun(view),
-                 short_span(sign->length_ns).text, short_span(all_ns).text);
+        text_add(text, "there was no working %s for the last %s of %s",
+                 leader_or_controller_noun(view), short_span(result->length_ns).text,
+                 short_span(all_ns).text);
     }
 }
 

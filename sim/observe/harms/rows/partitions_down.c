@@ -2,9 +2,9 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Returns when the partition lost its working leader, or NS_MAX if it has one. A leader that only
- * waits for followers counts as working here; clients-unserved and client-outage cover that
- * case. */
+/* Returns the time at which the partition lost its working leader: 0 if it never had one, and
+ * NS_MAX if it has one now. A leader that only waits for its followers counts as working here. Such
+ * a wait is reported as a different harm: clients-unserved or client-outage. */
 static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t partition)
 {
     const struct partition_state *state = &all->states[partition];
@@ -16,37 +16,37 @@ static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t par
 
 static struct harm_sign detect_leaderless_partitions(const struct harm_view *view)
 {
-    struct harm_sign sign = {0};
+    struct harm_sign result = {0};
     if (!view->cluster->brokers)
-        return sign;
+        return result;
     const struct partition_episodes *all = measures_state(view->measures, &family_partitions);
     for (uint32_t partition = 0; partition < all->partition_count; partition++) {
         uint64_t since_ns = down_since_ns(all, partition);
         if (since_ns == NS_MAX)
             continue;
-        if (sign.count++ == 0 || view->cluster->now_ns - since_ns > sign.length_ns) {
-            sign.length_ns = view->cluster->now_ns - since_ns;
-            sign.subject = partition;
+        if (result.count++ == 0 || view->cluster->now_ns - since_ns > result.length_ns) {
+            result.length_ns = view->cluster->now_ns - since_ns;
+            result.subject = partition;
         }
     }
-    sign.limit_ns = harm_failover_ns(view, true);
-    return sign;
+    result.limit_ns = harm_failover_ns(view, true);
+    return result;
 }
 
 static void describe_leaderless_partitions(const struct harm_view *view,
-                                           const struct harm_sign *sign, struct text *text)
+                                           const struct harm_sign *result, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    struct short_text name = partition_name(scenario, sign->subject);
-    if (sign->count == 1)
+    struct short_text name = partition_name(scenario, result->subject);
+    if (result->count == 1)
         text_add(text, "%s had no working leader", name.text);
     else
         text_add(text, "%s of %s partitions had no working leader, including %s",
-                 short_count(sign->count).text, short_count(data_partition_count(scenario)).text,
+                 short_count(result->count).text, short_count(data_partition_count(scenario)).text,
                  name.text);
     text_add(text, " %s %s",
-             sign->length_ns == view->cluster->now_ns ? "for the entire" : "for the last",
-             short_span(sign->length_ns).text);
+             result->length_ns == view->cluster->now_ns ? "for the entire" : "for the last",
+             short_span(result->length_ns).text);
 }
 
 const struct harm harm_partitions_down = {

@@ -3,21 +3,21 @@
 static struct harm_sign detect_dropped_records(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    struct harm_sign sign = {0};
+    struct harm_sign result = {0};
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= scenario->client_count; id.number++)
         if (scenario->clients[id.number - 1].kind == CLIENT_PRODUCES)
-            sign.count += client_flow_at(measures_service(view->measures), id)->failed;
-    return sign;
+            result.count += client_flow_at(measures_service(view->measures), id)->failed;
+    return result;
 }
 
-static void describe_dropped_records(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_dropped_records(const struct harm_view *view, const struct harm_sign *result,
                                      struct text *text)
 {
     text_add(text, "%s gave up on %s",
              view->cluster->scenario->client_count - view->cluster->scenario->consumer_count == 1
                  ? "the producer"
                  : "producers",
-             short_counted(sign->count, "record").text);
+             short_counted(result->count, "record").text);
 }
 
 const struct harm harm_records_dropped = {

@@ -20,8 +20,8 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
     if (!broker_runs(cluster, id) ||
         (!link_up(cluster, id, state->leader) && !link_up(cluster, id, controller)))
         return NS_MAX;
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
-        uint64_t end_ns = fault_end_for_ns(cluster, deed, &query);
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
+        uint64_t end_ns = fault_end_for_ns(cluster, fault, &query);
         since_ns = max_u64(since_ns, end_ns <= soon_ns ? end_ns : 0);
     }
     return since_ns > cluster->now_ns ? NS_MAX : since_ns;
@@ -29,14 +29,14 @@ static uint64_t can_rejoin_since_ns(const struct cluster_state *cluster, uint32_
 
 /* Counts the replicas that are out of sync. The result's `subject` identifies the replica that has
  * been out longest, as partition * layout->stride + its position in the replica list. */
-static struct harm_sign detect_out_of_sync_replica(const struct harm_view *view)
+static struct harm_sign detect_out_of_sync_replicas(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
     if (!cluster->brokers || !health_of(cluster)->serving)
         return (struct harm_sign){0};
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct partition_episodes *all = measures_state(view->measures, &family_partitions);
-    struct harm_sign sign = {.limit_ns = REJOIN_MAX_NS, .ordinary_ns = REJOIN_USUAL_NS};
+    struct harm_sign result = {.limit_ns = REJOIN_MAX_NS, .ordinary_ns = REJOIN_USUAL_NS};
     for (uint32_t i = 0; all->under_replicated && i < all->partition_count; i++) {
         const struct partition_state *state = &all->states[i];
         if (!state->under_replicated || state->stopped)
@@ -46,25 +46,25 @@ static struct harm_sign detect_out_of_sync_replica(const struct harm_view *view)
             uint64_t since_ns =
                 can_rejoin_since_ns(cluster, metadata_replica(layout, i, position), state);
             if (since_ns == NS_MAX ||
-                (sign.count++ && cluster->now_ns - since_ns <= sign.length_ns))
+                (result.count++ && cluster->now_ns - since_ns <= result.length_ns))
                 continue;
-            sign.length_ns = cluster->now_ns - since_ns;
-            sign.subject = i * layout->stride + position;
+            result.length_ns = cluster->now_ns - since_ns;
+            result.subject = i * layout->stride + position;
         }
     }
-    return sign;
+    return result;
 }
 
-static void describe_out_of_sync_replica(const struct harm_view *view, const struct harm_sign *sign,
-                                         struct text *text)
+static void describe_out_of_sync_replica(const struct harm_view *view,
+                                         const struct harm_sign *result, struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct metadata_layout *layout = &scenario->layout;
-    uint32_t partition = sign->subject / layout->stride;
-    uint32_t broker = metadata_replica(layout, partition, sign->subject % layout->stride);
+    uint32_t partition = result->subject / layout->stride;
+    uint32_t broker = metadata_replica(layout, partition, result->subject % layout->stride);
     text_add(text, "%s was running but out of the ISR of %s for the last %s",
              node_name(view->cluster, broker), partition_name(scenario, partition).text,
-             short_span(sign->length_ns).text);
+             short_span(result->length_ns).text);
 }
 
 const struct harm harm_replica_out_of_sync = {
@@ -79,6 +79,6 @@ const struct harm harm_replica_out_of_sync = {
     .needs = KNOWS_REPLICAS,
     .shares_metric = true,
     .admitted_by = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
-    .find = detect_out_of_sync_replica,
+    .find = detect_out_of_sync_replicas,
     .text = describe_out_of_sync_replica,
 };

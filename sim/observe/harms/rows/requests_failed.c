@@ -4,26 +4,26 @@
 static struct harm_sign detect_failed_requests(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
-    struct harm_sign sign = {0};
+    struct harm_sign result = {0};
     for (uint32_t number = 1; number <= view->cluster->scenario->client_count; number++) {
         for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
             const struct client_flow *client = client_flow_at(service, id);
             uint64_t length_ns = client->worst_failing.to_ns - client->worst_failing.from_ns;
-            if (length_ns > sign.length_ns && length_ns > failover_wait_limit_ns(view, id))
-                sign = (struct harm_sign){.count = client->failed,
-                                          .length_ns = length_ns,
-                                          .subject = flow_id_encode(id),
-                                          .limit_count = FAILURE_BURSTS_MIN};
+            if (length_ns > result.length_ns && length_ns > failover_wait_limit_ns(view, id))
+                result = (struct harm_sign){.count = client->failed,
+                                            .length_ns = length_ns,
+                                            .subject = encode_client_or_partition(id),
+                                            .limit_count = FAILURE_BURSTS_MIN};
         }
     }
-    return sign;
+    return result;
 }
 
-static void describe_failed_requests(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_failed_requests(const struct harm_view *view, const struct harm_sign *result,
                                      struct text *text)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    struct flow_id id = flow_id_decode(sign->subject);
+    struct flow_id id = decode_client_or_partition(result->subject);
     const struct client_flow *client = client_flow_at(measures_service(view->measures), id);
     text_add(text, "%s of %s %s from ", short_count(client->failed).text,
              short_count(client->failed + client->succeeded).text,

@@ -8,7 +8,7 @@ static struct harm_sign detect_safety_violation(const struct harm_view *view)
     return (struct harm_sign){.count = stream->judge.broken ? 1 + stream->damage_count : 0};
 }
 
-static void describe_safety_violation(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_safety_violation(const struct harm_view *view, const struct harm_sign *result,
                                       struct text *text)
 {
     const char *rule = view->cluster->stream->judge.rule;
@@ -17,8 +17,8 @@ static void describe_safety_violation(const struct harm_view *view, const struct
                  only_elector_is_user_code(view->cluster->scenario) ? "elector" : "library");
     else
         text_add(text, "the safety rule %s was violated", rule);
-    if (sign->count > 1)
-        text_add(text, ", followed by %s more", short_count(sign->count - 1).text);
+    if (result->count > 1)
+        text_add(text, ", followed by %s more", short_count(result->count - 1).text);
 }
 
 const struct harm harm_safety = {

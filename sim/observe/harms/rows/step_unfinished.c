@@ -4,11 +4,11 @@
 
 /* These operator requests are retried until they succeed or their "for" time is over. */
 #define REPEATED_REQUESTS (EFFECTS_ON_MEMBERS | EFFECT(REASSIGNS))
-#define LEAST_EXTRA_NS (60 * NS_PER_S)
+#define LEAST_RETRY_TIME_NS (60 * NS_PER_S)
 
-/* Returns true if the scenario expects an exact number of these operator actions to complete. An
- * expectation such as "members.changed": "== 0" means that the action should be refused, so the
- * unfinished action is not reported as a harm. */
+/* Returns true if the scenario expects an exact number of completed actions of this kind, such as
+ * membership changes. With "members.changed": "== 0", for example, the change is meant to be
+ * refused. Leaving it unfinished is then not a harm. */
 static bool has_exact_count_check(const struct scenario *scenario, const struct action *action)
 {
     static const struct {
@@ -28,33 +28,35 @@ static bool has_exact_count_check(const struct scenario *scenario, const struct 
     return false;
 }
 
-static bool is_action_unfinished(const struct harm_view *view, const struct deed *deed)
+static bool is_action_unfinished(const struct harm_view *view, const struct deed *operation)
 {
     const struct scenario *scenario = view->cluster->scenario;
     const struct item_outcomes *all = measures_state(view->measures, &family_items);
-    const struct item *item = &scenario->items[deed->item];
-    if (item->optional || item->chaos)
+    const struct item *entry = &scenario->items[operation->item];
+    if (entry->optional || entry->chaos)
         return false;
-    if (!action_does(deed->action, REPEATED_REQUESTS))
-        return all->items[deed->item].unfinished > 0 &&
-               !has_exact_count_check(scenario, deed->action);
-    return (deed->running || fault_end_ns(deed) == all->items[deed->item].deadline_ns) &&
-           !has_exact_count_check(scenario, deed->action);
+    if (!action_does(operation->action, REPEATED_REQUESTS))
+        return all->items[operation->item].unfinished > 0 &&
+               !has_exact_count_check(scenario, operation->action);
+    return (operation->running ||
+            fault_end_ns(operation) == all->items[operation->item].deadline_ns) &&
+           !has_exact_count_check(scenario, operation->action);
 }
 
 /* Returns how long the operator action may take, or 0 if it has already failed. A transfer or
- * election gets the time of an ordinary failover. An action that is still being retried gets extra
- * time of at least the run's length so far, because copying a log may take as long as writing the
- * log did. */
-static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *deed)
+ * election gets the time of an ordinary failover. A membership change or reassignment that is still
+ * being retried may go on for at least as long again as the run has lasted. Copying a log may take
+ * as long as writing the log did. */
+static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *operation)
 {
     uint64_t now_ns = view->cluster->now_ns;
     uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers != NULL);
-    if (action_does(deed->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
+    if (action_does(operation->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
         return failover_ns;
-    if (!deed->running || !action_does(deed->action, REPEATED_REQUESTS))
+    if (!operation->running || !action_does(operation->action, REPEATED_REQUESTS))
         return 0;
-    return now_ns - deed->began_ns + max_u64(max_u64(now_ns, LEAST_EXTRA_NS), 3 * failover_ns);
+    return now_ns - operation->began_ns +
+           max_u64(max_u64(now_ns, LEAST_RETRY_TIME_NS), 3 * failover_ns);
 }
 
 /* Counts the unfinished operator actions. The result's `subject` is the first action that has
@@ -62,41 +64,42 @@ static uint64_t action_time_limit_ns(const struct harm_view *view, const struct 
 static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;
-    struct harm_sign sign = {0};
+    struct harm_sign result = {0};
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        if (!action_does(deed->action, REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) |
-                                           EFFECT(SHUTS_DOWN)) ||
-            !is_action_unfinished(view, deed))
+        const struct deed *operation = &cluster->deeds[i];
+        if (!action_does(operation->action, REPEATED_REQUESTS | EFFECT(TRANSFERS) | EFFECT(ELECTS) |
+                                                EFFECT(SHUTS_DOWN)) ||
+            !is_action_unfinished(view, operation))
             continue;
-        uint64_t length_ns = cluster->now_ns - deed->began_ns,
-                 limit = action_time_limit_ns(view, deed);
-        if (sign.count++ == 0 || (length_ns > limit && sign.length_ns <= sign.limit_ns))
-            sign = (struct harm_sign){
-                .count = sign.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
+        uint64_t length_ns = cluster->now_ns - operation->began_ns,
+                 limit = action_time_limit_ns(view, operation);
+        if (result.count++ == 0 || (length_ns > limit && result.length_ns <= result.limit_ns))
+            result = (struct harm_sign){
+                .count = result.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    /* Set ordinary_ns to a nonzero value, which marks this harm as unable to recur. Otherwise, if
-     * the run gets extra time, a later unfinished action would count as a continuation of this
-     * action. */
-    sign.ordinary_ns = 1;
-    return sign;
+    /* If the run is continued past its end, a later unfinished action must not be mistaken for this
+     * one. sim/observe/run/sequel.c treats a harm that ends and soon returns as the same harm, but
+     * only if ordinary_ns is 0. So set the smallest nonzero value. */
+    result.ordinary_ns = 1;
+    return result;
 }
 
-static void describe_unfinished_actions(const struct harm_view *view, const struct harm_sign *sign,
-                                        struct text *text)
+static void describe_unfinished_actions(const struct harm_view *view,
+                                        const struct harm_sign *result, struct text *text)
 {
-    const struct deed *deed = &view->cluster->deeds[sign->subject];
-    text_add(text, "the %s at %s ", deed->action->name, short_at(deed->began_ns).text);
-    if (action_does(deed->action, EFFECT(SHUTS_DOWN)))
+    const struct deed *operation = &view->cluster->deeds[result->subject];
+    text_add(text, "the %s at %s ", operation->action->name, short_at(operation->began_ns).text);
+    if (action_does(operation->action, EFFECT(SHUTS_DOWN)))
         text_add(text, "timed out before %s had handed over leadership",
-                 node_name(view->cluster, raft_set_next(&deed->hit, 0)));
-    else if (action_does(deed->action, REPEATED_REQUESTS) && !deed->running)
-        text_add(text, "was abandoned after %s", short_span(deed->ended_ns - deed->began_ns).text);
+                 node_name(view->cluster, raft_set_next(&operation->hit, 0)));
+    else if (action_does(operation->action, REPEATED_REQUESTS) && !operation->running)
+        text_add(text, "was abandoned after %s",
+                 short_span(operation->ended_ns - operation->began_ns).text);
     else
-        text_add(text, "remained unfinished for %s", short_span(sign->length_ns).text);
-    if (sign->count > 1)
+        text_add(text, "remained unfinished for %s", short_span(result->length_ns).text);
+    if (result->count > 1)
         text_add(text, ", and %s did not finish either",
-                 short_counted(sign->count - 1, "other step").text);
+                 short_counted(result->count - 1, "other step").text);
 }
 
 const struct harm harm_step_unfinished = {

@@ -11,52 +11,53 @@ enum { UNPLANNED_LIMIT = 4 };
 
 /* Returns true for the first term after startup, or after a fault that removed the leader. */
 static bool is_necessary_term(const struct term_begun *terms, uint32_t at,
-                              const struct episode *episodes)
+                              const struct episode *outages)
 {
-    uint32_t episode = terms[at].episode;
-    return episode != UINT32_MAX && !is_unplanned(&episodes[episode]) &&
-           (at == 0 || terms[at - 1].episode != episode);
+    uint32_t outage = terms[at].episode;
+    return outage != UINT32_MAX && !is_unplanned(&outages[outage]) &&
+           (at == 0 || terms[at - 1].episode != outage);
 }
 
-/* Returns the number of unnecessary terms in the run if TERMS_LIMIT of them began within
- * WITHIN_TIMEOUTS election timeouts. Otherwise the count is 0. */
+/* Checks whether TERMS_LIMIT unnecessary terms began within WITHIN_TIMEOUTS election timeouts. If
+ * so, the result's count is the number of unnecessary terms in the whole run. Otherwise it is 0. */
 static struct harm_sign find_excess_terms(const struct harm_view *view)
 {
     const struct term_begun *terms;
-    const struct episode *episodes;
-    uint32_t count = measures_terms(view->measures, &terms), needless = 0;
+    const struct episode *outages;
+    uint32_t count = measures_terms(view->measures, &terms), unnecessary = 0;
     uint64_t recent_ns[TERMS_LIMIT]; /* ring buffer of the latest unnecessary terms' start times */
     bool churns = false;
     if (count < TERMS_LIMIT)
         return (struct harm_sign){0};
-    measures_episodes(view->measures, &episodes);
+    measures_episodes(view->measures, &outages);
     for (uint32_t i = 0; i < count; i++) {
-        if (is_necessary_term(terms, i, episodes))
+        if (is_necessary_term(terms, i, outages))
             continue;
-        recent_ns[needless++ % TERMS_LIMIT] = terms[i].at_ns;
-        churns |= needless >= TERMS_LIMIT &&
-                  terms[i].at_ns - recent_ns[needless % TERMS_LIMIT] <=
+        recent_ns[unnecessary++ % TERMS_LIMIT] = terms[i].at_ns;
+        churns |= unnecessary >= TERMS_LIMIT &&
+                  terms[i].at_ns - recent_ns[unnecessary % TERMS_LIMIT] <=
                       WITHIN_TIMEOUTS * health_of(view->cluster)->stall.timeout_ns;
     }
-    return (struct harm_sign){.count = churns ? needless : 0, .limit_count = TERMS_LIMIT};
+    return (struct harm_sign){.count = churns ? unnecessary : 0, .limit_count = TERMS_LIMIT};
 }
 
-/* Returns the number of unplanned elections in the run if UNPLANNED_LIMIT of them began within an
- * hour. Otherwise the count is 0. Sets `subject` to 1, so that the harm's description says
- * "elections" instead of "terms". */
+/* Checks whether UNPLANNED_LIMIT unplanned elections began within one hour. If so, the result's
+ * count is the number of unplanned elections in the whole run. Otherwise it is 0. The result's
+ * `subject` serves as a flag: 1 tells describe_term_churn that elections were counted, not
+ * terms. */
 static struct harm_sign find_unplanned_elections(const struct harm_view *view)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(view->measures, &episodes), unplanned = 0;
+    const struct episode *outages;
+    uint32_t count = measures_episodes(view->measures, &outages), unplanned = 0;
     uint64_t recent_ns[UNPLANNED_LIMIT];
     bool churns = false;
     for (uint32_t i = 0; i < count; i++) {
-        if (!is_unplanned_election(&episodes[i]))
+        if (!is_unplanned_election(&outages[i]))
             continue;
-        recent_ns[unplanned++ % UNPLANNED_LIMIT] = episodes[i].begin_ns;
+        recent_ns[unplanned++ % UNPLANNED_LIMIT] = outages[i].begin_ns;
         churns |=
             unplanned >= UNPLANNED_LIMIT &&
-            episodes[i].begin_ns - recent_ns[unplanned % UNPLANNED_LIMIT] <= UNPLANNED_WITHIN_NS;
+            outages[i].begin_ns - recent_ns[unplanned % UNPLANNED_LIMIT] <= UNPLANNED_WITHIN_NS;
     }
     return (struct harm_sign){
         .count = churns ? unplanned : 0, .subject = 1, .limit_count = UNPLANNED_LIMIT};
@@ -64,18 +65,18 @@ static struct harm_sign find_unplanned_elections(const struct harm_view *view)
 
 static struct harm_sign detect_term_churn(const struct harm_view *view)
 {
-    struct harm_sign sign = find_excess_terms(view);
-    return sign.count ? sign : find_unplanned_elections(view);
+    struct harm_sign result = find_excess_terms(view);
+    return result.count ? result : find_unplanned_elections(view);
 }
 
-static void describe_term_churn(const struct harm_view *view, const struct harm_sign *sign,
+static void describe_term_churn(const struct harm_view *view, const struct harm_sign *result,
                                 struct text *text)
 {
     const struct term_begun *terms;
     uint32_t count = measures_terms(view->measures, &terms), failed = 0;
-    if (sign->subject) {
+    if (result->subject) {
         text_add(text, "there was term churn (%s unplanned elections in %s)",
-                 short_count(sign->count).text, short_span(view->cluster->now_ns).text);
+                 short_count(result->count).text, short_span(view->cluster->now_ns).text);
         return;
     }
     for (uint32_t i = 0; i < count; i++)

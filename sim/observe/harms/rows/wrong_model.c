@@ -1,18 +1,20 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/scenario/preset.h"
 
-static struct harm_sign detect_misused_topics(const struct harm_view *view)
+/* Detects Kafka-style topics, whose leaders a controller chooses, in a scenario whose preset is a
+ * system with one Raft group per partition. Such topics do not model that system. */
+static struct harm_sign detect_topics_in_multi_raft(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;
     bool wrong = scenario->elector && preset_group_unit(scenario->preset);
     return (struct harm_sign){.count = wrong ? scenario->layout.topic_count : 0};
 }
 
-static void describe_misused_topics(const struct harm_view *view, const struct harm_sign *sign,
-                                    struct text *text)
+static void describe_topics_in_multi_raft(const struct harm_view *view,
+                                          const struct harm_sign *result, struct text *text)
 {
     const char *preset = view->cluster->scenario->preset;
-    (void)sign;
+    (void)result;
     text_add(text, "the run did not test the %ss of %s", preset_group_unit(preset), preset);
 }
 
@@ -24,6 +26,6 @@ const struct harm harm_wrong_model = {
             "system has one Raft group per partition",
     .metric = "topics.wrong_model",
     .kind = HARM_EVENT,
-    .find = detect_misused_topics,
-    .text = describe_misused_topics,
+    .find = detect_topics_in_multi_raft,
+    .text = describe_topics_in_multi_raft,
 };
