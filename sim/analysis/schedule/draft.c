@@ -1,5 +1,6 @@
-/* Builds a random cluster configuration, one key at a time. Each value is validated by parsing
- * the scenario again, so the rules about valid options are not repeated here. */
+/* Builds a draft: the JSON of a random cluster configuration, filled in one key at a time. Each
+ * value is validated by parsing the JSON again, so the rules about valid options are not repeated
+ * here. */
 #include <string.h>
 
 #include "sim/analysis/schedule/draw.h"
@@ -9,13 +10,13 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/json/tree.h"
 
-/* ---- settings that are unsafe by design ---- */
+/* ---- Raft options that break safety or liveness by design ---- */
 
 static const struct hazard hazards[] = {
 #define X(id, key, help) {key, FIELD_BOOL, true, help},
     HOST_FAULTS(X)
 #undef X
-    /* The built-in core has these unsafe options because real systems have them. */
+    /* raftsim's own Raft implementation has these unsafe options because real systems have them. */
     {"unchecked_changes", FIELD_BOOL, true,
      "two concurrent membership changes can create disjoint quorums"},
     {"step_down_on_removal", FIELD_BOOL, false,
@@ -25,20 +26,20 @@ static const struct hazard hazards[] = {
     {"candidates_refuse", FIELD_BOOL, true, "two candidates can refuse each other term after term"},
 };
 
-/* Returns the number of options that are unsafe by design. */
+/* Returns the number of Raft options that can break safety or liveness by design. */
 size_t swarm_hazard_count(void)
 {
     return countof(hazards);
 }
 
-/* Returns one of the options that are unsafe by design. */
+/* Returns the unsafe Raft option at `index` in the table above. */
 const struct hazard *swarm_hazard_at(size_t index)
 {
     must(index < countof(hazards));
     return &hazards[index];
 }
 
-/* Looks up an option among those that are unsafe by design. Returns NULL if it is not one. */
+/* Returns the unsafe Raft option with this name, or NULL if the name is not in the table. */
 const struct hazard *swarm_hazard_find(const char *option)
 {
     for (size_t i = 0; i < countof(hazards); i++)
@@ -97,6 +98,9 @@ static bool timers_are_usable(const struct raft_options *options, bool kraft)
 
 /* ---- trying out a value ---- */
 
+/* Returns true if a random value that changed the cluster from `before` to `next` may stay. The
+ * value must not switch to or from KRaft, change which options the nodes ignore, or make the timers
+ * unusable. */
 static bool is_acceptable_change(const struct scenario *next, const struct scenario *before)
 {
     const struct raft_options *options = &next->nodes[1].options;
@@ -128,8 +132,8 @@ bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *val
     return false;
 }
 
-/* Applies `settings` to the draft's JSON and parses it again. Returns false if it becomes
- * invalid. */
+/* Applies `settings` to the cluster's JSON in `draft`, and parses the JSON again. Returns false if
+ * the cluster becomes invalid. */
 bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error)
 {
     struct json json;
@@ -167,7 +171,8 @@ cJSON *time_value(uint64_t ns)
     return cJSON_CreateString(duration_write(round_down(ns, 3)).text);
 }
 
-static cJSON *random_boundary_count(struct dice *dice, const struct field *field)
+/* Returns a random count for the field: its minimum, its maximum, or one of a few small values. */
+static cJSON *random_edge_case_count(struct dice *dice, const struct field *field)
 {
     enum { LARGE = 1000000 };
     uint64_t high = field->high ? field->high : LARGE;
@@ -175,16 +180,17 @@ static cJSON *random_boundary_count(struct dice *dice, const struct field *field
     return count_value(min_u64(edges[dice_between(dice, 0, countof(edges) - 1)], high));
 }
 
-static uint64_t random_boundary_ns(struct dice *dice, uint64_t scale_ns)
+/* Returns a random one of seven durations, from 0 to four times `scale_ns`. */
+static uint64_t random_scaled_duration_ns(struct dice *dice, uint64_t scale_ns)
 {
     static const uint64_t sixteenths[] = {0, 1, 4, 8, 16, 32, 64};
     return scale_ns * sixteenths[dice_between(dice, 0, countof(sixteenths) - 1)] / 16;
 }
 
-static cJSON *random_boundary_range(struct dice *dice, uint64_t scale_ns)
+static cJSON *random_duration_range(struct dice *dice, uint64_t scale_ns)
 {
-    uint64_t one_ns = random_boundary_ns(dice, scale_ns);
-    uint64_t other_ns = random_boundary_ns(dice, scale_ns);
+    uint64_t one_ns = random_scaled_duration_ns(dice, scale_ns);
+    uint64_t other_ns = random_scaled_duration_ns(dice, scale_ns);
     cJSON *range = cJSON_CreateArray();
     cJSON_AddItemToArray(range, time_value(min_u64(one_ns, other_ns)));
     cJSON_AddItemToArray(range, time_value(max_u64(one_ns, other_ns)));
@@ -221,15 +227,16 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
     if (field->kind == FIELD_CHOICE)
         return random_word(&draft->dice, field->choices);
     if (field->kind == FIELD_COUNT || field->kind == FIELD_INTEGER)
-        return random_boundary_count(&draft->dice, field);
+        return random_edge_case_count(&draft->dice, field);
     if (field->kind == FIELD_DURATION)
-        return time_value(random_boundary_ns(&draft->dice, scale_ns));
+        return time_value(random_scaled_duration_ns(&draft->dice, scale_ns));
     if (field->kind == FIELD_RANGE)
-        return random_boundary_range(&draft->dice, scale_ns);
+        return random_duration_range(&draft->dice, scale_ns);
     return field->kind == FIELD_SPECIAL ? random_value_for_schema(draft, field->schema) : NULL;
 }
 
-/* Tries a random value for the field, unless it is already set or is an unsafe option. */
+/* Sets the field to a random value in `object`. Changes nothing if the field is already set or is
+ * an unsafe Raft option, or if the value would make the cluster invalid or unusable. */
 void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)
 {
     if (json_member(object, field->name) || swarm_hazard_find(field->name))
@@ -239,7 +246,7 @@ void draft_field(struct draft *draft, cJSON *object, const struct field *field, 
         draft_offer(draft, object, field->name, value);
 }
 
-/* Tries a random value for about a quarter of the fields. */
+/* Picks about a quarter of the fields, and sets each to a random value as draft_field does. */
 void draft_fields(struct draft *draft, cJSON *object, const struct field *fields, uint64_t scale_ns)
 {
     for (const struct field *field = fields; field->name; field++)

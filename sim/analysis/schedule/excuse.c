@@ -6,6 +6,7 @@
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/verdict.h"
 
+/* Returns true if some client keeps sending requests until the run ends. */
 bool schedule_clients_send_to_end(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
@@ -14,9 +15,9 @@ bool schedule_clients_send_to_end(const struct scenario *scenario)
     return false;
 }
 
-/* Returns true if active faults can explain the lagging followers. The follower in sign->subject
- * must be affected by a fault. Also, the lagging followers must not outnumber the nodes that faults
- * affect. */
+/* Returns true if active faults can explain why followers lag. `sign` holds the number of lagging
+ * followers (`count`) and the id of one of them (`subject`). A fault must affect that follower, and
+ * faults must affect at least `count` nodes. */
 static bool do_faults_explain_lag(const struct cluster_state *cluster, const struct harm_sign *sign)
 {
     uint32_t leader = health_of(cluster)->serving;
@@ -33,9 +34,9 @@ static bool do_faults_explain_lag(const struct cluster_state *cluster, const str
            sign->count <= raft_set_count(&broken);
 }
 
-/* Returns true if there is no leader and a membership change may be the reason. Even an
- * unfinished change can leave the healed nodes without a quorum, or let a removed node disrupt
- * them. The missing leader is then left to the liveness check. */
+/* Returns true if there is no leader and a membership change may be the reason. Even an unfinished
+ * change can leave the healthy nodes without a quorum, or let a removed node disrupt them. The
+ * missing leader then shows a bug only if the liveness check fails too. */
 static bool is_leaderless_after_reconfig(const struct cluster_state *cluster)
 {
     uint64_t effects = EFFECTS_ON_MEMBERS;
@@ -45,17 +46,17 @@ static bool is_leaderless_after_reconfig(const struct cluster_state *cluster)
            (cluster->members_from || fault_find(cluster, (struct fault_query){.effects = effects}));
 }
 
-/* Returns true if there is no leader, and a fault was triggered after the heal and so never
- * ends. If a healthy quorum remains despite that fault, the liveness check still reports the
- * missing leader. */
+/* Returns true if there is no leader and a late fault is still active. A fault is late if it has no
+ * end time and began after the scenario's "heal" action, which would have ended it. If a healthy
+ * quorum remains despite that fault, the liveness check still reports the missing leader. */
 static bool is_leaderless_after_late_fault(const struct cluster_state *cluster)
 {
     const struct fault_query query = {.running = true};
     const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
     if (!heal || health_of(cluster)->serving)
         return false;
-    for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
-        if (deed->began_ns > heal->began_ns && fault_end_ns(deed) == NS_MAX)
+    for (const struct deed *fault = NULL; (fault = fault_previous(cluster, &query, fault));)
+        if (fault->began_ns > heal->began_ns && fault_end_ns(fault) == NS_MAX)
             return true;
     return false;
 }
@@ -85,28 +86,29 @@ static bool is_always_excused(enum harm_id id)
 
 /* Sets the scenario's "expected_harms" to `harms` plus those that random faults may always
  * cause. */
-void schedule_expect_harms(cJSON *storm, uint32_t harms)
+void set_expected_harms(cJSON *plan, uint32_t harms)
 {
     cJSON *names = cJSON_CreateArray();
     harms |= HARM_BIT(clients_unserved) | HARM_BIT(followers_behind);
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (harms_have(harms, id) || is_always_excused(id))
             cJSON_AddItemToArray(names, cJSON_CreateString(harm_at(id)->name));
-    put_value(storm, "expected_harms", names);
+    put_value(plan, "expected_harms", names);
 }
 
-/* Returns true if the harm lasts only as long as its fault. In a scenario without topics, this
- * includes data loss: data counts as lost only while the nodes that hold it are down. */
+/* Returns true if the harm would end when the fault that causes it ends. In a scenario without
+ * Kafka topics, this includes the harm data-lost: Raft entries count as lost while all nodes that
+ * hold them are down. */
 static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum harm_id id)
 {
     return harm_at(id)->kind == HARM_STATE ||
            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
 }
 
-/* Returns true if the fault schedule itself explains the harm, so that it shows no bug. Some harms
- * are always excused. A missing leader and its effects are excused if a fault began after the heal.
- * Unserved clients are excused if they stopped sending early. Lagging followers are excused if they
- * were never healed. */
+/* Returns true if the random scenario itself explains the harm, so that the harm shows no bug. Some
+ * harms are always excused. A missing leader and its effects are excused if a fault began too late
+ * for the "heal" action to end it. Unserved clients are excused if they stopped sending early.
+ * Lagging followers are excused if faults still affect them. */
 bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign)
 {
@@ -116,6 +118,8 @@ bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
            (id == HARM_followers_behind && do_faults_explain_lag(cluster, sign));
 }
 
+/* Returns the set of the run's harms that its random scenario does not explain. These harms point
+ * to a bug in the code under test. */
 uint32_t schedule_unexcused_harms(const struct run *run)
 {
     uint32_t harms = run->account.harms;

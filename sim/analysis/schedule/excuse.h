@@ -7,16 +7,16 @@
 
 #include "sim/observe/run/state.h"
 
-/* Returns true if the schedule itself explains this harm in the cluster's current state. */
+/* Returns true if the random scenario itself explains this harm in the cluster's current state. */
 bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign);
-/* Returns the set of the run's harms that its schedule does not excuse. */
+/* Returns the set of the run's harms that its random scenario does not explain. */
 uint32_t schedule_unexcused_harms(const struct run *run);
 /* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any other
- * scenario. The list holds `harms` and the harms that are always excused. It also holds unserved
- * clients, because the clients stop early, and lagging followers, because "expect" checks the
- * followers instead. */
-void schedule_expect_harms(cJSON *storm, uint32_t harms);
+ * scenario. The list holds `harms` and the harms that random faults may always cause. The harm
+ * clients-unserved is listed because the clients stop sending early. The harm followers-behind is
+ * listed because "expect" has its own check for lagging followers. */
+void set_expected_harms(cJSON *plan, uint32_t harms);
 
 /* Returns true if some client keeps sending until the run ends. */
 bool schedule_clients_send_to_end(const struct scenario *scenario);

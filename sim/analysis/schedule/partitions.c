@@ -19,24 +19,24 @@
 #define COMBINED(nodes, preset) PLAN("'nodes': " #nodes ", 'raft': {'preset': '" preset "'}")
 
 /* Every partition has three replicas, so it can lose any one broker. */
-static const struct row clusters = {
+static const struct alternatives clusters = {
     {COMBINED(3, "raft-rs-0.7"), COMBINED(3, "etcd-3.5"), COMBINED(4, "etcd-3.5"),
      COMBINED(5, "etcd-3.5"), COMBINED(3, "kraft-4.3"),
      PLAN("'nodes': ['b1', 'b2', 'b3', 'c1', 'c2', 'c3'], 'controllers': ['c1', 'c2', 'c3'],"
           "'raft': {'preset': 'kraft-4.3'}")}};
 
-/* ---- variations, for a test of an elector ---- */
+/* ---- variations, for testing a partition elector ---- */
 
 #define TOPIC(name, keys) "{'name': '" name "', 'partitions': " keys "}"
 #define FIRST_TOPIC(keys) TOPIC("t", "?3, 'replication_factor': 3" keys)
 #define UNCLEAN ", 'unclean_leader_election': true"
 
-static const struct row other_clusters = {
+static const struct alternatives other_clusters = {
     {"", "", "", COMBINED(5, "kraft-4.3"),
      PLAN("'nodes': ['c1', 'c2', 'c3', 'b1', 'b2', 'b3', 'b4'], 'controllers': ['c1', 'c2', 'c3'],"
           "'raft': {'preset': 'etcd-3.5'}")}};
 
-static const struct row topics = {
+static const struct alternatives topics = {
     {"", "[" FIRST_TOPIC(UNCLEAN) "]",
      "[" FIRST_TOPIC(", 'min_insync_replicas': ?3") "," TOPIC(
          "u", "?3, 'replication_factor': 2" UNCLEAN) "]",
@@ -49,28 +49,28 @@ static const struct row topics = {
 
 /* This optional extra client keeps the metadata log busy while brokers register and the first
  * faults begin. */
-static const struct row other_writes = {
+static const struct alternatives other_writes = {
     {"", "", "", "{'propose': {'every': '25ms', 'until': @300}}"}};
 
 static void randomise_topics_and_timeouts(struct draft *draft)
 {
-    const char *other = phrase_choose(draft, &other_clusters);
+    const char *other = template_choose_random(draft, &other_clusters);
     if (*other) {
         cJSON_Delete(draft->plan);
-        draft->plan = phrase_value(draft, (struct phrase){.text = other});
+        draft->plan = template_expand_value(draft, (struct json_template){.text = other});
     }
     struct error error;
     bool is_valid = draft_apply(draft, &(struct settings){0}, &error);
     must(is_valid);
     cJSON *elector = json_member(draft->plan, "elector");
     draft->unit_ns = 3 * NS_PER_S;
-    phrase_try_set(draft, draft->plan, "topics", &topics);
-    OFFER(elector, "timeout", "", "", "'4s'", "'6s'");
-    OFFER(elector, "heartbeat", "", "", "'700ms'");
-    OFFER(elector, "check", "", "", "'500ms'");
-    OFFER(elector, "rebalance", "", "", "'5s'");
-    cJSON *writer =
-        phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &other_writes)});
+    try_set_random_choice(draft, draft->plan, "topics", &topics);
+    TRY_ONE_OF(elector, "timeout", "", "", "'4s'", "'6s'");
+    TRY_ONE_OF(elector, "heartbeat", "", "", "'700ms'");
+    TRY_ONE_OF(elector, "check", "", "", "'500ms'");
+    TRY_ONE_OF(elector, "rebalance", "", "", "'5s'");
+    cJSON *writer = template_expand_value(
+        draft, (struct json_template){.text = template_choose_random(draft, &other_writes)});
     if (writer)
         cJSON_AddItemToArray(json_member(draft->plan, "clients"), writer);
 }
@@ -80,7 +80,7 @@ static void randomise_topics_and_timeouts(struct draft *draft)
 #define PARTITION_LEADER "'partition-leader:t/0'"
 #define DROP_FETCHES FAULT(150, "'do': 'drop', 'kinds': ['fetch'], 'from': 'random'", 250)
 
-static const struct row faults[] = {
+static const struct alternatives faults[] = {
     /* These faults hit the leader of a partition. */
     {{"", FAULT(200, ON("crash", PARTITION_LEADER), 300),
       FAULT(200, ON("pause", PARTITION_LEADER), 250),
@@ -107,16 +107,16 @@ static const struct row faults[] = {
       DROP("'alter_partition_reply'")}},
 };
 
-/* These faults are added only when an elector is tested. */
-static const struct row elector_faults[] = {
+/* These faults are added only when testing an elector: the code that picks partition leaders. */
+static const struct alternatives elector_faults[] = {
     /* These faults keep the controller's proposals uncommitted for a long time, or make it drop
      * them during a leadership transfer that then fails. */
     {{"", FAULT(100, ON("disk-slow", "'leader'") ", 'fsync': @8", 400),
       FAULT(100, LATE("delay", 1, 12) ", 'kinds': ['append']", 400),
       FAULT(30, "'do': 'drop', 'kinds': ['timeout_now']",
             400) "," EVERY(50, "'do': 'transfer', 'to': 'follower'")}},
-    /* Brokers are fenced repeatedly. An AlterPartition request is delayed by about one session, so
-     * it arrives while the broker is fenced again. */
+    /* Brokers are fenced repeatedly. An AlterPartition request is delayed by about one broker
+     * session timeout, so it arrives while the broker is fenced again. */
     {{"", "", "",
       FAULT(30, "'do': 'drop', 'kinds': ['broker_heartbeat'], 'probability': 0.5, 'from': 'random'",
             400) ","
@@ -133,25 +133,29 @@ static const struct row elector_faults[] = {
 
 #define ELECT(keys) EVERY(120, "'do': 'elect', 'topic': 't'" keys)
 
-static const struct row requests = {{"", ELECT(", 'type': 'preferred'"),
-                                     ELECT(", 'type': 'unclean'"), ELECT(""),
-                                     ELECT(", 'partition': 0")}};
+static const struct alternatives requests = {{"", ELECT(", 'type': 'preferred'"),
+                                              ELECT(", 'type': 'unclean'"), ELECT(""),
+                                              ELECT(", 'partition': 0")}};
 
-/* Says whether and when one node crashes permanently after the heal: at once, while replicas
- * still lag, or later, when all are in sync. If that node is both controller and broker, the next
- * controller must fence a broker whose heartbeats it never saw. */
+/* Says whether and when one node crashes permanently after the recurring faults end: at once, while
+ * replicas still lag, or later, when all are in sync. The crashed node may be both the active
+ * controller and a broker. The next controller must then fence that broker without ever having seen
+ * its heartbeats. */
 enum loss { LOSS_NONE, LOSS_AT_ONCE, LOSS_LATER, LOSSES };
-static const struct row losses = {
+static const struct alternatives losses = {
     {AT(0, ON("crash", "'leader'")), AT(0, ON("crash", PARTITION_LEADER))}};
 
+/* These lengths are multiples of the broker session timeout: the time for replicas to catch up
+ * before a LOSS_LATER crash (REPAIR), the fault-free period at the end (CALM), and the last part of
+ * that period, in which recovery is checked (JUDGED). */
 enum { REPAIR_SESSIONS = 8, CALM_SESSIONS = 10, JUDGED_SESSIONS = 2 };
 
 /* ---- the whole scenario ---- */
 
-static void set_key_from_phrase(struct draft *draft, cJSON *plan, const char *key,
-                                struct phrase phrase)
+static void set_key_from_template(struct draft *draft, cJSON *plan, const char *key,
+                                  struct json_template source)
 {
-    put_value(plan, key, phrase_value(draft, phrase));
+    put_value(plan, key, template_expand_value(draft, source));
 }
 
 /* Returns true if every partition can still accept writes after losing any one broker. */
@@ -163,16 +167,17 @@ static bool has_spare_replicas(const struct metadata_layout *layout)
     return true;
 }
 
-/* Adds the scenario's "expect" and expected harms. Partitions must normally be available at the
- * end. If the permanently crashed broker may have been a partition's last in-sync replica,
- * availability is left to the liveness check, and data loss is tolerated. Data loss is also
- * tolerated with `is_varied`, because the random topic settings may allow unclean elections. The
- * safety rules report any other loss. */
-static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, bool is_varied)
+/* Adds the scenario's "expect" and expected harms. Normally, every partition must be available at
+ * the end, and no data may be lost. */
+static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss,
+                             bool has_random_topics)
 {
+    /* A broker that crashes permanently (see `loss`) may be a partition's last in-sync replica.
+     * Data loss is then tolerated, and only the liveness check judges availability. */
     bool may_stay_leaderless =
         loss == LOSS_AT_ONCE || (loss == LOSS_LATER && !has_spare_replicas(&draft->cluster.layout));
-    cJSON *expected = phrase_value(draft, (struct phrase){.text = "{'safety': 'holds'}"});
+    cJSON *expected =
+        template_expand_value(draft, (struct json_template){.text = "{'safety': 'holds'}"});
     if (!may_stay_leaderless) {
         cJSON_AddStringToObject(expected, "partition.leaderless", "== 0");
         cJSON_AddStringToObject(expected, "partition.unavailable_ms@calm", "== 0");
@@ -181,16 +186,21 @@ static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss, b
     if (loss == LOSS_NONE)
         cJSON_AddStringToObject(expected, "partition.under_replicated_ms@calm", "== 0");
     put_value(plan, "expect", expected);
-    schedule_expect_harms(plan, (may_stay_leaderless ? HARM_BIT(partitions_down) : 0) |
-                                    (may_stay_leaderless || is_varied ? HARM_BIT(data_lost) : 0));
+    /* Also tolerate data loss with random topic settings, which may allow unclean elections. The
+     * safety rules report any other loss. */
+    set_expected_harms(plan,
+                       (may_stay_leaderless ? HARM_BIT(partitions_down) : 0) |
+                           (may_stay_leaderless || has_random_topics ? HARM_BIT(data_lost) : 0));
 }
 
-/* Returns a random fault scenario with brokers and topics, or NULL if the settings do not fit. */
-cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
-                                struct error *error)
+/* Returns a random fault scenario with Kafka brokers and topics, or NULL if the user's settings are
+ * invalid for the chosen cluster. */
+cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *swarm, uint64_t seed,
+                                     struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
-    draft->plan = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, &clusters)});
+    draft->plan = template_expand_value(
+        draft, (struct json_template){.text = template_choose_random(draft, &clusters)});
     if (swarm->elector)
         randomise_topics_and_timeouts(draft);
     if (!draft_apply(draft, settings, error))
@@ -204,28 +214,31 @@ cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, 
     uint64_t end_ns = last_ns + CALM_SESSIONS * session_ns + elector->lag_ns;
     cJSON *plan = cJSON_Duplicate(draft->plan, true);
     tree_add_count(plan, "seed", seed);
-    set_key_from_phrase(draft, plan, "duration", (struct phrase){"+0", end_ns, 0});
-    for (const struct row *row = faults; row < faults + countof(faults); row++)
-        storm_append_entries(draft, plan, "chaos",
-                             (struct phrase){phrase_choose(draft, row), heal_ns, 0});
+    set_key_from_template(draft, plan, "duration", (struct json_template){"+0", end_ns, 0});
+    for (const struct alternatives *group = faults; group < faults + countof(faults); group++)
+        template_append_entries(
+            draft, plan, "chaos",
+            (struct json_template){template_choose_random(draft, group), heal_ns, 0});
     if (swarm->elector) {
-        for (const struct row *row = elector_faults; row < elector_faults + countof(elector_faults);
-             row++)
-            storm_append_entries(draft, plan, "chaos",
-                                 (struct phrase){phrase_choose(draft, row), heal_ns, 0});
-        const char *request = phrase_choose(draft, &requests);
+        for (const struct alternatives *group = elector_faults;
+             group < elector_faults + countof(elector_faults); group++)
+            template_append_entries(
+                draft, plan, "chaos",
+                (struct json_template){template_choose_random(draft, group), heal_ns, 0});
+        const char *request = template_choose_random(draft, &requests);
         if (!draft->cluster.elector->ignores_operators && draft->cluster.elector->epochs)
-            storm_append_entries(draft, plan, "chaos",
-                                 (struct phrase){request, heal_ns + 3 * session_ns, 0});
+            template_append_entries(draft, plan, "chaos",
+                                    (struct json_template){request, heal_ns + 3 * session_ns, 0});
     }
-    storm_append_entries(draft, plan, "timeline",
-                         (struct phrase){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
+    template_append_entries(draft, plan, "timeline",
+                            (struct json_template){"{'at': +0, 'do': 'heal'}", heal_ns, 0});
     if (loss != LOSS_NONE)
-        storm_append_entries(draft, plan, "timeline",
-                             (struct phrase){phrase_choose(draft, &losses), last_ns, 0});
-    set_key_from_phrase(
+        template_append_entries(
+            draft, plan, "timeline",
+            (struct json_template){template_choose_random(draft, &losses), last_ns, 0});
+    set_key_from_template(
         draft, plan, "windows",
-        (struct phrase){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
+        (struct json_template){"{'calm': [+0, +190]}", end_ns - JUDGED_SESSIONS * session_ns, 0});
     add_expectations(draft, plan, loss, swarm->elector);
     return plan;
 }

@@ -1,6 +1,6 @@
-/* Generates storms (random scenarios with recurring faults) for clusters with brokers, topics
- * and a producer. When a partition elector is tested, topics and timeouts vary too. When only Raft
- * is tested, there is one small topic. */
+/* Generates random scenarios with recurring faults for clusters with brokers, topics and a
+ * producer. A test of a partition elector gets random topics and broker timeouts. Any other test
+ * gets one small topic and fixed timeouts. */
 #ifndef SIM_ANALYSIS_SCHEDULE_PARTITIONS_H
 #define SIM_ANALYSIS_SCHEDULE_PARTITIONS_H
 
@@ -9,7 +9,7 @@
 
 /* Generates a cluster into the empty `draft`, and returns a random fault scenario for it, which
  * the caller owns. Returns NULL if the user's settings are invalid for that cluster. */
-cJSON *generate_partition_storm(struct draft *draft, const struct swarm *swarm, uint64_t seed,
-                                struct error *error);
+cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *swarm, uint64_t seed,
+                                     struct error *error);
 
 #endif

@@ -9,36 +9,40 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
-/* Returns one of the row's JSON templates, chosen at random. */
-const char *phrase_choose(struct draft *draft, const struct row *row)
+/* Returns one of the JSON templates in `group`, chosen at random. */
+const char *template_choose_random(struct draft *draft, const struct alternatives *group)
 {
     size_t count = 1;
-    while (row->choices[count])
+    while (group->choices[count])
         count++;
-    return row->choices[dice_between(&draft->dice, 0, count - 1)];
+    return group->choices[dice_between(&draft->dice, 0, count - 1)];
 }
 
-static uint64_t phrase_time_unit_ns(const struct draft *draft)
+/* Returns the duration that @100 stands for in a template: by default, the longest election
+ * timeout. */
+static uint64_t template_time_unit_ns(const struct draft *draft)
 {
     return draft->unit_ns ? draft->unit_ns : swarm_timeout_ns(&draft->cluster);
 }
 
-/* Expands the phrase into a JSON array of its values. The caller owns the array. */
-static cJSON *expand_phrase(struct draft *draft, struct phrase phrase)
+/* Fills in the placeholders of a JSON template, and returns its comma-separated values as an array,
+ * which the caller owns. $ becomes a node's name, ?N a random number from 1 to N, @N a duration of
+ * N % of the time unit, and +N that duration added to `from_ns`. */
+static cJSON *expand_template(struct draft *draft, struct json_template source)
 {
     struct json json;
     struct error error;
     struct text text = {0};
     text_add(&text, "[");
-    for (const char *at = phrase.text; *at;) {
+    for (const char *at = source.text; *at;) {
         char mark = *at++, *end = NULL;
         if (mark == '$') {
-            text_add(&text, "\"%s\"", draft->cluster.nodes[phrase.node].name);
+            text_add(&text, "\"%s\"", draft->cluster.nodes[source.node].name);
         } else if (mark == '?') {
             text_add(&text, "%" PRIu64, dice_between(&draft->dice, 1, strtoull(at, &end, 10)));
         } else if (mark == '@' || mark == '+') {
-            uint64_t ns = phrase_time_unit_ns(draft) * strtoull(at, &end, 10) / 100;
-            ns = round_down(ns, 2) + (mark == '+' ? phrase.from_ns : 0);
+            uint64_t ns = template_time_unit_ns(draft) * strtoull(at, &end, 10) / 100;
+            ns = round_down(ns, 2) + (mark == '+' ? source.from_ns : 0);
             text_add(&text, "\"%s\"", duration_write(ns).text);
         } else {
             text_bytes(&text, mark == '\'' ? "\"" : &mark, 1);
@@ -58,7 +62,7 @@ bool cluster_compacts_logs(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
         uint64_t every = cluster->nodes[id].host.snapshot.every;
-        if (every > 0 && every <= STORM_RARE_SNAPSHOT_INTERVAL)
+        if (every > 0 && every <= RARE_SNAPSHOT_INTERVAL)
             return true;
     }
     return false;
@@ -68,24 +72,24 @@ bool cluster_compacts_logs(const struct scenario *cluster)
  * compact their logs, because a snapshot could then hold a joint configuration with a demoted
  * voter. Adapters written before `replace-node` had its "demote" option cannot handle such a
  * snapshot. */
-static bool backend_supports_action(const struct scenario *cluster, const cJSON *item)
+static bool backend_supports_action(const struct scenario *cluster, const cJSON *entry)
 {
-    const cJSON *what = json_member(item, "do");
+    const cJSON *what = json_member(entry, "do");
     uint32_t lacks = cluster->nodes[1].backend.lacks |
                      (scenario_is_kraft(cluster) ? 1U << ABILITY_JOINT_CHANGES : 0);
     return !(what && lacks & action_find(what->valuestring)->inputs) &&
-           !(json_member(item, "demote") && cluster_compacts_logs(cluster));
+           !(json_member(entry, "demote") && cluster_compacts_logs(cluster));
 }
 
 /* Replaces the Raft message kinds that a fault names by their KRaft counterparts. KRaft's
  * followers fetch, so it has no appends, for example. */
-static void use_kraft_message_kinds(cJSON *item)
+static void use_kraft_message_kinds(cJSON *entry)
 {
     static const char *const counterparts[][2] = {{"append", "metadata_fetch_reply"},
                                                   {"append_reply", "metadata_fetch"},
                                                   {"heartbeat_reply", "begin_epoch"},
                                                   {"timeout_now", "end_epoch"}};
-    cJSON *kinds = json_member(item, "kinds");
+    cJSON *kinds = json_member(entry, "kinds");
     for (int at = 0; at < cJSON_GetArraySize(kinds); at++)
         for (size_t i = 0; i < countof(counterparts); i++)
             if (strcmp(cJSON_GetArrayItem(kinds, at)->valuestring, counterparts[i][0]) == 0)
@@ -93,31 +97,35 @@ static void use_kraft_message_kinds(cJSON *item)
 }
 
 /* Expands the JSON template and appends the supported entries to the scenario's list `list`. */
-void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase)
+void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
+                             struct json_template source)
 {
-    cJSON *items = expand_phrase(draft, phrase), *all = json_member(plan, list);
+    cJSON *entries = expand_template(draft, source), *all = json_member(plan, list);
     all = all ? all : cJSON_AddArrayToObject(plan, list);
-    for (cJSON *item = items->child; item; item = item->next) {
+    for (cJSON *entry = entries->child; entry; entry = entry->next) {
         if (scenario_is_kraft(&draft->cluster))
-            use_kraft_message_kinds(item);
-        if (backend_supports_action(&draft->cluster, item))
-            cJSON_AddItemToArray(all, cJSON_Duplicate(item, true));
+            use_kraft_message_kinds(entry);
+        if (backend_supports_action(&draft->cluster, entry))
+            cJSON_AddItemToArray(all, cJSON_Duplicate(entry, true));
     }
-    cJSON_Delete(items);
+    cJSON_Delete(entries);
 }
 
 /* Expands the JSON template and returns its first value, or NULL. The caller owns the value. */
-cJSON *phrase_value(struct draft *draft, struct phrase phrase)
+cJSON *template_expand_value(struct draft *draft, struct json_template source)
 {
-    cJSON *values = expand_phrase(draft, phrase), *first = cJSON_DetachItemFromArray(values, 0);
+    cJSON *values = expand_template(draft, source), *first = cJSON_DetachItemFromArray(values, 0);
     cJSON_Delete(values);
     return first;
 }
 
-/* Sets `key` to a random one of the row's choices, unless that makes the cluster unusable. */
-void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row)
+/* Sets `key` to the value of a random JSON template from `group`. Changes nothing if the template
+ * is empty, or if the value would make the cluster invalid or its timers unusable. */
+void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
+                           const struct alternatives *group)
 {
-    cJSON *value = phrase_value(draft, (struct phrase){.text = phrase_choose(draft, row)});
+    cJSON *value = template_expand_value(
+        draft, (struct json_template){.text = template_choose_random(draft, group)});
     if (value)
         draft_offer(draft, object, key, value);
 }

@@ -1,6 +1,6 @@
-/* Expands phrases: the JSON templates from which random fault scenarios are built. In a phrase:
+/* Expands the JSON templates from which random fault scenarios are built. In a template:
  *   '   stands for a double quote;
- *   @N  is a duration: N % of the draft's unit of time;
+ *   @N  is a duration: N % of the time unit, which by default is the longest election timeout;
  *   +N  is a time: `from_ns` plus the duration @N;
  *   ?N  is a random number from 1 to N;
  *   $   is the name of `node`. */
@@ -10,34 +10,37 @@
 #include "sim/analysis/schedule/draw.h"
 
 enum { CHOICES_MAX = 16 };
-enum {
-    STORM_RARE_SNAPSHOT_INTERVAL = 1000
-}; /* entries between snapshots: more than most schedules write */
+/* A number of log entries between snapshots. Most random scenarios write fewer entries. */
+enum { RARE_SNAPSHOT_INTERVAL = 1000 };
 
-struct phrase {
+struct json_template {
     const char *text;
     uint64_t from_ns;
     uint32_t node;
 };
 
-/* A row lists alternative phrases, of which one is chosen at random. The choice "" adds nothing. */
-struct row {
+/* Alternative JSON templates, of which one is chosen at random. The template "" adds nothing. */
+struct alternatives {
     const char *choices[CHOICES_MAX + 1];
 };
 
-const char *phrase_choose(struct draft *draft, const struct row *row);
-/* Expands the phrase and returns its first value, or NULL if it is empty. The caller owns it. */
-cJSON *phrase_value(struct draft *draft, struct phrase phrase);
-/* Sets `key` to a random one of the row's choices. Changes nothing if that value would make the
- * cluster invalid or its timers unusable. */
-void phrase_try_set(struct draft *draft, cJSON *object, const char *key, const struct row *row);
-/* Expands the phrase and appends its entries to the scenario's list named `list`, such as
+const char *template_choose_random(struct draft *draft, const struct alternatives *group);
+/* Expands the template and returns its first value, which the caller owns, or NULL if the template
+ * is empty. */
+cJSON *template_expand_value(struct draft *draft, struct json_template source);
+/* Sets `key` to the value of a random template from `group`. Changes nothing if that value would
+ * make the cluster invalid or its timers unusable. */
+void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
+                           const struct alternatives *group);
+/* Expands the template and appends its entries to the scenario's list named `list`, such as
  * "timeline". Skips entries that the backend does not support. */
-void storm_append_entries(struct draft *draft, cJSON *plan, const char *list, struct phrase phrase);
-/* Returns true if some node takes snapshots often enough to compact its log during a schedule. */
+void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
+                             struct json_template source);
+/* Returns true if some node takes snapshots often enough that it may compact its log in one run. */
 bool cluster_compacts_logs(const struct scenario *cluster);
 
-#define OFFER(object, key, ...) phrase_try_set(draft, object, key, &(struct row){{__VA_ARGS__}})
+#define TRY_ONE_OF(object, key, ...)                                                               \
+    try_set_random_choice(draft, object, key, &(struct alternatives){{__VA_ARGS__}})
 
 #define UP_TO(percent) "{'uniform': [@1, @" #percent "]}"
 #define AT(percent, rest) "{'at': +" #percent ", 'optional': true, " rest "}"

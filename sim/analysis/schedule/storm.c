@@ -1,5 +1,5 @@
-/* Generates a storm: a random Raft scenario with a period of recurring faults, then a calm
- * period in which the cluster must recover. */
+/* Generates a random Raft scenario: a period of recurring faults, then a fault-free period in which
+ * the cluster must recover. */
 #include "sim/analysis/schedule/storm.h"
 
 #include <stdlib.h>
@@ -14,21 +14,24 @@
 #include "sim/show/json/tree.h"
 
 enum {
-    ATTEMPTS = 50,       /* tries to find a random cluster that fits the --set changes */
-    QUICK_ATTEMPTS = 10, /* in these first tries, links and disks must also suit the timeouts */
+    ATTEMPTS = 50, /* tries to find a random cluster that fits the --set changes */
+    /* The first QUICK_ATTEMPTS tries also reject a cluster whose links or disks are too slow for
+     * its election timeouts. */
+    QUICK_ATTEMPTS = 10,
     /* Seeds up to SMALL_SEEDS get a small cluster. Of the higher seeds, one in WIDE_EVERY gets a
      * more varied cluster, from swarm_cluster_begin. */
     SMALL_SEEDS = 2000,
     WIDE_EVERY = 4,
-    /* One seed in FULL_EVERY never uses the shortened run, because some failures begin late. */
+    /* To save time, most seeds first get a brief run that ends soon after the faults. One seed in
+     * FULL_EVERY always gets the full run, because some failures begin late. */
     FULL_EVERY = 32
 };
 
-/* These lengths are multiples of the longest election timeout: the period with faults (STORM),
- * the fault-free period after it (CALM), and the last part of that, in which recovery is checked
- * (JUDGED). */
+/* These lengths are multiples of the longest election timeout: the period with faults (FAULT), the
+ * fault-free period after it (CALM), and the last part of that period, in which recovery is checked
+ * (JUDGED). A brief run uses the BRIEF values. */
 enum {
-    STORM_TIMEOUTS = 10,
+    FAULT_TIMEOUTS = 10,
     CALM_TIMEOUTS = 33,
     JUDGED_TIMEOUTS = 6,
     BRIEF_CALM_TIMEOUTS = 5,
@@ -37,39 +40,40 @@ enum {
 
 #define NEEDS(ability) (1u << (ability))
 
-/* A schedule holds the scenario that is being generated for the draft's cluster. */
+/* The state of the generator while it builds one random fault scenario. */
 struct schedule {
-    struct draft *draft;
-    cJSON *plan;
+    struct draft *draft; /* the cluster that was chosen, and the random number generator */
+    cJSON *plan;         /* the scenario so far */
     uint64_t seed;
-    bool brief;         /* end the run soon after the faults */
-    bool strict;        /* --strict was given */
-    bool small;         /* the cluster comes from storm_cluster_begin */
-    uint64_t faults_ns; /* when the faults end */
-    bool storms;
-    /* The number of nodes, counted from the first, that always stay voters. These nodes are a
-     * quorum of any membership. May be 0. */
-    uint32_t anchors;
-    bool stopped;     /* nodes that may have been removed are shut down after the faults */
-    bool loses_nodes; /* some nodes go down for good after the faults */
+    bool brief;                /* end the run soon after the faults */
+    bool strict;               /* --strict was given: any unexpected harm fails the run */
+    bool small;                /* the cluster is of the small kind that is cheap to simulate */
+    uint64_t faults_ns;        /* when the faults end */
+    bool has_recurring_faults; /* recurring faults follow the initial timeline */
+    /* Nodes 1 to `permanent_voters` are never removed or demoted, and are a majority however the
+     * other nodes change. 0 if membership changes may affect any node. */
+    uint32_t permanent_voters;
+    /* The nodes that membership changes could remove are shut down after the faults. */
+    bool stopped;
+    bool loses_nodes;                     /* some nodes go down for good after the faults */
     bool writes, reads, joins, transfers; /* which requests follow the faults */
 };
 
-/* ---- storms ---- */
+/* ---- recurring faults ---- */
 
-static bool entry_has_effect(const cJSON *item, uint64_t effects)
+static bool entry_has_effect(const cJSON *entry, uint64_t effects)
 {
-    if (json_member(item, "demote")) /* the node stays a member */
+    if (json_member(entry, "demote")) /* the node stays a member */
         effects &= ~EFFECT(REMOVES_MEMBER);
-    return action_does(action_find(json_member(item, "do")->valuestring), effects);
+    return action_does(action_find(json_member(entry, "do")->valuestring), effects);
 }
 
 static bool scenario_has_effect(const cJSON *plan, uint64_t effects)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     for (size_t i = 0; i < countof(lists); i++)
-        for (const cJSON *item = json_member(plan, lists[i])->child; item; item = item->next)
-            if (entry_has_effect(item, effects))
+        for (const cJSON *entry = json_member(plan, lists[i])->child; entry; entry = entry->next)
+            if (entry_has_effect(entry, effects))
                 return true;
     return false;
 }
@@ -84,18 +88,21 @@ static bool has_pre_vote(const struct scenario *cluster)
     return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
 }
 
-static void append_from_template(const struct schedule *schedule, const char *list,
-                                 const char *text, uint32_t node)
+/* Expands the JSON template `text`, and appends its entries to the scenario's list named `list`,
+ * such as "timeline". In the template, +0 is the end of the faults and $ is `node`. */
+static void append_entries_from_template(const struct schedule *schedule, const char *list,
+                                         const char *text, uint32_t node)
 {
-    storm_append_entries(schedule->draft, schedule->plan, list,
-                         (struct phrase){text, schedule->faults_ns, node});
+    template_append_entries(schedule->draft, schedule->plan, list,
+                            (struct json_template){text, schedule->faults_ns, node});
 }
 
-/* Returns how many of the first nodes must stay voters to form a majority of the whole cluster.
- * Returns 0 if one of those nodes is not a voter. */
+/* Returns the size N of a majority of all nodes, not counting a node that joins after the faults.
+ * Membership changes will spare nodes 1 to N, so that these always form a quorum. Returns 0 if one
+ * of them is not a voter. */
 static uint32_t count_permanent_voters(const struct scenario *cluster)
 {
-    uint32_t count = (cluster->node_count - (storm_joining_node(cluster) != 0)) / 2 + 1;
+    uint32_t count = (cluster->node_count - (find_joining_node(cluster) != 0)) / 2 + 1;
     for (uint32_t id = 1; id <= count; id++)
         if (!raft_set_has(&cluster->members.voters, id))
             return 0;
@@ -110,27 +117,29 @@ static void end_timeline_before_chaos(const struct schedule *schedule)
 {
     cJSON *timeline = json_member(schedule->plan, "timeline");
     cJSON_DeleteItemFromObjectCaseSensitive(swarm_heal(schedule->plan), "node");
-    for (cJSON *item = timeline->child, *next; item; item = next) {
-        bool changes = entry_has_effect(item, EFFECTS_ON_MEMBERS);
-        next = item->next;
-        if (json_member(item, "when") || (changes && schedule->anchors))
-            cJSON_Delete(cJSON_DetachItemViaPointer(timeline, item));
-        else if (changes && !json_member(item, "for"))
-            put_time(item, "for", 2 * swarm_timeout_ns(&schedule->draft->cluster));
+    for (cJSON *entry = timeline->child, *next; entry; entry = next) {
+        bool changes = entry_has_effect(entry, EFFECTS_ON_MEMBERS);
+        next = entry->next;
+        if (json_member(entry, "when") || (changes && schedule->permanent_voters))
+            cJSON_Delete(cJSON_DetachItemViaPointer(timeline, entry));
+        else if (changes && !json_member(entry, "for"))
+            put_time(entry, "for", 2 * swarm_timeout_ns(&schedule->draft->cluster));
     }
 }
 
-/* Shuts down the nodes that may have been removed, as an operator would: without pre-vote they
- * could disrupt the cluster. The nodes that always stay voters form a quorum without them. */
+/* Shuts down the nodes that the random membership changes could remove, as an operator would:
+ * without pre-vote, a removed node can disrupt the cluster. The nodes that always stay voters form
+ * a quorum without them. */
 static void stop_removed_nodes(struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     schedule->stopped =
         !has_pre_vote(cluster) && scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
-    for (uint32_t id = schedule->anchors + 1; schedule->stopped && id <= cluster->node_count; id++)
-        if (id != storm_joining_node(cluster))
-            append_from_template(schedule, "timeline",
-                                 "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
+    for (uint32_t id = schedule->permanent_voters + 1;
+         schedule->stopped && id <= cluster->node_count; id++)
+        if (id != find_joining_node(cluster))
+            append_entries_from_template(
+                schedule, "timeline", "{'at': +0, 'do': 'crash', 'node': $, 'optional': true}", id);
 }
 
 /* May take some nodes down permanently. Each remaining voter may then be needed for a quorum, so a
@@ -141,28 +150,30 @@ static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
     bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
                           scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
     schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
-                            !storm_joining_node(&draft->cluster) && draft->cluster.node_count > 2;
+                            !find_joining_node(&draft->cluster) && draft->cluster.node_count > 2;
     if (schedule->loses_nodes)
-        storm_add_node_loss(draft, schedule->plan, at_ns);
+        add_permanent_node_loss(draft, schedule->plan, at_ns);
 }
 
-/* Heals all faults at once, and may then take nodes down while the logs still differ. Sometimes
- * adds a last request, which only the library's own retries can complete. */
+/* Adds a "heal" action that ends all faults at once. Then randomly adds any of these: a node's
+ * upgrade to pre-vote, one more request, and the permanent loss of nodes while the logs still
+ * differ. A short fault usually disturbs that request, so that the Raft implementation must retry
+ * to complete it. */
 static void add_heal_and_aftermath(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
     uint64_t timeout_ns = swarm_timeout_ns(&draft->cluster), loss_ns = schedule->faults_ns;
-    append_from_template(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
+    append_entries_from_template(schedule, "timeline", "{'at': +0, 'do': 'heal'}", 0);
     if (dice_once_in(&draft->dice, 5) && has_pre_vote(&draft->cluster) &&
         schedule->faults_ns > 3 * timeout_ns)
-        storm_add_upgrade(draft, schedule->plan, schedule->faults_ns);
-    if (schedule->anchors)
+        add_upgrade_to_pre_vote(draft, schedule->plan, schedule->faults_ns);
+    if (schedule->permanent_voters)
         stop_removed_nodes(schedule);
     if (dice_once_in(&draft->dice, 3)) {
         uint64_t request_ns = schedule->faults_ns + 3 * timeout_ns / 2;
-        bool changes = !schedule->anchors && !storm_joining_node(&draft->cluster) &&
+        bool changes = !schedule->permanent_voters && !find_joining_node(&draft->cluster) &&
                        !dice_once_in(&draft->dice, 4);
-        storm_add_last_request(draft, schedule->plan, request_ns, changes);
+        add_request_with_short_fault(draft, schedule->plan, request_ns, changes);
         if (!dice_once_in(&draft->dice, 4))
             loss_ns = request_ns + timeout_ns * dice_between(&draft->dice, 2, 25) / 100;
         schedule->faults_ns += 2 * timeout_ns;
@@ -174,72 +185,74 @@ static void add_heal_and_aftermath(struct schedule *schedule)
  * short, because a stuck node can be detected only after the faults end. */
 static void add_recurring_faults(struct schedule *schedule)
 {
-    static const uint64_t lengths[] = {2, 4, 6, STORM_TIMEOUTS};
+    static const uint64_t lengths[] = {2, 4, 6, FAULT_TIMEOUTS};
     struct draft *draft = schedule->draft;
     uint64_t length = lengths[dice_between(&draft->dice, 0, countof(lengths) - 1)];
-    bool changes = dice_once_in(&draft->dice, 2), anchored = dice_once_in(&draft->dice, 2);
-    bool newcomer = storm_joining_node(&draft->cluster) != 0;
-    if (schedule->small && (anchored || newcomer))
-        schedule->anchors = count_permanent_voters(&draft->cluster);
+    bool changes = dice_once_in(&draft->dice, 2), keeps_quorum = dice_once_in(&draft->dice, 2);
+    bool newcomer = find_joining_node(&draft->cluster) != 0;
+    if (schedule->small && (keeps_quorum || newcomer))
+        schedule->permanent_voters = count_permanent_voters(&draft->cluster);
     schedule->faults_ns +=
-        (schedule->small ? length : STORM_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
+        (schedule->small ? length : FAULT_TIMEOUTS) * swarm_timeout_ns(&draft->cluster);
     end_timeline_before_chaos(schedule);
     cJSON_AddArrayToObject(schedule->plan, "chaos");
-    storm_add_faults(draft, schedule->plan, schedule->faults_ns);
-    if (changes && schedule->anchors)
-        storm_add_anchored_changes(draft, schedule->plan, schedule->faults_ns, schedule->anchors);
+    add_random_faults(draft, schedule->plan, schedule->faults_ns);
+    if (changes && schedule->permanent_voters)
+        add_limited_membership_changes(draft, schedule->plan, schedule->faults_ns,
+                                       schedule->permanent_voters);
     else if (changes)
-        storm_add_membership_changes(draft, schedule->plan, schedule->faults_ns);
+        add_random_membership_changes(draft, schedule->plan, schedule->faults_ns);
     if (schedule->small)
         add_heal_and_aftermath(schedule);
 }
 
 /* ---- requests after the faults ---- */
 
-/* Adds requests after the faults, to check that the cluster serves them again. A new node is
- * added first as a learner and then as a voter, because a library may accept only one of the
- * two. */
+/* Adds requests after the faults, to check that the cluster serves them again. A new node is added
+ * first as a learner and then as a voter, because a Raft library may accept only one of the two. */
 static void add_recovery_requests(struct schedule *schedule, bool silent)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     uint64_t kind = dice_between(&schedule->draft->dice, 0, 3);
     schedule->writes = !silent;
-    schedule->joins = schedule->anchors && storm_joining_node(cluster);
+    schedule->joins = schedule->permanent_voters && find_joining_node(cluster);
     schedule->reads = kind <= 1 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_READ));
     schedule->transfers = kind == 2 && !(cluster->nodes[1].backend.lacks & NEEDS(RAFT_TRANSFER)) &&
-                          schedule->anchors > 1 && !schedule->loses_nodes && !schedule->joins;
+                          schedule->permanent_voters > 1 && !schedule->loses_nodes &&
+                          !schedule->joins;
     if (schedule->writes)
-        append_from_template(schedule, "chaos", "{'every': @100, 'from': +100, 'do': 'propose'}",
-                             0);
+        append_entries_from_template(schedule, "chaos",
+                                     "{'every': @100, 'from': +100, 'do': 'propose'}", 0);
     if (schedule->reads)
-        append_from_template(
+        append_entries_from_template(
             schedule, "clients",
             "{'read': {'every': @70, 'from': +200}},"
             "{'read': {'every': @25, 'from': +200, 'ask': 'any'}, 'timeout': @150}",
             0);
     if (schedule->transfers)
-        append_from_template(schedule, "timeline",
-                             "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}", 0);
+        append_entries_from_template(
+            schedule, "timeline", "{'at': +220, 'do': 'transfer', 'to': 'all', 'optional': true}",
+            0);
     if (schedule->transfers)
-        append_from_template(
+        append_entries_from_template(
             schedule, "chaos",
             "{'every': @400, 'from': +200, 'until': +2000, 'do': 'transfer', 'to': 'all'}", 0);
     if (schedule->joins)
-        append_from_template(
+        append_entries_from_template(
             schedule, "timeline",
             "{'at': +200, 'do': 'add-node', 'node': $, 'as': 'learner', 'for': @2000},"
             "{'at': +300, 'do': 'add-node', 'node': $, 'for': @2000}",
-            storm_joining_node(cluster));
+            find_joining_node(cluster));
 }
 
-/* Adds a few proposals after the faults if the cluster may have learners. In a library without
+/* Adds a few proposals after the faults if the cluster may have learners. In a Raft library without
  * heartbeats, a restarted learner may learn the commit index only with the next entry. */
 static void add_proposals_for_learners(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
         scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
-        append_from_template(schedule, "chaos",
-                             "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
+        append_entries_from_template(
+            schedule, "chaos", "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
 
 /* ---- clusters ---- */
@@ -249,8 +262,8 @@ static void add_proposals_for_learners(const struct schedule *schedule)
  * that keeps its whole log never sends a snapshot. */
 static void vary_snapshots(struct draft *draft)
 {
-    static const uint64_t intervals[] = {1, 1, 3, 10, STORM_RARE_SNAPSHOT_INTERVAL},
-                          kept[] = {0, 0, STORM_RARE_SNAPSHOT_INTERVAL};
+    static const uint64_t intervals[] = {1, 1, 3, 10, RARE_SNAPSHOT_INTERVAL},
+                          kept[] = {0, 0, RARE_SNAPSHOT_INTERVAL};
     cJSON *cluster = json_member(draft->plan, "cluster");
     const cJSON *before = json_member(cluster, "overrides");
     cJSON *overrides = before ? cJSON_Duplicate(before, true) : cJSON_CreateObject();
@@ -288,10 +301,10 @@ static bool generate_cluster(struct draft *draft, const char *backend, bool smal
                              const struct settings *settings, struct error *error)
 {
     draft->raft_only = true;
-    (small ? storm_cluster_begin : swarm_cluster_begin)(draft, backend);
+    (small ? choose_small_cluster : swarm_cluster_begin)(draft, backend);
     if (!apply_raft_settings(draft, settings, error))
         return false;
-    (small ? storm_cluster_finish : swarm_cluster_finish)(draft);
+    (small ? choose_network_disks_and_clients : swarm_cluster_finish)(draft);
     if (dice_once_in(&draft->dice, 4))
         vary_snapshots(draft);
     cJSON_AddStringToObject(draft->plan, "continue_after", "until-loss");
@@ -313,9 +326,9 @@ static bool has_non_member_node(const struct scenario *cluster)
     return false;
 }
 
-/* Returns true if a non-member may disrupt the cluster. A node may log the entry that adds it to
- * the cluster. If that entry is never committed, the node campaigns for ever, as a removed node
- * does. */
+/* Returns true if a node whose addition failed may disrupt the cluster. Such a node has the
+ * uncommitted entry that adds it in its log, so it acts as a member. Without pre-vote, it then
+ * campaigns for ever, as a removed node does. */
 static bool can_non_member_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -346,15 +359,16 @@ static bool can_elect_reliably(const struct draft *draft)
 static bool must_recover(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    return schedule->storms && can_elect_reliably(schedule->draft) &&
+    return schedule->has_recurring_faults && can_elect_reliably(schedule->draft) &&
            (!may_remove_member(schedule) || schedule->stopped ||
             (has_pre_vote(cluster) && !cluster->nodes[1].host.exits));
 }
 
-/* Returns true if the run must end with a leader. No leader is required if membership changes could
- * hit any node, because even a correct cluster may then be stuck. For example, suppose that changes
- * take effect when applied, and one of two voters is removed. The other voter may never learn that
- * it is alone (as etcd/raft documents). The liveness check covers such runs. */
+/* Returns true if "expect" can demand a leader at the end of the run. It cannot if membership
+ * changes could hit any node, because even a correct cluster may then be stuck. For example,
+ * suppose that changes take effect when applied, and one of two voters is removed. The other voter
+ * may never learn that it is alone (as etcd/raft documents). Such runs get only the liveness check,
+ * which decides from the cluster's actual state whether a leader is required. */
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -363,7 +377,7 @@ static bool must_have_leader(const struct schedule *schedule)
         return false;
     if (schedule->loses_nodes)
         return !changes && raft_set_count(&cluster->members.voters) > 2;
-    return !changes || schedule->anchors;
+    return !changes || schedule->permanent_voters;
 }
 
 static cJSON *exact_duration_json(uint64_t ns)
@@ -378,10 +392,9 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
     cJSON_AddItemToArray(window, exact_duration_json(to_ns));
 }
 
-/* Returns true if a crash can leave a node in a joint configuration. Simulated snapshots are
- * durable at once. So a crash can keep a snapshot of the joint configuration, yet lose the log
- * entry that ends that configuration. The library's own server would have stored the entry
- * first. */
+/* Returns true if a crash can leave a node in a joint configuration. That happens if the node keeps
+ * a snapshot of the joint configuration, but loses the log entry that ends it. Simulated snapshots
+ * allow this, because they are durable at once. A real server would have stored the entry first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
     return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
@@ -412,15 +425,15 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "read.unknown@calm", "== 0");
     if (schedule->transfers)
         cJSON_AddStringToObject(expected, "leaders.count@after", ">= 1");
-    /* Expect the join only if no member was shut down: like etcd's server, a library may refuse
-     * a new member while another is down. */
+    /* Expect the new node to be added only if no member was shut down. Like etcd's server, a Raft
+     * library may refuse a new member while another is down. */
     if (schedule->joins && !schedule->stopped && !may_stay_joint(cluster))
         cJSON_AddStringToObject(expected, "members.changed@after", ">= 1");
 }
 
-/* Adds the scenario's "expect" and expected harms. Safety and liveness are checked in every run,
- * and recovery in the window "calm". A brief run is too short for the liveness check, so it must
- * always end with a leader. */
+/* Adds the scenario's "expect" and expected harms. Safety is checked in every run, and recovery in
+ * the window "calm" at the end. A brief run ends before the liveness check could report a missing
+ * leader, so its "expect" always demands a leader instead. */
 static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
 {
     uint64_t timeout_ns = swarm_timeout_ns(&schedule->draft->cluster);
@@ -437,21 +450,22 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* A run that ends without a leader is normally extended, so that liveness can be checked.
-     * Listing "no-leader" as an expected harm turns that extension off. Under --strict, "no-leader"
-     * must be listed whenever the run may end without a leader, or the harm would fail the run. */
-    bool runs_sequel =
+    /* A run that ends without a leader is continued past its duration for the liveness check,
+     * unless "no-leader" is an expected harm. List that harm where continuing is not wanted: in a
+     * brief run, or if the cluster need not recover. Under --strict, also list it if no leader is
+     * required, because an unexpected harm would fail the run. */
+    bool may_continue_run =
         recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
-    uint32_t harms = runs_sequel ? 0 : HARM_BIT(no_leader);
-    if (!recovers) /* without recovery, requests need not finish either */
+    uint32_t harms = may_continue_run ? 0 : HARM_BIT(no_leader);
+    if (!recovers) /* if the cluster need not recover, requested actions need not finish */
         harms |= HARM_BIT(step_unfinished);
     if (schedule->loses_nodes &&
         !must_have_leader(schedule)) /* the last voters may be among the lost nodes */
         harms |= HARM_BIT(data_lost);
-    schedule_expect_harms(schedule->plan, harms);
+    set_expected_harms(schedule->plan, harms);
 }
 
-/* ---- a schedule ---- */
+/* ---- the whole scenario ---- */
 
 static void stop_clients_at(cJSON *plan, uint64_t until_ns)
 {
@@ -462,8 +476,8 @@ static void stop_clients_at(cJSON *plan, uint64_t until_ns)
                 put_value(part, "until", time_value(until_ns));
 }
 
-/* Returns the length of the calm period. It allows for reconnecting, for elections, and for a
- * library that repairs a log by one entry per round trip. */
+/* Returns how long the run continues after the faults end. The time allows for reconnecting, for
+ * elections, and for a Raft library that repairs a log by one entry per round trip. */
 static uint64_t recovery_period_ns(const struct scenario *cluster)
 {
     const struct raft_options *options = &cluster->nodes[1].options;
@@ -472,12 +486,12 @@ static uint64_t recovery_period_ns(const struct scenario *cluster)
            round_trips * (2 * swarm_latency_ns(cluster) + distribution_high(&cluster->fsync));
 }
 
-/* Returns the duration under this key of the item, or 0 if the key is missing. */
-static uint64_t duration_at_key(const cJSON *item, const char *key)
+/* Returns the duration under this key of a JSON object, or 0 if the key is missing. */
+static uint64_t duration_at_key(const cJSON *entry, const char *key)
 {
     uint64_t ns = 0;
-    if (json_member(item, key))
-        duration_parse(json_member(item, key)->valuestring, &ns);
+    if (json_member(entry, key))
+        duration_parse(json_member(entry, key)->valuestring, &ns);
     return ns;
 }
 
@@ -487,17 +501,17 @@ static void set_run_duration(cJSON *plan, uint64_t end_ns)
 {
     const cJSON *chaos = json_member(plan, "chaos");
     put_value(plan, "duration", exact_duration_json(end_ns));
-    for (cJSON *item = json_member(plan, "timeline")->child; item; item = item->next)
-        if (duration_at_key(item, "at") + duration_at_key(item, "for") > end_ns)
-            cJSON_DeleteItemFromObjectCaseSensitive(item, "for");
-    for (cJSON *item = chaos ? chaos->child : NULL; item; item = item->next)
-        if (duration_at_key(item, "until") > end_ns)
-            cJSON_DeleteItemFromObjectCaseSensitive(item, "until");
+    for (cJSON *entry = json_member(plan, "timeline")->child; entry; entry = entry->next)
+        if (duration_at_key(entry, "at") + duration_at_key(entry, "for") > end_ns)
+            cJSON_DeleteItemFromObjectCaseSensitive(entry, "for");
+    for (cJSON *entry = chaos ? chaos->child : NULL; entry; entry = entry->next)
+        if (duration_at_key(entry, "until") > end_ns)
+            cJSON_DeleteItemFromObjectCaseSensitive(entry, "until");
 }
 
-/* Returns a limit for max_events that stops a flood of messages. It allows for a correct library
- * that wakes ten times per heartbeat, and for repeated attempts to connect to a node that is
- * down. */
+/* Returns a limit for max_events that stops a flood of messages. It allows for a correct Raft
+ * library that wakes ten times per heartbeat, and for repeated attempts to connect to a node that
+ * is down. */
 static uint64_t choose_max_events(const struct schedule *schedule, uint64_t duration_ns)
 {
     enum {
@@ -514,10 +528,8 @@ static uint64_t choose_max_events(const struct schedule *schedule, uint64_t dura
     return least + heartbeats * cluster->node_count * EVENTS_PER_HEARTBEAT;
 }
 
-/* Generates a random fault scenario for the drafted cluster. The scenario either leaves a minority
- * of nodes broken, or has recurring faults and then heals everything. In half of the scenarios
- * nothing is written after the faults, because a later write or its snapshot would often free a
- * stuck follower and hide the bug. */
+/* Generates a random fault scenario for the cluster in schedule->draft. The scenario either leaves
+ * a minority of nodes broken, or has recurring faults and then heals everything. */
 static cJSON *generate_schedule(struct schedule *schedule)
 {
     struct draft *draft = schedule->draft;
@@ -526,15 +538,18 @@ static cJSON *generate_schedule(struct schedule *schedule)
         swarm_draw(&(struct swarm){.file = draft->file, .base = draft->plan}, schedule->seed);
     uint64_t timeout_ns = swarm_timeout_ns(cluster);
     schedule->faults_ns = duration_at_key(swarm_heal(plan), "at");
-    schedule->storms = !dice_once_in(&draft->dice, schedule->small ? 10 : 3);
-    bool silent = dice_once_in(&draft->dice, 2), asks = schedule->storms && schedule->small;
-    if (schedule->storms)
+    schedule->has_recurring_faults = !dice_once_in(&draft->dice, schedule->small ? 10 : 3);
+    /* In half of the scenarios (`silent`), clients write nothing after the faults. A later write or
+     * its snapshot would often free a stuck follower and hide the bug. */
+    bool silent = dice_once_in(&draft->dice, 2),
+         asks = schedule->has_recurring_faults && schedule->small;
+    if (schedule->has_recurring_faults)
         add_recurring_faults(schedule);
     stop_clients_at(plan, silent || asks ? schedule->faults_ns - timeout_ns / 2
                                          : schedule->faults_ns + 3 * timeout_ns);
     if (asks)
         add_recovery_requests(schedule, silent);
-    if (schedule->storms && !schedule->writes)
+    if (schedule->has_recurring_faults && !schedule->writes)
         add_proposals_for_learners(schedule);
     uint64_t full_ns = round_down(schedule->faults_ns + recovery_period_ns(cluster), 5);
     uint64_t end_ns =
@@ -546,23 +561,23 @@ static cJSON *generate_schedule(struct schedule *schedule)
     return plan;
 }
 
-/* Adds random recurring faults to the user's own scenario, keeping its members and clients. No
- * checks for recovery are added. */
+/* Adds random recurring faults to the user's own scenario, keeping its members and clients. Unlike
+ * a fully random scenario, the result gets no "expect" checks that the cluster recovers. */
 static cJSON *generate_from_user_scenario(const struct swarm *swarm, uint64_t seed)
 {
     struct draft draft = {.dice = {chance_draw(seed, 0), 0}, .file = swarm->file};
     struct schedule schedule = {.draft = &draft, .plan = swarm_draw(swarm, seed)};
     swarm_read(swarm->file, swarm->base, &draft.cluster);
-    uint64_t length_ns = STORM_TIMEOUTS * swarm_timeout_ns(&draft.cluster);
+    uint64_t length_ns = FAULT_TIMEOUTS * swarm_timeout_ns(&draft.cluster);
     schedule.faults_ns = duration_at_key(swarm_heal(schedule.plan), "at") + length_ns;
     end_timeline_before_chaos(&schedule);
-    storm_add_faults(&draft, schedule.plan, schedule.faults_ns);
+    add_random_faults(&draft, schedule.plan, schedule.faults_ns);
     set_run_duration(schedule.plan, duration_at_key(schedule.plan, "duration") + length_ns);
     scenario_close(&draft.cluster);
     return schedule.plan;
 }
 
-/* Returns true if this seed's random scenario has topics, and so elects partition leaders. */
+/* Returns true if this seed's random scenario has Kafka topics, and so elects partition leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && (swarm->elector || (!swarm->backend && seed % 5 == 0));
@@ -579,11 +594,11 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
         return generate_from_user_scenario(swarm, seed);
     for (uint64_t attempt = 0; !plan && attempt < 2 * (uint64_t)ATTEMPTS; attempt++) {
         if (attempt == ATTEMPTS && !swarm->core)
-            core = raft_core.name; /* the changes may need an option that KRaft lacks */
+            core = raft_core.name; /* the user's settings may need an option that KRaft lacks */
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = swarm->file};
         if (storm_tests_partitions(swarm, seed))
-            plan = generate_partition_storm(&draft, swarm, seed, error);
+            plan = generate_scenario_with_topics(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
                  (attempt >= QUICK_ATTEMPTS || draft_is_quick(&draft)))
@@ -598,13 +613,15 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
     return plan;
 }
 
-/* Returns true if passing a shortened run is enough for this seed's random scenario. */
+/* Returns true if this seed may first get a brief run, which ends soon after the faults. If the
+ * brief run passes, the full run is skipped. */
 bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && !storm_tests_partitions(swarm, seed) && seed % FULL_EVERY != 0;
 }
 
-bool is_self_ending_fault(const cJSON *item)
+/* Returns true if the timeline entry has a duration ("for") and is not a membership change. */
+bool is_self_ending_fault(const cJSON *entry)
 {
-    return json_member(item, "for") && !entry_has_effect(item, EFFECTS_ON_MEMBERS);
+    return json_member(entry, "for") && !entry_has_effect(entry, EFFECTS_ON_MEMBERS);
 }

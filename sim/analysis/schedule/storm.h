@@ -1,6 +1,5 @@
-/* Generates storms: random scenarios with recurring faults, after which the cluster must recover
- * and serve requests. The same seed and the same options (`struct swarm`) always give the same
- * storm. */
+/* Generates random scenarios with recurring faults, after which the cluster must recover and serve
+ * requests. The same seed and the same options (`struct swarm`) always give the same scenario. */
 #ifndef SIM_ANALYSIS_SCHEDULE_STORM_H
 #define SIM_ANALYSIS_SCHEDULE_STORM_H
 
@@ -11,15 +10,15 @@
  * have recovered by then. If the brief run passes, the full run can be skipped. If it fails, the
  * full run decides. */
 cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error);
-/* Returns true if this seed may first run in shortened form, and skip the full run if that
- * passes. */
+/* Returns true if this seed may first get a brief run, which ends soon after the faults. If the
+ * brief run passes, the full run is skipped. */
 bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed);
 /* Returns true if this seed's scenario has topics, and so tests the election of partition
  * leaders. */
 bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed);
 /* Returns true if the timeline entry is a fault that ends by itself. Only such entries may be
- * removed when shrinking a run that did not recover. If the heal or the requests were removed, even
- * a correct cluster would fail the check. */
-bool is_self_ending_fault(const cJSON *item);
+ * removed when shrinking a run that did not recover. Without the "heal" action or the requests
+ * after it, even a correct cluster would fail the recovery checks. */
+bool is_self_ending_fault(const cJSON *entry);
 
 #endif

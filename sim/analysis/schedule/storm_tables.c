@@ -10,16 +10,16 @@
 
 enum { TRIGGERS_MAX = 4 };
 
-static uint32_t random_node(struct draft *draft)
+static uint32_t random_node_except_joiner(struct draft *draft)
 {
-    uint32_t count = draft->cluster.node_count - (storm_joining_node(&draft->cluster) != 0);
+    uint32_t count = draft->cluster.node_count - (find_joining_node(&draft->cluster) != 0);
     return (uint32_t)dice_between(&draft->dice, 1, max_u64(count, 1));
 }
 
 /* ---- small clusters ---- */
 
 /* Returns the id of the node that stays down until it is added to the cluster, or 0. */
-uint32_t storm_joining_node(const struct scenario *cluster)
+uint32_t find_joining_node(const struct scenario *cluster)
 {
     uint32_t last = cluster->node_count;
     return cluster->nodes[last].start == NODE_NEVER && !members_have(&cluster->members, last) ? last
@@ -50,10 +50,10 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
     text_close(&name);
 }
 
-/* Starts the draft with a small random cluster: its members and Raft options. Most library calls
- * are ticks and heartbeats, so to keep runs cheap, an election timeout is only 5 to 9 ticks, with
- * one heartbeat per tick. */
-void storm_cluster_begin(struct draft *draft, const char *backend)
+/* Fills the empty `draft` with a small random cluster: its members and Raft options. Most calls
+ * into a Raft library are ticks and heartbeats. To keep runs cheap, an election timeout is
+ * therefore only 5 to 9 ticks, with one heartbeat per tick. */
+void choose_small_cluster(struct draft *draft, const char *backend)
 {
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
@@ -71,10 +71,10 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
     }
     cJSON_AddTrueToObject(raft, "step_down_on_removal");
     swarm_read(draft->file, draft->plan, &draft->cluster);
-    OFFER(raft, "pre_vote", "", "true");
-    OFFER(raft, "check_quorum", "", "true");
-    OFFER(raft, "max_entries", "", "", "", "1", "1", "2");
-    OFFER(raft, "max_inflight", "", "", "", "1", "?3");
+    TRY_ONE_OF(raft, "pre_vote", "", "true");
+    TRY_ONE_OF(raft, "check_quorum", "", "true");
+    TRY_ONE_OF(raft, "max_entries", "", "", "", "1", "1", "2");
+    TRY_ONE_OF(raft, "max_inflight", "", "", "", "1", "?3");
 }
 
 #define WRITER(ask, percent)                                                                       \
@@ -82,34 +82,35 @@ void storm_cluster_begin(struct draft *draft, const char *backend)
 #define READER(ask, percent)                                                                       \
     "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
-/* Adds a random network, disks, snapshots and clients to the draft. Links and disks are slow, so
- * that elections and membership changes last long enough for faults to hit them. */
-void storm_cluster_finish(struct draft *draft)
+/* Adds a random network, disks, snapshots and clients to the cluster in `draft`. Links and disks
+ * are slow, so that elections and membership changes last long enough for faults to hit them. */
+void choose_network_disks_and_clients(struct draft *draft)
 {
     cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
     cJSON *network = cJSON_AddObjectToObject(plan, "network");
-    OFFER(network, "latency", UP_TO(2), UP_TO(4), UP_TO(7));
-    OFFER(network, "order", "", "", "'fifo'");
-    OFFER(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
-    OFFER(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
-          "{'every': ?10, 'keep': ?2}");
-    OFFER(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",
-          "[" WRITER("any", 25) "]");
+    TRY_ONE_OF(network, "latency", UP_TO(2), UP_TO(4), UP_TO(7));
+    TRY_ONE_OF(network, "order", "", "", "'fifo'");
+    TRY_ONE_OF(cJSON_AddObjectToObject(plan, "disk"), "fsync", "'1ms'", UP_TO(2), UP_TO(6));
+    TRY_ONE_OF(raft, "snapshot", "", "", "", "{'every': 1, 'keep': 0}", "{'every': ?4, 'keep': 0}",
+               "{'every': ?10, 'keep': ?2}");
+    TRY_ONE_OF(plan, "clients", "", "[" WRITER("leader", 100) "]", "[" WRITER("leader", 40) "]",
+               "[" WRITER("any", 25) "]");
     /* When there are readers, the writer sends to any node. A writer that stayed with a deposed
      * leader would commit nothing new, so no stale read could be detected. */
-    OFFER(plan, "clients", "", "", "", "", "[" WRITER("any", 20) ", " READER("any", 12) "]",
-          "[" WRITER("any", 20) ", " READER("leader", 25) ", " READER("any", 25) "]");
+    TRY_ONE_OF(plan, "clients", "", "", "", "", "[" WRITER("any", 20) ", " READER("any", 12) "]",
+               "[" WRITER("any", 20) ", " READER("leader", 25) ", " READER("any", 25) "]");
 }
 
-/* ---- storms ---- */
+/* ---- recurring faults ---- */
 
 #define LOSS FAULT(100, "'do': 'loss', 'probability': 0.2", 300)
 #define DISORDER                                                                                   \
     FAULT(100, LATE("reorder", 0.3, 50), 300)                                                      \
     ", " FAULT(200, "'do': 'duplicate', 'probability': 0.2", 300)
-/* These faults recur, because logs diverge only after several leader changes, and a membership
- * change is so short that only one of many is hit by a fault. */
-static const struct row faults[] = {
+/* Each of these faults is injected repeatedly, at random intervals. Repetition is needed because
+ * logs diverge only after several leader changes, and because a single fault seldom hits a short
+ * membership change. */
+static const struct alternatives faults[] = {
     /* These faults hit the leader. */
     {{"", "", FAULT(130, ON("isolate", "'leader'"), 230),
       FAULT(270, ON("isolate", "'leader'"), 330), FAULT(200, ON("crash", "'leader'"), 170),
@@ -119,7 +120,7 @@ static const struct row faults[] = {
     {{"", "", "", FAULT(270, ON("crash", "'random'"), 200), FAULT(100, ON("crash", "'random'"), 20),
       EVERY(400, ON("restart", "'all'")),
       FAULT(150, ON("disk-stall", "'random'"), 150) ", " FAULT(270, ON("crash", "'random'"), 50)}},
-    /* These faults make nodes fall behind, or reach only some of the others. */
+    /* These faults isolate a node so that it falls behind, or block only some of its links. */
     {{"", "", "", FAULT(330, ON("isolate", "'random'"), 330), FAULT(400, ON("isolate", "$"), 600),
       FAULT(100, "'do': 'cut', 'from': 'random', 'to': 'random'", 400),
       FAULT(200, "'do': 'hold', 'from': 'random'", 300)}},
@@ -135,7 +136,7 @@ static const struct row faults[] = {
       DELAY("'vote_reply', 'prevote_reply', 'timeout_now'"),
       REPEAT("'vote', 'vote_reply', 'prevote_reply', 'timeout_now'"),
       REPEAT("'snapshot', 'snapshot_reply', 'append_reply'")}},
-    /* These two rows add proposals and leadership transfers. */
+    /* These two groups add proposals and leadership transfers. */
     {{"", "", "", EVERY(50, ON("propose", "'leader'") ", 'count': ?4"),
       EVERY(100, ON("propose", "'random'") ", 'count': ?8")}},
     {{"", "", "", "", EVERY(170, "'do': 'transfer', 'to': 'follower'"),
@@ -146,7 +147,7 @@ static const struct row faults[] = {
     "{'when': {'record': '" record "', 'node': $, 'count': ?" #most "}, 'optional': true, " rest "}"
 
 /* These faults are triggered at critical moments, which a random time would seldom hit. */
-static const struct row triggers = {{
+static const struct alternatives triggers = {{
     WHEN("voted", 4, "'after': @7, " ON("restart", "$")),
     WHEN("became_leader", 2, ON("isolate", "$") ", 'for': @150"),
     WHEN("became_leader", 2, "'after': @8, " ON("isolate", "$") ", 'for': @150"),
@@ -162,9 +163,9 @@ static const struct row triggers = {{
 #define DEPOSE(node) AT(0, ON("isolate", node) ", 'for': @250")
 
 /* These faults provoke stale reads, which need a deposed leader that still receives something: old
- * replies, or messages from non-voters. The last one checks that a read does not make a follower
- * commit a wrong log. */
-static const struct row faults_for_reads = {
+ * replies, or messages from non-voters. The last alternative drops appends instead. It checks that
+ * a read cannot make a follower commit entries that differ from the leader's. */
+static const struct alternatives faults_for_reads = {
     {"",
      AT(0, "'do': 'hold', 'to': 'leader', 'for': @220") ", " AT(
          25, "'do': 'cut', 'from': 'leader', 'for': @230"),
@@ -179,29 +180,33 @@ static bool has_reading_client(const struct scenario *cluster)
     return false;
 }
 
-void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
+/* Adds random faults to the scenario `plan`. Some recur until `until_ns`; others are triggered by
+ * an election or a membership change. */
+void add_random_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     const struct scenario *cluster = &draft->cluster;
     uint64_t late_ns = until_ns - min_u64(until_ns, 3 * swarm_timeout_ns(cluster));
     bool reads = has_reading_client(cluster);
-    /* Some scenarios keep only about two kinds of fault. With too many faults no leader is ever
-     * elected, and bugs in a leader could not show. */
+    /* In some scenarios, use only about two of the groups in `faults`. With too many faults no
+     * leader is ever elected, so bugs in the leader's code would stay hidden. */
     uint64_t kept = dice_once_in(&draft->dice, reads ? 2 : 4) ? 2 : countof(faults);
     for (int i = 0; reads && i < 2; i++) {
-        const char *choice = phrase_choose(draft, &faults_for_reads);
-        storm_append_entries(draft, plan, "timeline",
-                             (struct phrase){choice, late_ns >> i, cluster->node_count});
+        const char *choice = template_choose_random(draft, &faults_for_reads);
+        template_append_entries(draft, plan, "timeline",
+                                (struct json_template){choice, late_ns >> i, cluster->node_count});
     }
-    for (const struct row *row = faults; row < faults + countof(faults); row++) {
-        const char *choice = phrase_choose(draft, row);
+    for (const struct alternatives *group = faults; group < faults + countof(faults); group++) {
+        const char *choice = template_choose_random(draft, group);
         if (dice_between(&draft->dice, 1, countof(faults)) <= kept)
-            storm_append_entries(draft, plan, "chaos",
-                                 (struct phrase){choice, until_ns, random_node(draft)});
+            template_append_entries(
+                draft, plan, "chaos",
+                (struct json_template){choice, until_ns, random_node_except_joiner(draft)});
     }
     for (uint64_t left = dice_between(&draft->dice, 0, TRIGGERS_MAX); left > 0; left--) {
-        const char *choice = phrase_choose(draft, &triggers);
-        storm_append_entries(draft, plan, "timeline",
-                             (struct phrase){choice, 0, random_node(draft)});
+        const char *choice = template_choose_random(draft, &triggers);
+        template_append_entries(
+            draft, plan, "timeline",
+            (struct json_template){choice, 0, random_node_except_joiner(draft)});
     }
 }
 
@@ -211,12 +216,13 @@ void storm_add_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 
 /* Adds a restart that turns pre-vote on, for a node that was isolated without it. That node's term
  * is then far ahead of the others, which pre-vote normally prevents. */
-void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
+void add_upgrade_to_pre_vote(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
     uint64_t from_ns = until_ns - 3 * swarm_timeout_ns(&draft->cluster);
-    storm_append_entries(draft, plan, "timeline",
-                         (struct phrase){upgrade, from_ns, random_node(draft)});
+    template_append_entries(
+        draft, plan, "timeline",
+        (struct json_template){upgrade, from_ns, random_node_except_joiner(draft)});
 }
 
 #define CHANGE(percent, rest) EVERY(percent, rest ", 'for': @100")
@@ -227,29 +233,32 @@ void storm_add_upgrade(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define REPLACE(node) CHANGE(100, ON("replace-node", node))
 #define ADD_ANY ADD(50, "'random'") ", "
 
-void storm_add_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
+/* Randomly adds membership changes that recur until `until_ns` and can affect any node. */
+void add_random_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
-    static const struct row changes[] = {
+    static const struct alternatives changes[] = {
         {{"", ADD_ANY REMOVE("'random'"), ADD_ANY REMOVE("'leader'"), ADD_ANY DEMOTE("'random'"),
           ADD_ANY DEMOTE("'leader'"), ADD_ANY DEMOTE("'random'") ", " REMOVE("'random'")}},
         {{"", "", "", "", SWAP("'leader'"), SWAP("'random'"), REPLACE("'leader'"),
           REPLACE("'random'")}}};
-    for (const struct row *row = changes; row < changes + countof(changes); row++)
-        storm_append_entries(draft, plan, "chaos",
-                             (struct phrase){phrase_choose(draft, row), until_ns, 0});
+    for (const struct alternatives *group = changes; group < changes + countof(changes); group++)
+        template_append_entries(
+            draft, plan, "chaos",
+            (struct json_template){template_choose_random(draft, group), until_ns, 0});
 }
 
-/* Adds recurring membership changes that leave the first `anchors` nodes alone. */
-void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
-                                uint32_t anchors)
+/* Adds recurring membership changes that never affect nodes 1 to `permanent_voters`. */
+void add_limited_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
+                                    uint32_t permanent_voters)
 {
-    static const struct row changes = {
+    static const struct alternatives changes = {
         {ADD(130, "$") ", " REMOVE("$"), ADD(130, "$") ", " DEMOTE("$"),
          ADD(130, "$") ", " DEMOTE("$") ", " REMOVE("$"), ADD(500, "$")}};
-    const char *choice = phrase_choose(draft, &changes);
-    for (uint32_t id = anchors + 1; id <= draft->cluster.node_count; id++)
-        if (id != storm_joining_node(&draft->cluster))
-            storm_append_entries(draft, plan, "chaos", (struct phrase){choice, until_ns, id});
+    const char *choice = template_choose_random(draft, &changes);
+    for (uint32_t id = permanent_voters + 1; id <= draft->cluster.node_count; id++)
+        if (id != find_joining_node(&draft->cluster))
+            template_append_entries(draft, plan, "chaos",
+                                    (struct json_template){choice, until_ns, id});
 }
 
 #define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
@@ -257,33 +266,38 @@ void storm_add_anchored_changes(struct draft *draft, cJSON *plan, uint64_t until
 
 /* Adds one request at `at_ns`, usually with a short fault that disturbs it. The request is a
  * membership change if `changes` is set, and otherwise a write or a leadership transfer. */
-void storm_add_last_request(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes)
+void add_request_with_short_fault(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes)
 {
-    static const struct row requests = {{WRITE(1), AT(1, "'do': 'transfer', 'to': 'follower'"),
-                                         AT(1, "'do': 'transfer', 'to': $"),
-                                         WRITE(1) ", " AT(1, "'do': 'transfer', 'to': $")}};
-    static const struct row members = {
+    static const struct alternatives requests = {
+        {WRITE(1), AT(1, "'do': 'transfer', 'to': 'follower'"), AT(1, "'do': 'transfer', 'to': $"),
+         WRITE(1) ", " AT(1, "'do': 'transfer', 'to': $")}};
+    static const struct alternatives members = {
         {ASK(ON("remove-node", "'leader'")), ASK(ON("remove-node", "$")), ASK(ON("add-node", "$")),
          ASK(ON("add-node", "'leader'") ", 'as': 'learner'"), ASK(ON("replace-node", "'leader'")),
          ASK(ON("replace-node", "$"))}};
-    static const struct row short_faults = {
+    static const struct alternatives short_faults = {
         {"", AT(0, "'do': 'loss', 'probability': 0.5, 'for': @35"),
          AT(0, "'do': 'cut', 'from': 'leader', 'for': @20"),
          AT(0, "'do': 'cut', 'to': 'leader', 'for': @20"), AT(0, ON("isolate", "$") ", 'for': @35"),
          AT(6, ON("restart", "$"))}};
-    uint32_t node = random_node(draft);
-    storm_append_entries(draft, plan, "timeline",
-                         (struct phrase){phrase_choose(draft, &short_faults), at_ns, node});
-    storm_append_entries(
+    uint32_t node = random_node_except_joiner(draft);
+    template_append_entries(
         draft, plan, "timeline",
-        (struct phrase){phrase_choose(draft, changes ? &members : &requests), at_ns, node});
+        (struct json_template){template_choose_random(draft, &short_faults), at_ns, node});
+    template_append_entries(
+        draft, plan, "timeline",
+        (struct json_template){template_choose_random(draft, changes ? &members : &requests), at_ns,
+                               node});
 }
 
-void storm_add_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
+/* Adds a random permanent fault at `at_ns`: the leader crashes, or the leader or a minority is
+ * isolated. */
+void add_permanent_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
 {
-    static const struct row losses = {{AT(0, ON("crash", "'leader'")),
-                                       AT(0, ON("isolate", "'leader'")),
-                                       AT(0, ON("isolate", "'minority'"))}};
-    storm_append_entries(draft, plan, "timeline",
-                         (struct phrase){phrase_choose(draft, &losses), at_ns, 0});
+    static const struct alternatives losses = {{AT(0, ON("crash", "'leader'")),
+                                                AT(0, ON("isolate", "'leader'")),
+                                                AT(0, ON("isolate", "'minority'"))}};
+    template_append_entries(
+        draft, plan, "timeline",
+        (struct json_template){template_choose_random(draft, &losses), at_ns, 0});
 }

@@ -1,5 +1,6 @@
 #include "sim/analysis/shrink/goal.h"
 
+/* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
 enum verdict shrink_failure_kind(const struct shrink_trial *trial)
 {
     if (*trial->rule)
@@ -18,7 +19,9 @@ enum harm_id shrink_main_harm(const struct shrink_trial *trial)
     return harms_most_serious(unexpected ? unexpected : trial->harms, trial->outweighed);
 }
 
-static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial *outcome)
+/* Returns true if the smaller scenario's run still has shrink->harm, and no new harm that is more
+ * serious. Unless `may_be_late` is set, the harm must show within the scenario's duration. */
+static bool still_has_original_harm(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
     uint32_t more_serious = (1U << shrink->harm) - 1;
     return harms_have(outcome->harms, shrink->harm) &&
@@ -26,9 +29,9 @@ static bool has_same_harm(const struct shrink *shrink, const struct shrink_trial
            (shrink->may_be_late || !harms_have(outcome->late_harms, shrink->harm));
 }
 
-/* Returns true if both runs agree on whether they end without a leader or with partitions down.
- * Otherwise a candidate could miss the objective just because its cluster is down, which would not
- * explain the original failure. */
+/* Returns true if the original run and the smaller scenario's run agree on whether they end without
+ * a leader or with partitions down. Otherwise the smaller scenario could miss the objective just
+ * because its cluster is down, which would not explain the original failure. */
 static bool ends_with_same_outages(const struct shrink_trial *first,
                                    const struct shrink_trial *outcome)
 {
@@ -50,17 +53,17 @@ bool reproduces_original_failure(const struct shrink *shrink, const struct shrin
     if (outcome->ends_well || (shrink_failure_kind(first) == VERDICT_LIVENESS &&
                                outcome->absent_late && !shrink->may_be_late))
         return false;
-    if (shrink->harm < HARM_COUNT && !has_same_harm(shrink, outcome))
+    if (shrink->harm < HARM_COUNT && !still_has_original_harm(shrink, outcome))
         return false;
     if (shrink_failure_kind(first) == VERDICT_UNDECIDED)
         return outcome->verdict == VERDICT_UNDECIDED && outcome->end == first->end &&
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||
                 harms_first_in_table(outcome->harms) == harms_first_in_table(first->harms));
-    /* Accept a candidate that passes: its expectations are inverted, so a pass shows the failure. A
-     * candidate can meet the inverted expectations and still be undecided, because it never elects
-     * a leader, no fault fires, or max_events stops it. Accept such a candidate only while the
-     * smallest scenario so far is undecided too. */
+    /* The smaller scenario expects the original failure, such as "> 1s" where the original missed
+     * "<= 1s". So a pass means that the failure is still there. A run can meet these expectations
+     * and still be undecided, because it never elects a leader, no fault fires, or max_events stops
+     * it. Accept such a run only while the smallest scenario so far is undecided too. */
     return outcome->verdict == VERDICT_PASS ||
            (outcome->all_held && outcome->verdict == VERDICT_UNDECIDED &&
             shrink->outcome.verdict == VERDICT_UNDECIDED && outcome->end == first->end);

@@ -8,17 +8,20 @@
 
 enum { SHRINK_WORD = 160 };
 
-/* A trial is the result of running one candidate scenario. Workers send it as raw bytes. */
+/* A trial is the result of running one scenario during shrinking. Workers send it as raw bytes. */
 struct shrink_trial {
     bool refused; /* the scenario is invalid, or its run crashed or took too many events */
     enum verdict verdict;
     enum run_end end;
-    uint64_t missed; /* 1 + the key of the timeline entry that found no target, or 0 */
+    /* If a timeline entry found no target, a nonzero hash of its id. Otherwise 0. */
+    uint64_t missed;
     bool absent;     /* no leader was elected although one was required */
     uint64_t faults; /* actions that took effect */
     uint64_t nodes;
     uint64_t events, simulated_ns;
-    uint64_t popped;          /* events taken from the queue, including the extended rerun's */
+    /* The number of events taken from the queue. If the run was continued past its duration to see
+     * how an outage ends, the later events count too. */
+    uint64_t popped;
     uint64_t broken_ns;       /* when the rule was broken */
     bool below;               /* the missed expectation's value is too low, or is missing */
     char rule[SHRINK_WORD];   /* the safety rule that was broken, or "" */
@@ -28,18 +31,22 @@ struct shrink_trial {
     char got[48];
     char why[240]; /* why the run is undecided, or why liveness or the user's code failed */
     struct last_output last_output;
-    /* Bit sets of the run's harms: all harms, the expected harms, and the harms that are less
-     * serious than long-outage in this run. */
+    /* Bit sets of the run's harms: all harms, and the expected harms. `outweighed` holds the harms
+     * that normally rank above long-outage, but rank below it here because the outage cost more
+     * time. */
     uint32_t harms, expected, outweighed;
-    uint32_t late_harms; /* harms that count only because of events after the duration */
+    /* Harms that showed only when the run was continued past the scenario's duration. */
+    uint32_t late_harms;
     char harm_text[240]; /* a description of the trial's main harm */
-    uint64_t ran_on_ns;
+    uint64_t ran_on_ns;  /* how long the run was continued past its duration, or 0 */
     bool strict_missed;
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */
     bool absent_late;  /* liveness failed only after the scenario's duration */
     bool of_objective; /* `key` names an objective */
-    bool ends_well;    /* the extended rerun meets the expectation that the run missed */
+    /* True if the failure only seems to be reproduced, because the duration cuts an outage off. Run
+     * again with the original expectation, and continued past its duration, the scenario passes. */
+    bool ends_well;
 };
 
 /* These numbers measure the size of a scenario. */
@@ -51,23 +58,24 @@ struct shrink {
     char *file;            /* the scenario's path, for messages and to find sample files */
     struct scenario given; /* as the user wrote it */
     /* The smallest scenario so far. Its expectations are inverted, so that they describe the
-     * failure. */
+     * failure: a missed "<= 1s" becomes "> 1s". */
     cJSON *plan;
     struct shrink_trial first, outcome; /* the runs of the original and of the smallest scenario */
     struct shrink_size before;
-    /* The harm to preserve: a smaller scenario must still have it, and no new harm that is more
-     * serious. HARM_COUNT if there is none. */
+    /* The harm, such as data-lost, that every smaller scenario must still have, or HARM_COUNT if
+     * there is none. A smaller scenario must also not add a harm that is more serious than this
+     * one. */
     enum harm_id harm;
     bool may_be_late; /* accept a failure that shows only after the scenario's duration */
     uint64_t seed;    /* the seed that fails */
-    uint64_t runs;    /* candidate scenarios tried */
-    /* True if the backend is an external program. Parallel workers would have to restart it for
-     * each batch of candidates. */
+    uint64_t runs;    /* the number of scenarios tried */
+    /* True if the Raft library or elector is an external program. Shrinking then uses one worker by
+     * default, because each worker must restart the program for each batch of scenarios. */
     bool program;
     /* The number of workers. 0 means one per processor, or just one for an external program. */
     uint32_t jobs;
     bool ended_early;
-    bool lists_harms; /* shrink_finish has listed the harms of the run as expected */
+    bool lists_harms; /* shrink_finish has put the run's harms into the "expected_harms" key */
     /* If true, shrinking keeps the faults, nodes, options and duration. It is set when the run
      * fails because an expected effect is missing: removing the effect's cause would reproduce that
      * failure trivially. */

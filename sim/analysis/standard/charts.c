@@ -13,7 +13,9 @@ struct canvas {
     struct error *error;
 };
 
-void standard_declare_charts(struct out_folder *folder)
+/* Registers the charts' file names with the output folder, which uses them to delete stale
+ * output. */
+void declare_fault_chart_files(struct out_folder *folder)
 {
     draw_file_names(&folder->declared, WAITS_NAME);
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
@@ -52,7 +54,7 @@ static void add_bar(struct diagram *diagram, const struct standard *standard,
         diagram_add(diagram, SERIES_BOXES, colours[bar.light], bar.meaning);
     struct text words = {0};
     text_add(&words, "%s: %s", row->title, bar.value_text);
-    bar_add(diagram, diagram->y.to - (double)(row->one - standard->suite->cases), bar.value,
+    bar_add(diagram, diagram->y.to - (double)(row->test_case - standard->suite->cases), bar.value,
             colours[bar.light], text_of(&words));
     text_close(&words);
 }
@@ -79,9 +81,9 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     text_add(&diagram.title, "Longest wait of a client");
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
-        if (!row->one)
+        if (!row->test_case)
             continue;
-        struct table_figure wait = standard_longest_wait(row->one);
+        struct table_figure wait = longest_client_wait(row->test_case);
         enum light light = standard->table.rows[i].light;
         add_bar(&diagram, standard, row,
                 (struct bar){{.known = wait.known, .number = wait.value},
@@ -105,9 +107,9 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
     objective_name_text(first, &diagram.title);
     for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
          row++) {
-        if (!row->one || position >= row->one->objectives.count)
+        if (!row->test_case || position >= row->test_case->objectives.count)
             continue;
-        const struct objective_answer *answer = &row->one->objectives.items[position];
+        const struct objective_answer *answer = &row->test_case->objectives.items[position];
         add_bar(&diagram, standard, row,
                 (struct bar){answer->value, answer->value_text, lights[answer->state],
                              objective_state_name(answer->state)});
@@ -118,8 +120,8 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
     return draw_chart(canvas, &diagram, name, "The vertical line is the objective's limit.");
 }
 
-enum drawn standard_draw_charts(const struct standard *standard, const char *folder,
-                                struct doc *page, struct error *error)
+enum drawn draw_fault_charts(const struct standard *standard, const char *folder, struct doc *page,
+                             struct error *error)
 {
     const struct canvas canvas = {standard, folder, page, error};
     enum drawn drawn = DRAWN;

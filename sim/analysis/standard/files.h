@@ -6,6 +6,7 @@
 #include "sim/show/gnuplot/draw.h"
 #include "sim/show/junit.h"
 
+/* Registers the web page's file names with the output folder. */
 void standard_declare_files(struct out_folder *folder);
 /* Writes index.html with its charts and tables, and each fault's scenario and animation into
  * runs/. On failure, prints the reason and returns false. */

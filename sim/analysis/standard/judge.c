@@ -3,49 +3,59 @@
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
 
-static bool has_failed_runs(const struct suite_case *one, enum suite_kind kind)
+static bool has_failed_runs(const struct suite_case *test_case, enum suite_kind kind)
 {
-    for (uint32_t i = 0; i < one->failure_count; i++)
-        if (one->failures[i].kind == kind && one->failures[i].source == SUITE_OF_RUNS)
+    for (uint32_t i = 0; i < test_case->failure_count; i++)
+        if (test_case->failures[i].kind == kind && test_case->failures[i].source == SUITE_OF_RUNS)
             return true;
     return false;
 }
 
-static bool fails_unconditionally(const struct suite_case *one)
+/* Returns true if the fault's runs fail even if a cluster with default settings does no better:
+ * after an error, a safety violation, data loss or a missed objective. */
+static bool fails_regardless_of_defaults(const struct suite_case *test_case)
 {
-    return one->kind < SUITE_LIVENESS || one->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
-           objectives_find(&one->objectives, OBJECTIVE_MISSED);
+    return test_case->kind < SUITE_LIVENESS ||
+           test_case->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
+           objectives_find(&test_case->objectives, OBJECTIVE_MISSED);
 }
 
-/* Returns true if the case's harms may be a weakness of the system itself. Such harms are excused
- * if a cluster with default settings has them too. */
-bool standard_may_be_weakness(const struct suite_case *one)
+/* Returns true if the fault's runs finished with harms, but with nothing that always fails. The
+ * harms may then be a weakness of the system itself, which runs on a cluster with default settings
+ * must confirm. */
+bool may_be_system_weakness(const struct suite_case *test_case)
 {
-    return one->over && one->seeds && standard_harms(one) && !fails_unconditionally(one);
+    return test_case->over && test_case->seeds && harms_of_cluster(test_case) &&
+           !fails_regardless_of_defaults(test_case);
 }
 
-/* Returns how many runs had this harm. For a long outage or client outage, returns the number of
- * runs with HARM_not_survived instead if that is higher. All three harms report a long outage; only
- * the timeouts decide which harm a run gets. */
-static uint64_t count_runs_with_harm(const struct suite_case *one, enum harm_id id)
+/* Returns how many runs had this harm. For long-outage and client-outage, returns the number of
+ * runs with not-survived instead if that is higher. The same outage can be reported as any of these
+ * three harms, depending on the cluster's timeouts. */
+static uint64_t count_runs_with_harm(const struct suite_case *test_case, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
-    return max_u64(one->harm_runs[id], is_outage ? one->harm_runs[HARM_not_survived] : 0);
+    return max_u64(test_case->harm_runs[id],
+                   is_outage ? test_case->harm_runs[HARM_not_survived] : 0);
 }
 
-/* Returns true if each of the case's harms is about as frequent on `reference`, a cluster with
- * default settings. The harms then come from the system, not from the user's configuration. Harms
- * are matched by id, so a temporary harm cannot excuse a permanent one. */
-static bool is_weakness_of_system(const struct suite_case *one, const struct suite_case *reference)
+/* Returns true if each harm of the fault's runs also occurs on `reference`, a cluster with default
+ * settings, and is not significantly rarer there. The harms then come from the system, not from the
+ * user's configuration. Each harm is compared separately: a long outage on `reference` does not
+ * excuse a cluster that ends without a leader. */
+static bool is_weakness_of_system(const struct suite_case *test_case,
+                                  const struct suite_case *reference)
 {
-    for (uint32_t left = standard_harms(one); left; left &= left - 1) {
+    for (uint32_t left = harms_of_cluster(test_case); left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
         uint64_t usual = count_runs_with_harm(reference, id);
-        if (!usual || rate_interval((double)one->harm_runs[id], (double)one->seeds).low >
-                          rate_interval((double)usual, (double)reference->seeds).high)
+        if (!usual ||
+            rate_interval((double)test_case->harm_runs[id], (double)test_case->seeds).low >
+                rate_interval((double)usual, (double)reference->seeds).high)
             return false;
     }
-    return !has_failed_runs(one, SUITE_LIVENESS) || has_failed_runs(reference, SUITE_LIVENESS);
+    return !has_failed_runs(test_case, SUITE_LIVENESS) ||
+           has_failed_runs(reference, SUITE_LIVENESS);
 }
 
 static bool is_much_longer(struct result_time time, struct result_time usual)
@@ -53,50 +63,52 @@ static bool is_much_longer(struct result_time time, struct result_time usual)
     return time.known && (!usual.known || time.ms > 2 * usual.ms);
 }
 
-static struct result_time median_failover(const struct suite_case *one)
+static struct result_time median_failover(const struct suite_case *test_case)
 {
-    const struct result_cause *failover = results_main_failover(&one->results);
+    const struct result_cause *failover = results_main_failover(&test_case->results);
     return failover ? failover->times.p50 : (struct result_time){0};
 }
 
-/* Returns true if more voters or replicas make failovers or waits much shorter. The harm is then a
- * flaw of this cluster, not a weakness of the system. */
-static bool needs_more_replicas(const struct suite_case *one, const struct suite_case *larger)
+/* Returns true if failovers or client waits take over twice as long as in `larger`, the runs of the
+ * same fault with more voters or replicas. The harm then comes from the cluster's size, and is not
+ * a weakness of the system. */
+static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
+                                          const struct suite_case *larger)
 {
-    return larger && (is_much_longer(median_failover(one), median_failover(larger)) ||
-                      is_much_longer(one->results.waits.p50, larger->results.waits.p50));
+    return larger && (is_much_longer(median_failover(test_case), median_failover(larger)) ||
+                      is_much_longer(test_case->results.waits.p50, larger->results.waits.p50));
 }
 
-static enum standard_verdict decide_verdict(const struct suite_case *one,
-                                            struct standard_references references)
+static enum standard_verdict decide_verdict(const struct suite_case *test_case,
+                                            struct reference_results references)
 {
     const struct suite_case *reference = references.usual;
-    if (fails_unconditionally(one))
+    if (fails_regardless_of_defaults(test_case))
         return STANDARD_FAILED;
-    if (!standard_is_complete(one) || (reference && !standard_is_complete(reference)) ||
-        (references.larger && !standard_is_complete(references.larger)))
+    if (!has_finished_all_runs(test_case) || (reference && !has_finished_all_runs(reference)) ||
+        (references.larger && !has_finished_all_runs(references.larger)))
         return STANDARD_UNDECIDED;
-    bool harmed = standard_harms(one) || has_failed_runs(one, SUITE_LIVENESS) ||
-                  has_failed_runs(one, SUITE_EXPECTATION);
-    if (harmed && (!reference || !is_weakness_of_system(one, reference) ||
-                   needs_more_replicas(one, references.larger)))
+    bool harmed = harms_of_cluster(test_case) || has_failed_runs(test_case, SUITE_LIVENESS) ||
+                  has_failed_runs(test_case, SUITE_EXPECTATION);
+    if (harmed && (!reference || !is_weakness_of_system(test_case, reference) ||
+                   is_larger_cluster_much_faster(test_case, references.larger)))
         return STANDARD_FAILED;
-    if (one->harms & HARMS_OF_SCENARIO || one->harm_runs[HARM_fault_not_fired] ||
-        has_failed_runs(one, SUITE_UNDECIDED) ||
-        objectives_find(&one->objectives, OBJECTIVE_UNDECIDED))
+    if (test_case->harms & HARMS_OF_SCENARIO || test_case->harm_runs[HARM_fault_not_fired] ||
+        has_failed_runs(test_case, SUITE_UNDECIDED) ||
+        objectives_find(&test_case->objectives, OBJECTIVE_UNDECIDED))
         return STANDARD_UNDECIDED;
     return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
 }
 
 /* Decides whether the cluster survived this standard fault, and stores the verdict in `row`. */
-void standard_judge(struct standard_row *row, struct standard_references references)
+void judge_standard_fault(struct standard_row *row, struct reference_results references)
 {
-    struct suite_case *one = row->one;
-    row->verdict = decide_verdict(one, references);
+    struct suite_case *test_case = row->test_case;
+    row->verdict = decide_verdict(test_case, references);
     if (row->verdict == STANDARD_FAILED)
-        one->kind = one->kind < SUITE_HARM ? one->kind : SUITE_HARM;
+        test_case->kind = test_case->kind < SUITE_HARM ? test_case->kind : SUITE_HARM;
     else if (row->verdict == STANDARD_UNDECIDED)
-        one->kind = one->over ? SUITE_UNDECIDED : SUITE_NOT_RUN;
+        test_case->kind = test_case->over ? SUITE_UNDECIDED : SUITE_NOT_RUN;
     else
-        one->kind = row->verdict == STANDARD_WEAKNESS ? SUITE_AMBER : SUITE_PASSED;
+        test_case->kind = row->verdict == STANDARD_WEAKNESS ? SUITE_AMBER : SUITE_PASSED;
 }

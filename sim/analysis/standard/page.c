@@ -16,13 +16,15 @@ struct faults_page {
     const char *final_folder; /* where the files go when they leave the staging folder */
 };
 
+/* Registers the web page's file names with the output folder, which uses them to delete stale
+ * output. */
 void standard_declare_files(struct out_folder *folder)
 {
     out_folder_declare(folder, "index.html");
     out_folder_declare(folder, "runs/fault-*.json");
     out_folder_declare(folder, "runs/fault-*-seed[0-9]*.html");
     web_declare_table(folder);
-    standard_declare_charts(folder);
+    declare_fault_chart_files(folder);
 }
 
 static bool write_scenario(const struct standard_row *row, const char *folder, const char *name,
@@ -76,9 +78,9 @@ static bool write_all_animations(const struct faults_page *page, const char *fol
     text_add(&runs, "%s/runs", folder);
     bool ok = directories_make(text_of(&runs), error);
     for (uint32_t i = 0; ok && i < page->standard->count && !interrupt_signal(); i++) {
-        const struct suite_case *one = page->standard->rows[i].one;
+        const struct suite_case *test_case = page->standard->rows[i].test_case;
         /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
-        if (one && one->kind > SUITE_FAULT)
+        if (test_case && test_case->kind > SUITE_FAULT)
             ok = write_scenario_and_animation(page, i, text_of(&runs), error);
     }
     text_close(&runs);
@@ -88,12 +90,12 @@ static bool write_all_animations(const struct faults_page *page, const char *fol
 static void add_verdict_banner(const struct standard *standard, struct doc *doc)
 {
     struct text headline = {0};
-    standard_headline(standard, &headline);
+    standard_faults_headline(standard, &headline);
     char *rest = strchr(headline.data, ' ');
     *rest++ = '\0';
-    web_verdict(doc, standard_light(standard), text_of(&headline), rest);
+    web_verdict(doc, standard_faults_traffic_light(standard), text_of(&headline), rest);
     text_close(&headline);
-    standard_print_findings(standard, doc);
+    standard_faults_print_findings(standard, doc);
 }
 
 static void add_details_section(const struct standard *standard, struct doc *doc)
@@ -101,12 +103,12 @@ static void add_details_section(const struct standard *standard, struct doc *doc
     web_section(doc, "details", "Details");
     for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
          row++) {
-        if (!row->one)
+        if (!row->test_case)
             continue;
         doc_print(doc, "<details><summary>");
         html_add_escaped(doc_text(doc), row->title);
         doc_print(doc, ": %s</summary>\n", standard_verdict_name(row->verdict));
-        standard_print_details(row, doc);
+        standard_faults_print_details(row, doc);
         doc_print(doc, "</details>\n");
     }
 }
@@ -122,10 +124,10 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
         return DRAWN_FAILED;
     add_verdict_banner(standard, &doc);
     doc_print(&doc, "<div class=\"results\">\n");
-    standard_print_table(standard, &doc);
+    standard_faults_print_table(standard, &doc);
     doc_print(&doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
     web_table_links(&doc);
-    enum drawn drawn = standard_draw_charts(standard, folder, &doc, error);
+    enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
     web_section(&doc, "cluster", "The cluster");
     standard_print_cluster(standard, &doc);
     add_details_section(standard, &doc);

@@ -49,13 +49,13 @@ static void add_cluster_size(const struct starter *cluster, struct text *text)
 }
 
 /* Adds the one-sentence verdict over all standard faults to `text`. */
-void standard_headline(const struct standard *standard, struct text *text)
+void standard_faults_headline(const struct standard *standard, struct text *text)
 {
     const struct starter *cluster = standard->cluster;
     uint32_t tested = standard->suite->count;
-    uint32_t failed = standard_count_verdict(standard, STANDARD_FAILED);
-    uint32_t undecided = standard_count_verdict(standard, STANDARD_UNDECIDED);
-    uint32_t weak = standard_count_verdict(standard, STANDARD_WEAKNESS);
+    uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
+    uint32_t undecided = count_faults_with_verdict(standard, STANDARD_UNDECIDED);
+    uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     text_add(text, "%s: %s with ",
              failed      ? "FAILED"
              : undecided ? "UNDECIDED"
@@ -106,11 +106,11 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
 {
     const struct standard_row *end = standard->rows + standard->count;
     if (verdict == STANDARD_FAILED)
-        standard_describe_flaws(standard, doc_paragraph(doc, "", 0));
+        describe_cluster_flaws(standard, doc_paragraph(doc, "", 0));
     for (const struct standard_row *row = standard->rows; row < end; row++)
         if (row->verdict == verdict && !count_same_cause(row, standard->rows, row))
             print_reason(row, count_same_cause(row, row + 1, end), doc);
-    if (verdict == STANDARD_WEAKNESS && standard_count_verdict(standard, verdict))
+    if (verdict == STANDARD_WEAKNESS && count_faults_with_verdict(standard, verdict))
         text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
                  "A default cluster has the same harm. To fail on it, add --strict.");
 }
@@ -119,8 +119,10 @@ static void print_objectives(const struct suite *suite, struct doc *doc)
 {
     for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
         uint32_t met = 0;
-        for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++)
-            met += one->objectives.count && one->objectives.items[i].state == OBJECTIVE_MET;
+        for (const struct suite_case *test_case = suite->cases;
+             test_case < suite->cases + suite->count; test_case++)
+            met += test_case->objectives.count &&
+                   test_case->objectives.items[i].state == OBJECTIVE_MET;
         struct text *text = begin_labelled_paragraph(doc, "Objective");
         objective_name_text(&suite->cases->objectives.items[i], text);
         text_add(text, " is met under %u of %u faults.", met, suite->count);
@@ -154,9 +156,11 @@ static void print_assumed_properties(const struct starter *cluster, struct doc *
         text_add(text, ".");
 }
 
-void standard_print_findings(const struct standard *standard, struct doc *doc)
+/* Prints the reason for each verdict of "failed", "undecided" or "weakness", and the objectives'
+ * results. */
+void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
 {
-    if (!standard_count_verdict(standard, STANDARD_FAILED))
+    if (!count_faults_with_verdict(standard, STANDARD_FAILED))
         print_assumed_properties(standard->cluster, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
@@ -168,26 +172,28 @@ void standard_print_findings(const struct standard *standard, struct doc *doc)
 static void print_properties_by_origin(const struct starter *cluster, unsigned kind,
                                        const char *label, struct doc *doc)
 {
-    struct starter_fact facts[STARTER_PROPERTIES];
+    struct starter_fact properties[STARTER_PROPERTIES];
     struct text *text = NULL;
-    for (size_t i = 0, count = starter_list_properties(cluster, facts); i < count; i++) {
+    for (size_t i = 0, count = starter_list_properties(cluster, properties); i < count; i++) {
         /* Skip values from the settings file, because its summary already lists them. */
-        if (facts[i].origin.kind != kind ||
-            (cluster->file && facts[i].origin.source == cluster->file))
+        if (properties[i].origin.kind != kind ||
+            (cluster->file && properties[i].origin.source == cluster->file))
             continue;
         if (text)
             text_add(text, "; ");
         else
             text = begin_labelled_paragraph(doc, label);
-        text_add(text, "%s: %s", facts[i].name, facts[i].value);
+        text_add(text, "%s: %s", properties[i].name, properties[i].value);
         if (kind != STARTER_FROM_FILE)
             continue;
         text_add(text, " (");
-        starter_add_origin(text, &facts[i].origin);
+        starter_add_origin(text, &properties[i].origin);
         text_add(text, ")");
     }
 }
 
+/* Prints the tested cluster: which of its properties were read from files, given by flags or
+ * assumed. Also lists the faults that could not be tested. */
 void standard_print_cluster(const struct standard *standard, struct doc *doc)
 {
     const struct starter *cluster = standard->cluster;
@@ -205,10 +211,10 @@ void standard_print_cluster(const struct standard *standard, struct doc *doc)
 
 /* ---- the table ---- */
 
-static bool loses_data(const struct suite_case *one)
+static bool loses_data(const struct suite_case *test_case)
 {
-    return one->harm_runs[HARM_data_lost] || harms_have(one->harms, HARM_data_lost) ||
-           suite_case_lost_data(one);
+    return test_case->harm_runs[HARM_data_lost] || harms_have(test_case->harms, HARM_data_lost) ||
+           suite_case_lost_data(test_case);
 }
 
 static void print_fault_row(const struct standard_row *row, const struct table_row *line,
@@ -221,11 +227,11 @@ static void print_fault_row(const struct standard_row *row, const struct table_r
     doc_cell(doc, figure_text(line->figures[QUANTITY_FAILOVER][FIGURE_TYPICAL], true).text);
     doc_cell(doc, figure_text(line->figures[QUANTITY_CONVERGENCE][FIGURE_TYPICAL], true).text);
     doc_cell(doc, line->runs ? short_number(line->figures[QUANTITY_CHURN]->value, 1).text : "-");
-    doc_cell(doc, figure_text(standard_longest_wait(row->one), true).text);
-    doc_cell(doc, loses_data(row->one) ? "LOST" : line->runs ? "kept" : "-");
+    doc_cell(doc, figure_text(longest_client_wait(row->test_case), true).text);
+    doc_cell(doc, loses_data(row->test_case) ? "LOST" : line->runs ? "kept" : "-");
 }
 
-void standard_print_table(const struct standard *standard, struct doc *doc)
+void standard_faults_print_table(const struct standard *standard, struct doc *doc)
 {
     static const struct doc_column columns[] = {{.title = "fault"},
                                                 {"verdict", 31, 26, .breaks = true},
@@ -239,9 +245,9 @@ void standard_print_table(const struct standard *standard, struct doc *doc)
     uint64_t seeds = 1;
     doc_table(doc, columns);
     for (uint32_t i = 0; i < standard->count; i++)
-        if (standard->rows[i].one) {
+        if (standard->rows[i].test_case) {
             print_fault_row(&standard->rows[i], &standard->table.rows[i], doc);
-            seeds = max_u64(seeds, standard->rows[i].one->seeds);
+            seeds = max_u64(seeds, standard->rows[i].test_case->seeds);
         }
     text_add(doc_paragraph(doc, "\n", 0),
              "%s per fault. Failover and convergence are medians, churn is %s per run, and wait "
@@ -261,7 +267,7 @@ static void print_default_failover_limit(const struct standard *standard, struct
     default_limits_add(&limits, &standard->suite->cases->scenario);
     for (uint32_t i = 0; i < standard->count; i++)
         if (standard->rows[i].verdict == STANDARD_SURVIVED)
-            wait_ms = fmax(wait_ms, standard_longest_wait(standard->rows[i].one).value);
+            wait_ms = fmax(wait_ms, longest_client_wait(standard->rows[i].test_case).value);
     limits.suggested_ns = round_up((uint64_t)(wait_ms * NS_PER_MS), 1);
     default_limits_print(limits, doc);
 }
@@ -278,7 +284,7 @@ static void print_explain_commands(const struct standard *standard, struct doc *
     enum standard_verdict worst = 0;
     uint32_t printed = 0;
     uint32_t not_survived = 0;
-    while (worst < STANDARD_WEAKNESS && !standard_count_verdict(standard, worst))
+    while (worst < STANDARD_WEAKNESS && !count_faults_with_verdict(standard, worst))
         worst++;
     for (uint32_t i = 0; i < standard->count; i++) {
         const struct standard_row *row = &standard->rows[i];
@@ -293,33 +299,34 @@ static void print_explain_commands(const struct standard *standard, struct doc *
         doc_print(doc, "Add -v for the reason and the command of each fault.\n");
 }
 
-void standard_print_details(const struct standard_row *row, struct doc *doc)
+void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
     text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
              row->reason.count ? ": " : "", text_of(&row->reason));
-    objectives_write(&row->one->objectives, NULL, doc);
+    objectives_write(&row->test_case->objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_explain_command(row, doc);
 }
 
+/* Prints the whole report on the standard faults for the terminal. */
 void standard_print(const struct standard *standard, bool verbose, struct doc *doc)
 {
-    standard_headline(standard, doc_paragraph(doc, "", 0));
-    doc_paint(doc, light_paint(standard_light(standard)));
-    standard_print_findings(standard, doc);
+    standard_faults_headline(standard, doc_paragraph(doc, "", 0));
+    doc_paint(doc, light_paint(standard_faults_traffic_light(standard)));
+    standard_faults_print_findings(standard, doc);
     doc_print(doc, "\n");
     standard_print_cluster(standard, doc);
     doc_print(doc, "\n");
-    standard_print_table(standard, doc);
-    if (standard_light(standard) != LIGHT_RED)
+    standard_faults_print_table(standard, doc);
+    if (standard_faults_traffic_light(standard) != LIGHT_RED)
         print_default_failover_limit(standard, doc);
     if (!verbose)
         print_explain_commands(standard, doc);
     for (uint32_t i = 0; verbose && i < standard->count; i++) {
-        if (!standard->rows[i].one)
+        if (!standard->rows[i].test_case)
             continue;
         doc_print(doc, "\n");
-        standard_print_details(&standard->rows[i], doc);
+        standard_faults_print_details(&standard->rows[i], doc);
     }
 }
 
@@ -329,46 +336,46 @@ static void add_cluster_properties_json(cJSON *list, const struct starter *clust
 {
     static const char *const origins[] = {
         [STARTER_ASSUMED] = "assumed", [STARTER_FROM_FLAG] = "flag", [STARTER_FROM_FILE] = "file"};
-    struct starter_fact facts[STARTER_PROPERTIES];
-    for (size_t i = 0, count = starter_list_properties(cluster, facts); i < count; i++) {
-        cJSON *fact = cJSON_CreateObject();
-        tree_add_text(fact, "name", facts[i].name);
-        tree_add_text(fact, "value", facts[i].value);
-        tree_add_text(fact, "origin", origins[facts[i].origin.kind]);
-        tree_add_text(fact, "source", facts[i].origin.source);
-        if (facts[i].origin.line)
-            tree_add_count(fact, "line", facts[i].origin.line);
-        cJSON_AddItemToArray(list, fact);
+    struct starter_fact properties[STARTER_PROPERTIES];
+    for (size_t i = 0, count = starter_list_properties(cluster, properties); i < count; i++) {
+        cJSON *property = cJSON_CreateObject();
+        tree_add_text(property, "name", properties[i].name);
+        tree_add_text(property, "value", properties[i].value);
+        tree_add_text(property, "origin", origins[properties[i].origin.kind]);
+        tree_add_text(property, "source", properties[i].origin.source);
+        if (properties[i].origin.line)
+            tree_add_count(property, "line", properties[i].origin.line);
+        cJSON_AddItemToArray(list, property);
     }
 }
 
 static void add_run_results_json(cJSON *object, const struct standard_row *row)
 {
-    const struct suite_case *one = row->one;
-    tree_add_count(object, "exit_status", (uint64_t)suite_kind_status(one->kind));
+    const struct suite_case *test_case = row->test_case;
+    tree_add_count(object, "exit_status", (uint64_t)suite_kind_status(test_case->kind));
     tree_add_count(object, "seed", row->seed);
-    cJSON_AddBoolToObject(object, "data_lost", loses_data(one));
-    objectives_add_json(object, &one->objectives);
+    cJSON_AddBoolToObject(object, "data_lost", loses_data(test_case));
+    objectives_add_json(object, &test_case->objectives);
     cJSON *harms = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = one->harms; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, one->outweighed);
+    for (uint32_t left = test_case->harms; left;) {
+        enum harm_id id = harms_pop_most_serious(&left, test_case->outweighed);
         cJSON *harm = tree_of_harm(id, false);
-        tree_add_count(harm, "runs", max_u64(one->harm_runs[id], 1));
+        tree_add_count(harm, "runs", max_u64(test_case->harm_runs[id], 1));
         cJSON_AddItemToArray(harms, harm);
     }
-    if (standard_is_complete(one))
-        tree_add_results(object, &one->results);
+    if (has_finished_all_runs(test_case))
+        tree_add_results(object, &test_case->results);
 }
 
 cJSON *standard_results_json(const struct standard *standard)
 {
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};
-    standard_headline(standard, &headline);
-    standard_describe_flaws(standard, &headline);
+    standard_faults_headline(standard, &headline);
+    describe_cluster_flaws(standard, &headline);
     tree_add_text(object, "schema", "raftsim-faults/1");
     tree_add_text(object, "headline", text_of(&headline));
-    tree_add_text(object, "light", light_name(standard_light(standard)));
+    tree_add_text(object, "light", light_name(standard_faults_traffic_light(standard)));
     tree_add_text(object, "preset", standard->cluster->preset->name);
     tree_add_text(object, "settings", standard->cluster->settings_summary);
     add_cluster_properties_json(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
@@ -377,7 +384,7 @@ cJSON *standard_results_json(const struct standard *standard)
     for (uint32_t i = 0; i < standard->count; i++) {
         cJSON *row = table_row_to_json(&standard->table, &standard->table.rows[i]);
         tree_add_text(row, "title", standard->rows[i].title);
-        if (standard->rows[i].one)
+        if (standard->rows[i].test_case)
             add_run_results_json(row, &standard->rows[i]);
         cJSON_AddItemToArray(rows, row);
     }

@@ -6,17 +6,18 @@
 #include "sim/analysis/standard/standard.h"
 
 /* Adds a headline such as "FAILED: kubeadm with 2 voters failed under 7 of 11 faults." */
-void standard_headline(const struct standard *standard, struct text *text);
-/* Prints why each fault that was not survived got its verdict, and how many faults met each
- * objective. If nothing failed, also warns about assumed properties of the cluster. */
-void standard_print_findings(const struct standard *standard, struct doc *doc);
+void standard_faults_headline(const struct standard *standard, struct text *text);
+/* Prints the reason for each verdict of "failed", "undecided" or "weakness". Then prints under how
+ * many faults each objective was met. If nothing failed, also warns about cluster properties that
+ * raftsim had to assume because the settings file lacks them. */
+void standard_faults_print_findings(const struct standard *standard, struct doc *doc);
 /* Prints which properties of the cluster were read, given or assumed, and what was not tested. */
 void standard_print_cluster(const struct standard *standard, struct doc *doc);
 /* Prints a table of the tested faults, and its legend. In HTML, each verdict links to an
  * animation of a run. */
-void standard_print_table(const struct standard *standard, struct doc *doc);
+void standard_faults_print_table(const struct standard *standard, struct doc *doc);
 /* Prints the verdict's reason, the objectives and the replay command for one tested fault. */
-void standard_print_details(const struct standard_row *row, struct doc *doc);
+void standard_faults_print_details(const struct standard_row *row, struct doc *doc);
 /* Prints the whole report for the terminal. */
 void standard_print(const struct standard *standard, bool verbose, struct doc *doc);
 /* Returns the results as JSON, which the caller owns. */

@@ -7,21 +7,22 @@
 #include "sim/observe/run/run.h"
 #include "sim/show/objectives.h"
 
+/* Adds a space if `text` is not empty, and returns `text` so that a sentence can be appended. */
 static struct text *begin_sentence(struct text *text)
 {
     text_add(text, "%s", text->count ? " " : "");
     return text;
 }
 
-/* Reruns the row's seed and adds a sentence on what happened in it. The rerun is needed because
- * a sweep keeps only the names of harms. */
+/* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
+ * because a sweep keeps only the names of harms. */
 static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
         return;
     struct run *run = run_new();
     struct text words = {0};
-    run_execute(run, &row->one->scenario, row->seed, NULL);
+    run_execute(run, &row->test_case->scenario, row->seed, NULL);
     if (harms_have(run->account.harms, id))
         account_harm_text(run, id, &words);
     else
@@ -37,15 +38,18 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
     run_free(run);
 }
 
+/* Explains the fault's verdict by the most serious of `harms`. Runs a seed with that harm again, to
+ * describe an example. */
 static void explain_worst_harm(struct standard_row *row, uint32_t harms)
 {
-    const struct suite_case *one = row->one;
-    enum harm_id id = harms_most_serious(harms, one->outweighed);
+    const struct suite_case *test_case = row->test_case;
+    enum harm_id id = harms_most_serious(harms, test_case->outweighed);
     row->cause = harm_at(id)->name;
-    row->seed = one->harm[id].seed;
-    if (one->harm_runs[id])
-        text_add(&row->reason, "In %s of %s, the cluster %s.", short_count(one->harm_runs[id]).text,
-                 short_counted(one->seeds, "run").text, harm_at(id)->predicate);
+    row->seed = test_case->harm[id].seed;
+    if (test_case->harm_runs[id])
+        text_add(&row->reason, "In %s of %s, the cluster %s.",
+                 short_count(test_case->harm_runs[id]).text,
+                 short_counted(test_case->seeds, "run").text, harm_at(id)->predicate);
     rerun_seed_and_describe(row, id);
 }
 
@@ -62,13 +66,14 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
              missed ? answer->value_text : answer->reason);
 }
 
-/* Explains the fault's verdict by the most serious failure of a single run. Failures of a more
- * serious kind than `first` are skipped. */
-static void explain_run_failure(struct standard_row *row, enum suite_kind first)
+/* Explains the fault's verdict by a failure of individual runs, as opposed to the sweep as a whole.
+ * Uses the most serious such failure whose kind is `worst_kind` or milder. The limit lets an
+ * undecided verdict be explained by the undecided runs. */
+static void explain_run_failure(struct standard_row *row, enum suite_kind worst_kind)
 {
-    for (uint32_t i = 0; i < row->one->failure_count && !row->cause; i++) {
-        const struct suite_failure *failure = &row->one->failures[i];
-        if (failure->source != SUITE_OF_RUNS || failure->kind < first)
+    for (uint32_t i = 0; i < row->test_case->failure_count && !row->cause; i++) {
+        const struct suite_failure *failure = &row->test_case->failures[i];
+        if (failure->source != SUITE_OF_RUNS || failure->kind < worst_kind)
             continue;
         row->cause = suite_kind_name(failure->kind);
         row->seed = failure->seed;
@@ -81,18 +86,18 @@ static void explain_run_failure(struct standard_row *row, enum suite_kind first)
 }
 
 /* Fills in why this fault got its verdict, and a seed that shows it. */
-void standard_find_reason(struct standard_row *row)
+void find_reason_for_verdict(struct standard_row *row)
 {
-    const struct suite_case *one = row->one;
-    const struct objective_answer *answer = first_unmet_objective(&one->objectives);
+    const struct suite_case *test_case = row->test_case;
+    const struct objective_answer *answer = first_unmet_objective(&test_case->objectives);
     bool undecided = row->verdict == STANDARD_UNDECIDED;
-    uint32_t harms = undecided ? one->harms & HARMS_OF_SCENARIO : standard_harms(one);
-    row->seed = one->scenario.seed;
+    uint32_t harms = undecided ? test_case->harms & HARMS_OF_SCENARIO : harms_of_cluster(test_case);
+    row->seed = test_case->scenario.seed;
     if (row->verdict == STANDARD_SURVIVED)
         return;
-    if (harms && one->kind >= SUITE_SAFETY)
+    if (harms && test_case->kind >= SUITE_SAFETY)
         explain_worst_harm(row, harms);
-    else if (one->kind != SUITE_OBJECTIVE)
+    else if (test_case->kind != SUITE_OBJECTIVE)
         explain_run_failure(row, undecided ? SUITE_UNDECIDED : SUITE_REFUSED);
     if (answer && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
@@ -147,9 +152,11 @@ static void describe_timeout_flaw(const struct starter *cluster, struct text *te
                  short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
 }
 
-void standard_describe_flaws(const struct standard *standard, struct text *text)
+/* If the cluster failed under any fault, adds a sentence for each flaw in its configuration, such
+ * as having only two voters. */
+void describe_cluster_flaws(const struct standard *standard, struct text *text)
 {
-    if (!standard_count_verdict(standard, STANDARD_FAILED))
+    if (!count_faults_with_verdict(standard, STANDARD_FAILED))
         return;
     describe_quorum_flaw(standard->cluster, text);
     if (standard->cluster->brokers)

@@ -49,8 +49,8 @@ static bool check_setting_allowed(const char *item, struct error *error)
     return true;
 }
 
-/* Collects the user's changes. It skips --strict and the settings file, because the generated
- * scenarios already include both. */
+/* Stores the command line's overrides, such as --set and --objective, in standard->changes. Skips
+ * --strict and the settings file, because the generated scenarios already include both. */
 static bool collect_setting_overrides(struct standard *standard, struct error *error)
 {
     const struct settings *all = standard->suite->settings;
@@ -72,7 +72,7 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
     return true;
 }
 
-/* Adds a scenario for each standard fault to the empty suite. */
+/* Initialises `standard`, and adds a scenario for each standard fault to the empty suite. */
 bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
                    struct error *error)
 {
@@ -96,35 +96,36 @@ bool standard_open(struct standard *standard, const struct starter *cluster, str
     }
     for (uint32_t i = 0, next = 0; i < standard->count; i++)
         if (!standard->faults[i].why_not)
-            standard->rows[i].one = &suite->cases[next++];
+            standard->rows[i].test_case = &suite->cases[next++];
     objectives_note_runs(&suite->cases->scenario, suite->cases->seeds);
     return true;
 }
 
 /* ---- running the faults ---- */
 
-/* Returns how many seeds to run on the default (reference) cluster. The rarer a harm was on the
- * user's cluster, the more seeds are needed to see it there too. */
-static uint64_t reference_seed_count(const struct suite_case *one)
+/* Returns how many seeds to run on a reference cluster. The rarer a harm was on the user's cluster,
+ * the more seeds the reference cluster needs to show the same harm. */
+static uint64_t reference_seed_count(const struct suite_case *test_case)
 {
     enum { WANTED_HITS = 10 };
     uint64_t hits = WANTED_HITS;
-    for (uint32_t left = standard_harms(one); left; left &= left - 1)
-        hits = min_u64(hits, max_u64(one->harm_runs[harms_first_in_table(left)], 1));
-    return one->seeds * WANTED_HITS / hits;
+    for (uint32_t left = harms_of_cluster(test_case); left; left &= left - 1)
+        hits = min_u64(hits, max_u64(test_case->harm_runs[harms_first_in_table(left)], 1));
+    return test_case->seeds * WANTED_HITS / hits;
 }
 
-/* Holds the runs of one fault on a comparison cluster. They show whether a harm is a weakness of
- * the system itself or a flaw of the user's configuration. */
-struct reference {
+/* Holds the runs of one fault on a reference cluster: a cluster with default settings, or with more
+ * voters and replicas than the user's. The runs show whether a harm is a weakness of the system
+ * itself or a flaw of the user's configuration. */
+struct reference_runs {
     struct settings unchanged;
     struct text scenario;
     struct suite suite;
 };
 
-/* Runs fault `number` on the comparison cluster and returns the results. Returns NULL if the
- * fault does not apply to that cluster. */
-static const struct suite_case *run_on_reference_cluster(struct reference *reference,
+/* Runs fault `number` on the reference cluster `cluster`, and returns the results. Returns NULL if
+ * the fault does not apply to that cluster. */
+static const struct suite_case *run_on_reference_cluster(struct reference_runs *reference_runs,
                                                          const struct standard *standard,
                                                          uint32_t number,
                                                          const struct starter *cluster,
@@ -132,45 +133,45 @@ static const struct suite_case *run_on_reference_cluster(struct reference *refer
 {
     const struct standard_row *row = &standard->rows[number];
     struct error error;
-    reference->suite = (struct suite){.program = standard->suite->program,
-                                      .settings = &reference->unchanged,
-                                      .first_seed = row->one->scenario.sweep_first,
-                                      .runs = reference_seed_count(row->one)};
-    if (!starter_write(&reference->scenario, cluster, &standard->faults[number], STARTER_TO_TEST,
-                       &error))
+    reference_runs->suite = (struct suite){.program = standard->suite->program,
+                                           .settings = &reference_runs->unchanged,
+                                           .first_seed = row->test_case->scenario.sweep_first,
+                                           .runs = reference_seed_count(row->test_case)};
+    if (!starter_write(&reference_runs->scenario, cluster, &standard->faults[number],
+                       STARTER_TO_TEST, &error))
         return NULL;
-    const char *text = text_of(&reference->scenario);
+    const char *text = text_of(&reference_runs->scenario);
     if (!standard->changes.count && strcmp(text, text_of(&row->scenario)) == 0)
-        return row->one;
-    if (!suite_add_text(&reference->suite, row->name, text, 0, &error))
+        return row->test_case;
+    if (!suite_add_text(&reference_runs->suite, row->name, text, 0, &error))
         return NULL;
     if (!interrupt_signal())
-        suite_run(&reference->suite, plan);
-    return reference->suite.cases;
+        suite_run(&reference_runs->suite, plan);
+    return reference_runs->suite.cases;
 }
 
-static void reference_close(struct reference *reference)
+static void reference_runs_close(struct reference_runs *reference_runs)
 {
-    suite_close(&reference->suite);
-    text_close(&reference->scenario);
+    suite_close(&reference_runs->suite);
+    text_close(&reference_runs->scenario);
 }
 
 static void judge_fault(struct standard *standard, uint32_t number, const struct suite_plan *plan)
 {
     struct standard_row *row = &standard->rows[number];
-    const struct starter sound = starter_reference_cluster(standard->cluster);
-    struct reference usual = {0};
-    struct reference reshaped = {0};
-    struct standard_references references = {0};
-    if (!standard->strict && standard_may_be_weakness(row->one))
-        references.usual = run_on_reference_cluster(&usual, standard, number, &sound, plan);
-    if (references.usual && starter_lacks_redundancy(standard->cluster)) {
-        struct starter larger = starter_with_sizes_of(standard->cluster, &sound);
+    const struct starter redundant = reference_cluster_for(standard->cluster);
+    struct reference_runs usual = {0};
+    struct reference_runs reshaped = {0};
+    struct reference_results references = {0};
+    if (!standard->strict && may_be_system_weakness(row->test_case))
+        references.usual = run_on_reference_cluster(&usual, standard, number, &redundant, plan);
+    if (references.usual && cluster_lacks_redundancy(standard->cluster)) {
+        struct starter larger = cluster_with_sizes_of(standard->cluster, &redundant);
         references.larger = run_on_reference_cluster(&reshaped, standard, number, &larger, plan);
     }
-    standard_judge(row, references);
-    reference_close(&usual);
-    reference_close(&reshaped);
+    judge_standard_fault(row, references);
+    reference_runs_close(&usual);
+    reference_runs_close(&reshaped);
 }
 
 static void build_explain_command(struct standard *standard, uint32_t number)
@@ -181,7 +182,7 @@ static void build_explain_command(struct standard *standard, uint32_t number)
     text_add(&row->command, " | ");
     text_shell(&row->command, program);
     text_add(&row->command, " explain - --seed %" PRIu64, row->seed);
-    /* Drop the objectives that `new` suggests, because they could excuse the harm. */
+    /* Drop the objectives that `raftsim new` suggests, because they could hide the harm. */
     if (!standard->cluster->objectives)
         text_add(&row->command, " --set objectives=null");
     text_add(&row->command, "%s", text_of(&standard->change_flags));
@@ -191,7 +192,7 @@ static void add_results_table_row(struct results_table *table, const struct stan
 {
     const struct results none = {0};
     const struct results *results =
-        row->one && standard_is_complete(row->one) ? &row->one->results : &none;
+        row->test_case && has_finished_all_runs(row->test_case) ? &row->test_case->results : &none;
     struct table_row *line = table_add(table, results, results_main_failover(results));
     if (!line->cause) /* without a failover, convergence would only show the cold start */
         memset(line->figures[QUANTITY_CONVERGENCE], 0, sizeof line->figures[QUANTITY_CONVERGENCE]);
@@ -212,9 +213,9 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     pass_objectives_of_rare_events(answers, standard->suite->count);
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
-        if (row->one) {
+        if (row->test_case) {
             judge_fault(standard, i, plan);
-            standard_find_reason(row);
+            find_reason_for_verdict(row);
             build_explain_command(standard, i);
         }
         add_results_table_row(&standard->table, row);

@@ -9,8 +9,9 @@
  * close the suite and then `standard`. */
 bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
                    struct error *error);
-/* Runs each fault and decides its verdict. The options in `plan` also apply to the extra runs on
- * default clusters, which serve for comparison. */
+/* Runs each fault and decides its verdict. A fault that causes harms may also be run on a cluster
+ * with default settings, to see whether the user's settings are to blame. `plan` applies to those
+ * runs too. */
 void standard_run(struct standard *standard, const struct suite_plan *plan);
 void standard_close(struct standard *standard);
 

@@ -7,7 +7,7 @@ const char *standard_verdict_name(enum standard_verdict verdict)
     return names[verdict];
 }
 
-uint32_t standard_count_verdict(const struct standard *standard, enum standard_verdict verdict)
+uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; i < standard->count; i++)
@@ -16,9 +16,9 @@ uint32_t standard_count_verdict(const struct standard *standard, enum standard_v
 }
 
 /* Returns the traffic-light colour of the verdict over all standard faults. */
-enum light standard_light(const struct standard *standard)
+enum light standard_faults_traffic_light(const struct standard *standard)
 {
-    return light_of(!standard_count_verdict(standard, STANDARD_FAILED) &&
-                        !standard_count_verdict(standard, STANDARD_UNDECIDED),
-                    standard_count_verdict(standard, STANDARD_WEAKNESS));
+    return light_of(!count_faults_with_verdict(standard, STANDARD_FAILED) &&
+                        !count_faults_with_verdict(standard, STANDARD_UNDECIDED),
+                    count_faults_with_verdict(standard, STANDARD_WEAKNESS));
 }

@@ -11,10 +11,11 @@ uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
     return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
 }
 
-/* Returns a cluster of the same system with default settings and enough voters and replicas. */
-struct starter starter_reference_cluster(const struct starter *given)
+/* Returns a cluster of the same system with default settings, and with enough voters and replicas
+ * to survive the loss of one node or zone. */
+struct starter reference_cluster_for(const struct starter *given)
 {
-    struct starter sound = {
+    struct starter reference = {
         .preset = given->preset,
         .nodes = max_u64(given->nodes, 3),
         .zones = {.shortest_ns = STARTER_RTT_NS, .longest_ns = STARTER_RTT_NS},
@@ -22,26 +23,31 @@ struct starter starter_reference_cluster(const struct starter *given)
         .flags = "",
     };
     if (given->zones.count)
-        zones_set_count(&sound.zones, max_u64(given->zones.count, 3));
-    while (2 * starter_zone_voters(&sound, 0) >= sound.nodes)
-        sound.nodes++;
+        zones_set_count(&reference.zones, max_u64(given->zones.count, 3));
+    while (2 * starter_zone_voters(&reference, 0) >= reference.nodes)
+        reference.nodes++;
     if (given->brokers) {
-        sound.brokers = max_u64(given->brokers, 3);
-        sound.replicas = sound.offsets_replicas = 3;
-        sound.min_isr = 2;
-        sound.combined = given->combined;
+        reference.brokers = max_u64(given->brokers, 3);
+        reference.replicas = reference.offsets_replicas = 3;
+        reference.min_isr = 2;
+        reference.combined = given->combined;
     }
-    return sound;
+    return reference;
 }
 
-bool starter_lacks_redundancy(const struct starter *given)
+/* Returns true if the cluster has fewer voters, brokers or replicas than its reference cluster,
+ * which can survive the loss of one node or zone. */
+bool cluster_lacks_redundancy(const struct starter *given)
 {
-    const struct starter sound = starter_reference_cluster(given);
-    return given->nodes < sound.nodes || given->brokers < sound.brokers ||
-           given->replicas < sound.replicas || given->offsets_replicas < sound.offsets_replicas;
+    const struct starter reference = reference_cluster_for(given);
+    return given->nodes < reference.nodes || given->brokers < reference.brokers ||
+           given->replicas < reference.replicas ||
+           given->offsets_replicas < reference.offsets_replicas;
 }
 
-struct starter starter_with_sizes_of(const struct starter *given, const struct starter *shape)
+/* Returns a copy of the cluster `given`, with the node counts, replica counts and min ISR of
+ * `shape`. */
+struct starter cluster_with_sizes_of(const struct starter *given, const struct starter *shape)
 {
     struct starter reshaped = *given;
     reshaped.nodes = shape->nodes;
@@ -77,7 +83,7 @@ static void describe_timers(struct text *text, const struct starter *given)
 }
 
 size_t starter_list_properties(const struct starter *given,
-                               struct starter_fact facts[STARTER_PROPERTIES])
+                               struct starter_fact properties[STARTER_PROPERTIES])
 {
     struct {
         const char *name;
@@ -108,7 +114,7 @@ size_t starter_list_properties(const struct starter *given,
             text_add(&all[i].value, "%" PRIu64, all[i].number);
         if (!all[i].value.count)
             continue;
-        struct starter_fact *fact = &facts[count++];
+        struct starter_fact *fact = &properties[count++];
         *fact = (struct starter_fact){i, all[i].name, .origin = given->origins[i]};
         snprintf(fact->value, sizeof fact->value, "%s", text_of(&all[i].value));
         text_close(&all[i].value);

@@ -12,8 +12,9 @@
 #define REQUEST_NS (30 * NS_PER_S) /* request.timeout.ms of Kafka's producer */
 #define JOIN_NS (3 * NS_PER_S)     /* group.initial.rebalance.delay.ms */
 
-/* Appends `member` and all following members of its JSON object, each as `, "key": value`. */
-static void append_json_members(struct text *text, const cJSON *member)
+/* Appends `member` and the following members of its JSON object, each as `, "key": value`. Skips
+ * the replication factor and min ISR. */
+static void append_extra_json_members(struct text *text, const cJSON *member)
 {
     for (; member; member = member->next) {
         if (strcmp(member->string, "replication_factor") == 0 ||
@@ -27,11 +28,13 @@ static void append_json_members(struct text *text, const cJSON *member)
 
 struct kafka_times {
     uint64_t up_ns, begin_ns; /* when the producer and the fault begin */
+    /* The time allowed for a partition's failover, and the same if the active controller fails
+     * too. */
     uint64_t failover_ns, with_controller_ns;
-    /* The producer's longest acceptable wait: silent_ns if a broker goes silent, and calm_ns if no
-     * broker does. */
+    /* The producer's longest acceptable wait. silent_ns applies if a broker stops answering but
+     * leaves its connections open, as after a power loss. calm_ns applies to milder faults. */
     uint64_t silent_ns, calm_ns;
-    uint64_t rejoin_ns;
+    uint64_t rejoin_ns; /* the time allowed for a broker to rejoin the ISR */
 };
 
 /* Returns true if this cluster, or the one it is compared with, has nodes that are both broker
@@ -41,7 +44,7 @@ static bool has_combined_nodes(const struct starter *given)
     return given->combined || (given->other && given->other->combined);
 }
 
-static struct kafka_times compute_scenario_times(const struct starter_plan *plan)
+static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
 {
     struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
@@ -49,12 +52,12 @@ static struct kafka_times compute_scenario_times(const struct starter_plan *plan
     at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
     at.failover_ns =
         round_up_to_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
-    /* If the controller fails too, add its election: the new controller restarts every broker's
-     * session timeout. */
+    /* A failover in which the controller fails too must first wait for a controller election. The
+     * new controller then restarts every broker's session timeout. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
     if (has_combined_nodes(plan->given))
         at.failover_ns = round_up_to_seconds(at.with_controller_ns);
-    /* Allow for two request timeouts. The producer gives up on a silent broker only when its
+    /* Allow for two request timeouts. The producer gives up on an unresponsive broker only when its
      * request times out, and may then try that broker once more before new metadata arrives. */
     at.silent_ns = max_u64(REQUEST_NS, at.with_controller_ns) + REQUEST_NS + trips_ns + NS_PER_S;
     at.calm_ns = plan->timing.session_ns + trips_ns;
@@ -99,24 +102,25 @@ static struct short_text group_name_for_partition(uint32_t partition, uint64_t p
     return name;
 }
 
-static void add_topic(struct starter_plan *plan, const char *name, uint64_t partitions,
+static void add_topic(struct fault_plan *plan, const char *name, uint64_t partitions,
                       enum starter_property replicas)
 {
     const struct starter *given = plan->given;
     struct text *text = &plan->keys;
     text_add(text, "    {\"name\": \"%s\", \"partitions\": %" PRIu64, name, partitions);
-    if (starter_inlines_value(given, replicas))
+    if (must_inline_value(given, replicas))
         text_add(text, ", \"replication_factor\": %" PRIu64,
                  replicas == STARTER_REPLICAS ? given->replicas : given->offsets_replicas);
-    if (starter_inlines_value(given, STARTER_MIN_ISR))
+    if (must_inline_value(given, STARTER_MIN_ISR))
         text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
     if (given->topic && !given->follows)
-        append_json_members(text, given->topic->child->next); /* after its name */
+        append_extra_json_members(text,
+                                  given->topic->child->next); /* skip the topic's "name" key */
 }
 
-/* Adds the topics and clients, and opens the timeline. The offsets topic has about one partition
- * per broker, because Kafka's 50 would only slow the run down. */
-static struct kafka_times add_workload_and_open_timeline(struct starter_plan *plan,
+/* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
+ * one partition per broker, because Kafka's 50 would only slow the run down. */
+static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan,
                                                          const char *consumer_keys)
 {
     const struct starter *given = plan->given;
@@ -130,7 +134,8 @@ static struct kafka_times add_workload_and_open_timeline(struct starter_plan *pl
     text_add(text, "},\n");
     add_topic(plan, OFFSETS_TOPIC, offsets_partitions, STARTER_OFFSETS_REPLICAS);
     text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
-    append_json_members(text, given->elector && !given->follows ? given->elector->child : NULL);
+    append_extra_json_members(text,
+                              given->elector && !given->follows ? given->elector->child : NULL);
     text_add(text,
              "},\n"
              "  \"clients\": [\n"
@@ -148,7 +153,7 @@ static struct kafka_times add_workload_and_open_timeline(struct starter_plan *pl
 /* ---- one fault ---- */
 
 /* Begins the fault's timeline entry, at a random instant between two broker heartbeats. */
-static struct kafka_times begin_fault(struct starter_plan *plan, const char *consumer_keys)
+static struct kafka_times begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
 {
     struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
     plan_begin_timeline_entry(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
@@ -159,12 +164,12 @@ static struct kafka_times begin_fault(struct starter_plan *plan, const char *con
  * The fault lasts longer than `wait_ns`, the longest acceptable client wait, so that the end of the
  * fault does not cut a client's wait short. The run then leaves time for brokers to rejoin the
  * ISR. */
-static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
+static void finish_fault_plan(struct fault_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
 {
     struct kafka_times at = compute_scenario_times(plan);
     uint64_t for_ns = round_up_to_seconds(wait_ns + plan->timing.session_ns);
     text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
-    plan->limits = (struct starter_limits){failover_ns, wait_ns};
+    plan->limits = (struct suggested_limits){failover_ns, wait_ns};
     plan->seeds = failover_ns ? SEEDS_WITH_FAILOVER : SEEDS_WITHOUT_FAILOVER;
     plan->end_ns = at.begin_ns + for_ns + 3 * at.rejoin_ns;
 }
@@ -175,44 +180,45 @@ static void end_fault(struct starter_plan *plan, uint64_t failover_ns, uint64_t 
 
 /* Plans a broker crash. The suggested objective for client waits is short: the crash resets the
  * clients' connections, so they need no timeout to notice it. */
-static void plan_crash(struct starter_plan *plan)
+static void plan_crash(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan, "");
+    struct kafka_times at = begin_fault_plan(plan, "");
     uint64_t for_ns = at.failover_ns + NS_PER_S;
     text_add(&plan->description, THE_BROKER "crashes");
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
              duration_write(for_ns).text);
-    plan->limits = (struct starter_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
+    plan->limits = (struct suggested_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
     plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
-    /* Run longer with combined nodes: if the crash also broke the controller quorum, the
-     * broker's old session expires only after the broker is back. */
+    /* Run longer if brokers are also controllers, because the crash may then break the controller
+     * quorum. The crashed broker's session can expire only once the quorum is back, so the broker
+     * rejoins later. */
     if (has_combined_nodes(plan->given))
         plan->end_ns += at.failover_ns;
 }
 
 /* Plans a fault in which a broker stops working without resetting its connections. */
-static void plan_silent_broker(struct starter_plan *plan, const char *words, const char *action,
+static void plan_silent_broker(struct fault_plan *plan, const char *words, const char *action,
                                const char *consumer_keys)
 {
-    struct kafka_times at = begin_fault(plan, consumer_keys);
+    struct kafka_times at = begin_fault_plan(plan, consumer_keys);
     text_add(&plan->description, THE_BROKER "%s", words);
     text_add(&plan->keys, "\"do\": %s", action);
-    end_fault(plan, at.failover_ns + NS_PER_S, at.silent_ns);
+    finish_fault_plan(plan, at.failover_ns + NS_PER_S, at.silent_ns);
 }
 
-static void plan_power_loss(struct starter_plan *plan)
+static void plan_power_loss(struct fault_plan *plan)
 {
     plan_silent_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
 }
 
-static void plan_pause(struct starter_plan *plan)
+static void plan_pause(struct fault_plan *plan)
 {
     plan_silent_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
 }
 
 /* Plans a network partition of the first broker. The consumer is placed on b2, so that it is cut
  * off from the first broker too. */
-static void plan_network_partition(struct starter_plan *plan)
+static void plan_network_partition(struct fault_plan *plan)
 {
     plan_silent_broker(plan, "is cut off from all other nodes",
                        "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
@@ -220,13 +226,13 @@ static void plan_network_partition(struct starter_plan *plan)
     plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
 }
 
-static void plan_one_way_cut(struct starter_plan *plan)
+static void plan_one_way_cut(struct fault_plan *plan)
 {
     plan_silent_broker(plan, "receives nothing from other nodes, but still answers clients",
                        "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
 }
 
-static void plan_hung_disk(struct starter_plan *plan)
+static void plan_hung_disk(struct fault_plan *plan)
 {
     plan_silent_broker(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
@@ -234,61 +240,61 @@ static void plan_hung_disk(struct starter_plan *plan)
 
 /* ---- faults of the active controller ---- */
 
-static void plan_controller_fault(struct starter_plan *plan, const char *words, const char *action)
+static void plan_controller_fault(struct fault_plan *plan, const char *words, const char *action)
 {
-    struct kafka_times at = begin_fault(plan, "");
+    struct kafka_times at = begin_fault_plan(plan, "");
     text_add(&plan->description, "the active controller %s", words);
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
-    end_fault(plan, at.with_controller_ns,
-              has_combined_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
+    finish_fault_plan(plan, at.with_controller_ns,
+                      has_combined_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
 }
 
-static void plan_controller_crash(struct starter_plan *plan)
+static void plan_controller_crash(struct fault_plan *plan)
 {
     plan_controller_fault(plan, "crashes", "crash");
 }
 
-static void plan_controller_partition(struct starter_plan *plan)
+static void plan_controller_isolation(struct fault_plan *plan)
 {
     plan_controller_fault(plan, "is cut off from all other nodes", "isolate");
     plan->churns = !plan->given->setup.options.raft.pre_vote;
 }
 
-static void plan_controller_hung_disk(struct starter_plan *plan)
+static void plan_controller_hung_disk(struct fault_plan *plan)
 {
     plan_controller_fault(plan, "has a hung disk", "disk-stall");
 }
 
-static void plan_slow_disk(struct starter_plan *plan)
+static void plan_slow_disk(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan, "");
-    /* Use a smaller delay with combined nodes: there the disk also stores Kafka records, and
-     * must keep up with the producer. */
+    struct kafka_times at = begin_fault_plan(plan, "");
+    /* Use a smaller delay if brokers are also controllers. The disk then also stores Kafka records,
+     * and must keep up with the producer. */
     int sync_ms = has_combined_nodes(plan->given) ? 40 : 200;
     text_add(&plan->description, "each sync of the active controller takes %d ms for a while",
              sync_ms);
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
              sync_ms);
-    end_fault(plan, 0, at.calm_ns);
+    finish_fault_plan(plan, 0, at.calm_ns);
 }
 
 /* ---- faults of the whole cluster ---- */
 
-static void plan_packet_loss(struct starter_plan *plan)
+static void plan_packet_loss(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan, "");
+    struct kafka_times at = begin_fault_plan(plan, "");
     text_add(&plan->description, "all links lose 5 %% of their packets for a while");
     text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
-    end_fault(plan, 0, at.calm_ns);
+    finish_fault_plan(plan, 0, at.calm_ns);
 }
 
-static void plan_zone_failure(struct starter_plan *plan)
+static void plan_zone_failure(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault(plan, "");
+    struct kafka_times at = begin_fault_plan(plan, "");
     const char *zone = plan->given->zones.names[plan->row->zone];
     text_add(&plan->description, "zone %s loses power", zone);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    end_fault(plan, at.with_controller_ns, at.silent_ns);
+    finish_fault_plan(plan, at.with_controller_ns, at.silent_ns);
 }
 
 static uint64_t node_count(const struct starter *given)
@@ -296,7 +302,7 @@ static uint64_t node_count(const struct starter *given)
     return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
 }
 
-static void plan_rolling_restart(struct starter_plan *plan)
+static void plan_rolling_restart(struct fault_plan *plan)
 {
     struct kafka_times at = add_workload_and_open_timeline(plan, "");
     uint64_t turn_ns = RESTART_NS + plan->timing.session_ns + at.rejoin_ns;
@@ -312,25 +318,27 @@ static void plan_rolling_restart(struct starter_plan *plan)
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
-/* Returns why a network fault cannot be tested, or NULL if the cluster has a second node. */
-static const char *why_not_without_peer(const struct starter *given)
+/* Returns the reason for skipping a network fault on a single-node cluster, or NULL if the cluster
+ * has more nodes. */
+static const char *skip_reason_if_single_node(const struct starter *given)
 {
     return node_count(given) > 1 ? NULL : "needs a second node";
 }
 
-const struct starter_fault kafka_faults[] = {
+const struct fault_definition kafka_faults[] = {
     {"crash", "broker crashes", .plan = plan_crash},
     {"power", "broker loses power", .plan = plan_power_loss},
     {"pause", "broker pauses", .plan = plan_pause},
-    {"partition", "broker is cut off", plan_network_partition, .why_not = why_not_without_peer},
-    {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = why_not_without_peer},
+    {"partition", "broker is cut off", plan_network_partition,
+     .why_not = skip_reason_if_single_node},
+    {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
     {"hung-disk", "broker's disk hangs", .plan = plan_hung_disk},
     {"controller-crash", "controller crashes", .plan = plan_controller_crash},
-    {"controller-partition", "controller is cut off", plan_controller_partition,
-     .why_not = why_not_without_peer},
+    {"controller-partition", "controller is cut off", plan_controller_isolation,
+     .why_not = skip_reason_if_single_node},
     {"slow-disk", "controller's slow disk", .plan = plan_slow_disk},
     {"controller-hung-disk", "controller's hung disk", .plan = plan_controller_hung_disk},
-    {"loss", "5 % packet loss", plan_packet_loss, .why_not = why_not_without_peer},
+    {"loss", "5 % packet loss", plan_packet_loss, .why_not = skip_reason_if_single_node},
     {"zone", .plan = plan_zone_failure},
     {"zone", "fails", plan_zone_failure, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},

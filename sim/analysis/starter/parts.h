@@ -7,16 +7,17 @@
 
 #define RESTART_NS (3 * NS_PER_S) /* from SIGTERM to the next start */
 
-/* Faults that cause a failover get more seeds, because judging a p99 needs 368 samples. */
+/* Faults that cause a failover get more seeds, so that an objective on the p99 failover time can be
+ * decided. A 95 % confidence interval for a p99 needs at least 368 samples. */
 enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
 
 /* All times in a generated scenario derive from these values. When two clusters are compared,
  * both use the same values. */
-struct starter_timing {
+struct scenario_timing {
     uint64_t heartbeat_ns;
-    /* The fault begins at a random instant within this period, because that instant affects the
-     * election. The period is the heartbeat interval. If heartbeats do not restart the election
-     * timer, the period is the election timeout. */
+    /* The width of the window in which the fault begins at random. The window covers one cycle of
+     * the followers' election timers, because their phase affects the election. A cycle is one
+     * heartbeat interval if heartbeats restart the timers, and otherwise one election timeout. */
     uint64_t phase_ns;
     uint64_t slowest_ns; /* the longest timeout of followers and candidates */
     uint64_t first_ns;   /* the longest first timeout after a restart */
@@ -25,45 +26,47 @@ struct starter_timing {
     uint64_t voters;
 };
 
-/* These limits are suggested as a starter scenario's objectives. 0 means no limit. */
-struct starter_limits {
+/* These limits are suggested as a generated scenario's objectives. 0 means no limit. */
+struct suggested_limits {
     uint64_t failover_ns, wait_ns;
 };
 
 /* The parts of a scenario that is being generated. Each fault's `plan` function fills in the
  * fields after `timing`. */
-struct starter_plan {
+struct fault_plan {
     const struct starter *given;
     const struct starter_row *row;
-    struct starter_timing timing;
+    struct scenario_timing timing;
 
     struct text description;
     struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
-    struct starter_limits limits;
+    struct suggested_limits limits;
     bool has_spare; /* a Raft cluster gets one more node, which is down until it is added */
-    bool churns;    /* term churn is certain, so `new` lists it as an expected harm */
+    bool churns;    /* term churn is certain, so `raftsim new` lists it as an expected harm */
     uint64_t end_ns, seeds;
 };
 
-struct starter_fault {
+struct fault_definition {
     const char *name;  /* NULL ends the table */
-    const char *title; /* NULL if only `new` offers this fault */
-    void (*plan)(struct starter_plan *plan);
+    const char *title; /* NULL if only `raftsim new` offers this fault */
+    void (*plan)(struct fault_plan *plan);
     /* Returns why the fault cannot be tested on this cluster, or NULL. Optional. */
     const char *(*why_not)(const struct starter *given);
-    bool per_zone; /* the rows are named "NAME:ZONE", with the title "zone ZONE TITLE" */
+    /* If true, the fault is tested once for each zone. Each test is named "NAME:ZONE", and has the
+     * title "zone ZONE TITLE". */
+    bool per_zone;
 };
-extern const struct starter_fault raft_faults[], kafka_faults[];
+extern const struct fault_definition raft_faults[], kafka_faults[];
 
-struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row);
-void starter_plan_close(struct starter_plan *plan);
-/* Plans a run without faults, to compare its leader changes with those of a real cluster. */
-void plan_long_run(struct starter_plan *plan);
+struct fault_plan plan_standard_fault(const struct starter *given, const struct starter_row *row);
+void fault_plan_close(struct fault_plan *plan);
+/* Plans a run without faults, to check whether the simulated cluster changes leader as often as a
+ * real cluster did. */
+void plan_long_run(struct fault_plan *plan);
 
 /* Returns true if the value must be written into the scenario. Returns false if the scenario
  * will read it from the settings file. */
-static inline bool starter_inlines_value(const struct starter *given,
-                                         enum starter_property property)
+static inline bool must_inline_value(const struct starter *given, enum starter_property property)
 {
     const struct starter_origin *origin = &given->origins[property];
     return !given->follows || origin->kind != STARTER_FROM_FILE || !origin->line;

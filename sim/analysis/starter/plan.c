@@ -2,8 +2,9 @@
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
-static uint64_t elector_duration_ns(const struct starter *given, const char *key,
-                                    uint64_t default_ns)
+/* Returns the duration that the user's settings give for the elector option `key`, such as
+ * "timeout", or else `default_ns`. */
+static uint64_t elector_option_ns(const struct starter *given, const char *key, uint64_t default_ns)
 {
     const char *time = cJSON_GetStringValue(json_member(given->elector, key));
     uint64_t ns;
@@ -16,12 +17,12 @@ static void raise_to_at_least(uint64_t *value, uint64_t least)
 }
 
 /* Raises each value of `timing` to at least what this cluster needs. */
-static void extend_timing_for_cluster(struct starter_timing *timing, const struct starter *given)
+static void extend_timing_for_cluster(struct scenario_timing *timing, const struct starter *given)
 {
     const struct node_options *options = &given->setup.options;
     const struct elector_options *kafka = &elector_kraft.options;
-    /* After a restart, etcd fast-forwards its election timer until two ticks of the shortest
-     * timeout are left. Connecting takes up to one more tick. */
+    /* After a restart, etcd shortens its first election timeout: it skips all but two ticks of the
+     * minimum timeout. Connecting takes up to one more tick. */
     enum { TICKS_LEFT = 3 };
     const struct raft_options *raft = &options->raft;
     uint64_t unit = timer_unit_ns(raft);
@@ -34,10 +35,9 @@ static void extend_timing_for_cluster(struct starter_timing *timing, const struc
     raise_to_at_least(&timing->first_ns,
                       (slowest - (skips ? raft->election_min - TICKS_LEFT : 0)) * unit);
     raise_to_at_least(&timing->request_ns, client_timeout_ns(&options->host, raft));
-    raise_to_at_least(&timing->session_ns,
-                      elector_duration_ns(given, "timeout", kafka->timeout_ns));
+    raise_to_at_least(&timing->session_ns, elector_option_ns(given, "timeout", kafka->timeout_ns));
     raise_to_at_least(&timing->broker_heartbeat_ns,
-                      elector_duration_ns(given, "heartbeat", kafka->heartbeat_ns));
+                      elector_option_ns(given, "heartbeat", kafka->heartbeat_ns));
     raise_to_at_least(&timing->voters, given->nodes);
 }
 
@@ -53,9 +53,9 @@ void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t fir
 }
 
 /* Works out the timeline, duration and seeds of one standard fault on this cluster. */
-struct starter_plan starter_plan_of(const struct starter *given, const struct starter_row *row)
+struct fault_plan plan_standard_fault(const struct starter *given, const struct starter_row *row)
 {
-    struct starter_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
+    struct fault_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
     extend_timing_for_cluster(&plan.timing, given);
     if (given->other)
         extend_timing_for_cluster(&plan.timing, given->other);
@@ -66,7 +66,7 @@ struct starter_plan starter_plan_of(const struct starter *given, const struct st
     return plan;
 }
 
-void starter_plan_close(struct starter_plan *plan)
+void fault_plan_close(struct fault_plan *plan)
 {
     text_close(&plan->description);
     text_close(&plan->keys);

@@ -7,15 +7,15 @@
 
 /* The client writes at this interval, unless metrics say how often the real log was synced. */
 #define WRITE_INTERVAL_NS (100 * NS_PER_MS)
-/* Minimum fault durations. Even with very short timeouts, a lost quorum or a stuck leader must
- * last long enough to be reported as not survived. */
+/* Minimum fault durations, for clusters with very short timeouts. The harm not-survived needs over
+ * 2 s without a quorum, or over 5 s with a stuck leader, so a shorter fault would hide it. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
 #define FAULT_MIN_NS (8 * NS_PER_S)
 #define SERVING "\"record\": \"serving\""
 
 /* Adds a writing client. It gets a timeout, which makes it wait for replies as a real client
  * does, and as the client of `raftsim live` does. */
-static void add_client(struct starter_plan *plan, uint64_t every_ns)
+static void add_client(struct fault_plan *plan, uint64_t every_ns)
 {
     text_add(&plan->keys,
              "  \"clients\": [{\"propose\": {\"every\": \"%s\"}, \"timeout\": \"%s\"}],\n",
@@ -24,7 +24,7 @@ static void add_client(struct starter_plan *plan, uint64_t every_ns)
 
 /* Adds the client, opens the "timeline" list, and sets the default seeds and suggested
  * objectives. */
-static void begin_timeline(struct starter_plan *plan)
+static void begin_timeline(struct fault_plan *plan)
 {
     add_client(plan, WRITE_INTERVAL_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
@@ -34,7 +34,7 @@ static void begin_timeline(struct starter_plan *plan)
 }
 
 /* Closes the "timeline" list, and makes the run stop `recovered_ns` after the cluster recovers. */
-static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
+static void end_timeline(struct fault_plan *plan, uint64_t recovered_ns)
 {
     text_add(&plan->keys, "\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n",
              duration_write(recovered_ns).text);
@@ -42,12 +42,12 @@ static void end_timeline(struct starter_plan *plan, uint64_t recovered_ns)
 
 /* Plans a leader crash, in the shortest run that measures a failover. The leader crashes soon after
  * it starts serving, and restarts when its successor serves. That is the third "serving" trace
- * event; the second reports that no node serves. The run then continues for the old leader's first
- * election timeout, to see whether the old leader disturbs the new one. A run that does not recover
- * lasts its full duration, so that liveness can be checked. */
-static void plan_crash(struct starter_plan *plan)
+ * event, because one is emitted at each change: old leader, no leader, new leader. The run then
+ * continues for the old leader's first election timeout, to see whether the old leader disturbs the
+ * new one. A run that does not recover lasts its full duration, so that liveness can be checked. */
+static void plan_crash(struct fault_plan *plan)
 {
-    const struct starter_timing *at = &plan->timing;
+    const struct scenario_timing *at = &plan->timing;
     uint64_t for_ns = max_u64(round_up_to_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
     begin_timeline(plan);
@@ -66,7 +66,7 @@ static void plan_crash(struct starter_plan *plan)
 
 /* ---- faults that reset no connection ---- */
 
-static void begin_fault(struct starter_plan *plan)
+static void begin_fault_plan(struct fault_plan *plan)
 {
     begin_timeline(plan);
     plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
@@ -75,9 +75,10 @@ static void begin_fault(struct starter_plan *plan)
 
 enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
 
-/* Completes the fault's timeline entry, and sets the run's duration. The fault outlasts the
- * longest expected client wait, so that its end does not shorten that wait. */
-static void end_fault(struct starter_plan *plan, enum fault_reach reach)
+/* Completes the fault's timeline entry, sets the run's duration, and decides whether to expect term
+ * churn. The fault outlasts the longest expected client wait, so that its end does not shorten that
+ * wait. */
+static void finish_fault_plan(struct fault_plan *plan, enum fault_reach reach)
 {
     uint64_t for_ns =
         round_up_to_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
@@ -96,76 +97,76 @@ static void end_fault(struct starter_plan *plan, enum fault_reach reach)
     plan->end_ns = 2 * for_ns + round_up_to_seconds(25 * plan->timing.slowest_ns);
 }
 
-static void plan_fault(struct starter_plan *plan, enum fault_reach reach, const char *description,
+static void plan_fault(struct fault_plan *plan, enum fault_reach reach, const char *description,
                        const char *action)
 {
     text_add(&plan->description, "%s", description);
-    begin_fault(plan);
+    begin_fault_plan(plan);
     text_add(&plan->keys, "%s", action);
-    end_fault(plan, reach);
+    finish_fault_plan(plan, reach);
 }
 
-static void plan_network_partition(struct starter_plan *plan)
+static void plan_network_partition(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
                "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
-static void plan_one_way_cut(struct starter_plan *plan)
+static void plan_one_way_cut(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
                "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
 }
 
-static void plan_follower_rejoin(struct starter_plan *plan)
+static void plan_follower_rejoin(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "a follower is cut off from all other nodes, and then returns",
                "\"do\": \"isolate\", \"node\": \"follower\"");
 }
 
-static void plan_power_loss(struct starter_plan *plan)
+static void plan_power_loss(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader loses power, which resets no connection",
                "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
 }
 
-static void plan_pause(struct starter_plan *plan)
+static void plan_pause(struct fault_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "the leader's process freezes, and then resumes",
                "\"do\": \"pause\", \"node\": \"leader\"");
 }
 
-static void plan_hung_disk(struct starter_plan *plan)
+static void plan_hung_disk(struct fault_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "the leader's disk writes hang for a while",
                "\"do\": \"disk-stall\", \"node\": \"leader\"");
 }
 
-static void plan_packet_loss(struct starter_plan *plan)
+static void plan_packet_loss(struct fault_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "all links lose 5 % of their packets for a while",
                "\"do\": \"loss\", \"probability\": 0.05");
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
-static void plan_slow_disk(struct starter_plan *plan)
+static void plan_slow_disk(struct fault_plan *plan)
 {
     /* Use a smaller delay for hashicorp/raft: its leader's reply can wait for many syncs, and
      * must still arrive within the client's timeout. */
     int sync_ms = plan->given->setup.options.host.applies_between_writes ? 40 : 200;
     text_add(&plan->description, "each sync of the leader takes %d ms for a while", sync_ms);
-    begin_fault(plan);
+    begin_fault_plan(plan);
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
              sync_ms);
-    end_fault(plan, KEEPS_LINKS);
+    finish_fault_plan(plan, KEEPS_LINKS);
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
 
-/* Plans a power loss in one zone. By default the leader's zone fails, so that each run has a
- * failover. If the fault names a zone, that zone fails. If the quorum depends on one zone, that
- * zone fails, so that no run passes by chance. */
-static void plan_zone_failure(struct starter_plan *plan)
+/* Plans a power loss in one zone. If the fault names a zone, that zone fails. Otherwise, a zone
+ * with at least half of the voters fails, so that every run shows the loss of the quorum. If there
+ * is no such zone either, the leader's zone fails, so that every run has a failover. */
+static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct starter *given = plan->given;
     uint64_t voters = starter_zone_voters(given, plan->row->zone);
@@ -185,7 +186,7 @@ static void plan_zone_failure(struct starter_plan *plan)
      * zone. */
     plan->limits.wait_ns +=
         (plan->timing.voters - 1) / given->zones.count * plan->timing.request_ns;
-    end_fault(plan, CUTS_LINKS);
+    finish_fault_plan(plan, CUTS_LINKS);
     if (!plan->row->fault->per_zone)
         plan->seeds = SEEDS_WITH_FAILOVER;
 }
@@ -194,7 +195,7 @@ static void plan_zone_failure(struct starter_plan *plan)
 
 /* Plans a rolling restart. Before the next node stops, the previous one has time to start and
  * catch up, and the cluster has time to elect a leader. */
-static void plan_rolling_restart(struct starter_plan *plan)
+static void plan_rolling_restart(struct fault_plan *plan)
 {
     uint64_t elect_ns = round_up_to_seconds(3 * plan->timing.slowest_ns);
     uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
@@ -214,11 +215,11 @@ static void plan_rolling_restart(struct starter_plan *plan)
 /* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
  * old id with an empty disk can violate safety. The removal is optional, because some systems
  * remove a dead member themselves. */
-static void plan_member_replacement(struct starter_plan *plan)
+static void plan_member_replacement(struct fault_plan *plan)
 {
     uint64_t step_ns = max_u64(round_up_to_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
-    begin_fault(plan);
+    begin_fault_plan(plan);
     text_add(&plan->keys,
              "\"do\": \"crash\", \"node\": \"follower\", \"power\": true, \"id\": \"lost\"},\n"
              "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\",\n"
@@ -234,33 +235,37 @@ static void plan_member_replacement(struct starter_plan *plan)
 
 /* ---- the table ---- */
 
-/* Returns why the fault cannot be tested, or NULL if the cluster has a second node. */
-static const char *why_not_without_peer(const struct starter *given)
+/* Returns the reason for skipping a fault on a single-node cluster, or NULL if the cluster has more
+ * nodes. */
+static const char *skip_reason_if_single_node(const struct starter *given)
 {
     return given->nodes < 2 ? "needs a second node" : NULL;
 }
 
-const struct starter_fault raft_faults[] = {
+const struct fault_definition raft_faults[] = {
     {"crash", "leader crashes", .plan = plan_crash},
     {"power", "leader loses power", .plan = plan_power_loss},
     {"pause", "leader pauses", .plan = plan_pause},
-    {"partition", "leader is cut off", plan_network_partition, .why_not = why_not_without_peer},
-    {"one-way", "leader cut off one way", plan_one_way_cut, .why_not = why_not_without_peer},
-    {"rejoin", "cut-off follower returns", plan_follower_rejoin, .why_not = why_not_without_peer},
-    {"loss", "5 % packet loss", plan_packet_loss, .why_not = why_not_without_peer},
+    {"partition", "leader is cut off", plan_network_partition,
+     .why_not = skip_reason_if_single_node},
+    {"one-way", "leader cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
+    {"rejoin", "cut-off follower returns", plan_follower_rejoin,
+     .why_not = skip_reason_if_single_node},
+    {"loss", "5 % packet loss", plan_packet_loss, .why_not = skip_reason_if_single_node},
     {"slow-disk", "leader's disk is slow", .plan = plan_slow_disk},
     {"hung-disk", "leader's disk hangs", .plan = plan_hung_disk},
     {"zone", .plan = plan_zone_failure},
     {"zone", "fails", plan_zone_failure, .per_zone = true},
     {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
-    {"replace", "a member is replaced", plan_member_replacement, .why_not = why_not_without_peer},
+    {"replace", "a member is replaced", plan_member_replacement,
+     .why_not = skip_reason_if_single_node},
     {0},
 };
 
 /* ---- measured leader changes ---- */
 
-/* These parameters define a run without faults, whose leader changes are compared with measured
- * ones. */
+/* The write interval, duration and number of seeds of a run without faults. Its number of leader
+ * changes is compared with that of a real cluster. */
 struct long_run {
     uint64_t every_ns, end_ns, seeds;
 };
@@ -270,7 +275,7 @@ struct long_run {
  * enough for 30 leader changes at the measured rate. A run is limited to 3 million events (about
  * one CPU second); if that shortens it, more seeds are used. */
 static struct long_run choose_long_run_size(const struct starter *given,
-                                            const struct starter_timing *timing)
+                                            const struct scenario_timing *timing)
 {
     enum { CHANGES = 30, EVENTS = 3000000, SEEDS_MIN = 10, SEEDS_MAX = 100 };
     enum { HEARTBEAT_EVENTS = 2, WRITE_EVENTS = 5 }; /* for each node */
@@ -293,8 +298,9 @@ static struct long_run choose_long_run_size(const struct starter *given,
                              min_u64(max_u64(wanted_ns / end_ns, SEEDS_MIN), SEEDS_MAX)};
 }
 
-/* Plans a run without faults, to compare its leader changes with those of a real cluster. */
-void plan_long_run(struct starter_plan *plan)
+/* Plans a run without faults, to check whether the simulated cluster changes leader as often as a
+ * real cluster did. */
+void plan_long_run(struct fault_plan *plan)
 {
     const struct leader_changes *changes = &plan->given->changes;
     struct long_run run = choose_long_run_size(plan->given, &plan->timing);

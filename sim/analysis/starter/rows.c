@@ -4,8 +4,11 @@
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/suggest.h"
 
-static struct starter_row make_fault_row(const struct starter *given,
-                                         const struct starter_fault *fault, uint64_t zone)
+/* Returns one standard fault as it applies to this cluster: its name, its title, and any reason to
+ * skip it. `zone` matters only for a fault that is tested once per zone. */
+static struct starter_row describe_fault_for_cluster(const struct starter *given,
+                                                     const struct fault_definition *fault,
+                                                     uint64_t zone)
 {
     struct starter_row row = {.fault = fault, .zone = zone};
     const char *title = fault->title ? fault->title : "";
@@ -23,16 +26,18 @@ static struct starter_row make_fault_row(const struct starter *given,
     return row;
 }
 
-static size_t list_fault_rows(const struct starter *given, bool untitled_too,
-                              struct starter_row *rows)
+/* Fills `rows` with the faults for this cluster, and returns their number. `untitled_too` includes
+ * the faults that only `raftsim new` offers. */
+static size_t list_cluster_faults(const struct starter *given, bool untitled_too,
+                                  struct starter_row *rows)
 {
     size_t count = 0;
-    for (const struct starter_fault *fault = given->brokers ? kafka_faults : raft_faults;
+    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
          fault->name; fault++) {
         uint64_t copies = fault->per_zone ? max_u64(given->zones.count, 1) : 1;
         for (uint64_t zone = 0; zone < copies && (fault->title || untitled_too); zone++) {
             must(count < STARTER_ROWS_MAX);
-            rows[count++] = make_fault_row(given, fault, zone);
+            rows[count++] = describe_fault_for_cluster(given, fault, zone);
         }
     }
     return count;
@@ -40,7 +45,7 @@ static size_t list_fault_rows(const struct starter *given, bool untitled_too,
 
 size_t starter_list_faults(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
 {
-    return list_fault_rows(given, false, rows);
+    return list_cluster_faults(given, false, rows);
 }
 
 bool starter_find_fault(const struct starter *given, const char *name, struct starter_row *row,
@@ -48,7 +53,7 @@ bool starter_find_fault(const struct starter *given, const char *name, struct st
 {
     struct starter_row rows[STARTER_ROWS_MAX];
     struct suggestion nearest = {.word = name};
-    for (size_t i = 0, count = list_fault_rows(given, true, rows); i < count; i++) {
+    for (size_t i = 0, count = list_cluster_faults(given, true, rows); i < count; i++) {
         *row = rows[i];
         if (strcmp(name, row->name) == 0)
             return !row->why_not || refuse(error, "--fault %s: %s", name, row->why_not);
@@ -64,7 +69,7 @@ uint64_t starter_seeds_per_fault(const struct starter *given)
     return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
 }
 
-/* Adds the `new` command that prints this fault's scenario. */
+/* Appends the `raftsim new` command line that prints this fault's scenario. */
 void starter_add_command(struct text *text, const char *program, const struct starter *given,
                          const struct starter_row *row)
 {

@@ -1,6 +1,6 @@
-/* Generates a scenario for each standard fault, for a cluster that flags and a settings file
- * describe. `new` prints one of these scenarios; `test --preset` and `compare --preset` run all of
- * them. */
+/* Generates a scenario for each standard fault. The user describes the cluster with command-line
+ * options and a settings file. `raftsim new` prints one of these scenarios; `test --preset` and
+ * `compare --preset` run all of them. */
 #ifndef SIM_ANALYSIS_STARTER_STARTER_H
 #define SIM_ANALYSIS_STARTER_STARTER_H
 
@@ -44,26 +44,28 @@ struct starter {
     bool combined;           /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
     struct zones zones;
-    const char *rtt, *fsync;      /* histogram buckets from --metrics, or NULL */
-    struct system_setup setup;    /* the preset's options, with the user's settings */
-    const cJSON *topic, *elector; /* Kafka: the keys that --settings gives them, or NULL */
-    const cJSON *objectives;      /* from --objective, or NULL */
+    const char *rtt, *fsync;   /* histogram buckets from --metrics, or NULL */
+    struct system_setup setup; /* the preset's options, with the user's settings */
+    /* For Kafka: the topic and elector options from --settings, as JSON objects. May be NULL. */
+    const cJSON *topic, *elector;
+    const cJSON *objectives; /* from --objective, or NULL */
     struct starter_origin origins[STARTER_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
-    const char *flags;            /* the quoted flags with which `new` describes this cluster */
+    const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
     /* The cluster that this one is compared with, or NULL. Faults are timed to suit both
      * clusters. */
     const struct starter *other;
 
-    /* Only `new` sets these. */
+    /* Only `raftsim new` sets these. */
     bool follows;     /* the scenario refers to `file` instead of copying its values */
     const char *name; /* if NULL, it is named after preset and fault */
-    /* Leader changes measured on a real cluster. If there are any, the scenario is a long run
-     * without faults. */
+    /* Leader changes from a real cluster's --metrics. If there are any, the scenario is a long run
+     * without faults, which tests whether the measured disks and network alone cause as many. */
     struct leader_changes changes;
 };
 
+/* One property of the cluster, formatted for display. */
 struct starter_fact {
     enum starter_property property;
     const char *name; /* for example "voters" */
@@ -73,31 +75,32 @@ struct starter_fact {
 /* Lists the cluster's properties, such as voters and zones, with their values and origins.
  * Returns their number. */
 size_t starter_list_properties(const struct starter *given,
-                               struct starter_fact facts[STARTER_PROPERTIES]);
+                               struct starter_fact properties[STARTER_PROPERTIES]);
 /* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
  * file gave an unusable value, also adds why. */
 void starter_add_origin(struct text *text, const struct starter_origin *origin);
 
-/* Returns a cluster of the same system with default settings, the default network, and enough
- * voters, brokers and replicas. Every fault that applies to `given` applies to the result too. The
- * result has no objectives and no flags. */
-struct starter starter_reference_cluster(const struct starter *given);
+/* Returns a cluster of the same system with default settings and the default network. It has enough
+ * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
+ * `given` applies to the result too. The result's `objectives` and `flags` are empty. */
+struct starter reference_cluster_for(const struct starter *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */
-bool starter_lacks_redundancy(const struct starter *given);
+bool cluster_lacks_redundancy(const struct starter *given);
 /* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
-struct starter starter_with_sizes_of(const struct starter *given, const struct starter *shape);
+struct starter cluster_with_sizes_of(const struct starter *given, const struct starter *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */
 uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
 
 /* ---- the standard faults (rows.c) ---- */
 
+/* One standard fault, as it applies to a particular cluster. */
 struct starter_row {
     char name[48];       /* the argument for --fault, such as "crash" or "zone:eu" */
     char title[64];      /* for example "leader crashes" */
-    const char *why_not; /* why the row cannot be tested on this cluster; NULL if it can */
-    const struct starter_fault *fault;
-    uint64_t zone; /* for a fault with one row per zone */
+    const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
+    const struct fault_definition *fault;
+    uint64_t zone; /* the index of the failing zone, if the fault is tested once per zone */
 };
 
 enum { STARTER_ROWS_MAX = 24 + ZONES_MAX };
@@ -116,14 +119,16 @@ void starter_add_command(struct text *text, const char *program, const struct st
 
 /* ---- the scenario of one fault (write.c) ---- */
 
-enum starter_use {
-    STARTER_TO_TEST, /* has only the user's objectives, and excuses no harm */
-    STARTER_TO_EDIT, /* suggests objectives if the user gave none, and names the schema */
+/* What the generated scenario is for. */
+enum scenario_use {
+    STARTER_TO_TEST, /* the scenario gets only the user's objectives, and no expected harms */
+    STARTER_TO_EDIT, /* the scenario gets default objectives, and names the JSON schema */
 };
 /* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */
 bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
-                   enum starter_use use, struct error *error);
-/* Returns the suggested objective for failovers, or 0 if there is none. */
+                   enum scenario_use use, struct error *error);
+/* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
+ * if the user gave objectives, or if the fault has no such limit. */
 uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row);
 
 #endif

@@ -35,10 +35,12 @@ static void append_kafka_node_list(struct text *text, const struct starter *give
     text_add(text, "]");
 }
 
-static void add_members(struct text *text, const struct starter *given)
+/* Writes the cluster's "nodes" key, and for Kafka also "controllers" and, if needed, "brokers".
+ * Writes nothing if the scenario reads the number of Raft voters from the settings file. */
+static void add_node_keys(struct text *text, const struct starter *given)
 {
     if (!given->brokers) {
-        if (starter_inlines_value(given, STARTER_VOTERS))
+        if (must_inline_value(given, STARTER_VOTERS))
             text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
         return;
     }
@@ -112,9 +114,9 @@ static void add_link(struct text *links, const struct zones *zones, uint64_t fro
     text_add(links, "}");
 }
 
-/* Adds the latency of each link between and within zones. Within a zone, it is a tenth of the
- * latency between the two nearest zones. A Raft zone with one node gets a link too, in case the
- * user enlarges the cluster. */
+/* Adds the latencies between zones and within each zone. The latency within a zone is a tenth of
+ * that between the two nearest zones. In a Raft cluster, even a zone with one node gets an internal
+ * latency, in case the user adds nodes. */
 static void add_links(struct text *text, const struct starter *given)
 {
     const struct zones *zones = &given->zones;
@@ -141,7 +143,9 @@ static void add_network(struct text *text, const struct starter *given)
     } else {
         add_latency(text, given->zones.longest_ns);
     }
-    if (!given->changes.count) /* no made-up packet loss when comparing with a real cluster */
+    /* Assume 0.1 % packet loss, unless the scenario tries to reproduce the leader changes of a real
+     * cluster (`changes`). Made-up loss would distort that comparison. */
+    if (!given->changes.count)
         text_add(text, ", \"loss\": 0.001");
     if (!given->rtt)
         add_links(text, given);
@@ -242,7 +246,7 @@ static void add_given_objectives(struct text *text, const cJSON *objectives)
 
 /* Adds the suggested limits as objectives. They use no percentile, so even a small sweep can
  * decide them. */
-static void add_suggested_objectives(struct text *text, struct starter_limits limits)
+static void add_suggested_objectives(struct text *text, struct suggested_limits limits)
 {
     text_add(text, "  \"objectives\": {\n");
     if (limits.failover_ns)
@@ -252,9 +256,10 @@ static void add_suggested_objectives(struct text *text, struct starter_limits li
              duration_write(round_up_to_seconds(limits.wait_ns)).text);
 }
 
-/* Adds objectives and expectations. Time limits never go into "expect", because a limit there
- * would excuse a fault that the cluster does not survive. */
-static void add_checks(struct text *text, const struct starter_plan *plan, enum starter_use use)
+/* Adds objectives and expectations. Time limits never go into "expect", because an outage that
+ * stays within a limit there counts as an expected harm. A fault that the cluster does not survive
+ * could then pass. */
+static void add_checks(struct text *text, const struct fault_plan *plan, enum scenario_use use)
 {
     const struct starter *given = plan->given;
     if (use == STARTER_TO_EDIT && plan->churns)
@@ -307,9 +312,9 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
 
 /* Adds the JSON scenario for one standard fault to `text`. Returns false if it is invalid. */
 bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
-                   enum starter_use use, struct error *error)
+                   enum scenario_use use, struct error *error)
 {
-    struct starter_plan plan = starter_plan_of(given, row);
+    struct fault_plan plan = plan_standard_fault(given, row);
     size_t begin = text->count;
     text_add(text, "{\n");
     add_scenario_name(text, given, row);
@@ -323,7 +328,7 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
                  "\": {\"start\": \"never\"}},\n",
                  given->nodes + 1, given->nodes, given->nodes + 1);
     else
-        add_members(text, given);
+        add_node_keys(text, given);
     add_zones(text, given);
     add_raft_options(text, given);
     add_network(text, given);
@@ -338,14 +343,15 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     if (use == STARTER_TO_EDIT)
         add_schema_key(text);
     text_add(text, "\n}\n");
-    starter_plan_close(&plan);
+    fault_plan_close(&plan);
     return ok;
 }
 
-/* Returns the failover time to suggest as an objective, or 0 if there is none to suggest. */
+/* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
+ * if the user gave objectives, or if the fault has no such limit. */
 uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row)
 {
-    struct starter_plan plan = starter_plan_of(given, row);
-    starter_plan_close(&plan);
+    struct fault_plan plan = plan_standard_fault(given, row);
+    fault_plan_close(&plan);
     return given->objectives ? 0 : round_up_to_seconds(plan.limits.failover_ns);
 }

@@ -91,7 +91,8 @@ static bool read_rtt(struct zones *zones, const char *time, uint64_t *ns, struct
     return true;
 }
 
-static bool read_pair_rtt(struct zones *zones, const char *time, uint64_t *ns, struct error *error)
+static bool read_nonzero_rtt(struct zones *zones, const char *time, uint64_t *ns,
+                             struct error *error)
 {
     return read_rtt(zones, time, ns, error) &&
            (*ns || refuse(error, "--rtt: expected more than 0s between two zones"));
@@ -112,7 +113,7 @@ static bool read_named_pair_rtt(struct zones *zones, const char *item, struct er
     uint64_t *ns = &zones->rtt_ns[min_u64(one, other)][max_u64(one, other)];
     if (*ns)
         return refuse(error, "--rtt: %s:%s is given twice", zones->names[one], zones->names[other]);
-    return read_pair_rtt(zones, equals + 1, ns, error);
+    return read_nonzero_rtt(zones, equals + 1, ns, error);
 }
 
 static bool read_all_pair_rtts(struct zones *zones, const char *list, struct text *item,
@@ -125,7 +126,7 @@ static bool read_all_pair_rtts(struct zones *zones, const char *list, struct tex
     for (uint64_t one = 0; one < zones->count; one++)
         for (uint64_t other = one + 1; other < zones->count; other++) {
             uint64_t *ns = &zones->rtt_ns[one][other];
-            if (next_list_item(&list, item) && !read_pair_rtt(zones, text_of(item), ns, error))
+            if (next_list_item(&list, item) && !read_nonzero_rtt(zones, text_of(item), ns, error))
                 return false;
             if (!*ns)
                 return refuse(error, "--rtt: the round trip between %s and %s is missing",

@@ -1,4 +1,4 @@
-/* Parses --zones and --rtt: the zones of a starter scenario and the round trips between them. */
+/* Parses --zones and --rtt: the zones of a generated scenario and the round trips between them. */
 #ifndef SIM_ANALYSIS_STARTER_ZONES_H
 #define SIM_ANALYSIS_STARTER_ZONES_H
 

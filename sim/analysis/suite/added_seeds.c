@@ -38,6 +38,8 @@ static void report_missed_objective(const struct suite *suite, struct suite_case
                               missed->has_seed ? missed->seed : UINT64_MAX);
 }
 
+/* Records a harm that the scenario does not expect, found on `seed`. The harm fails the test case
+ * only if the scenario is strict and has a sweep. */
 static void report_unexpected_harm(const struct suite *suite, struct suite_case *one,
                                    enum harm_id id, uint64_t seed)
 {
@@ -50,8 +52,9 @@ static void report_unexpected_harm(const struct suite *suite, struct suite_case 
         add_failure_once_per_kind(suite, one, SUITE_HARM, harm_at(id)->name, seed);
 }
 
-/* Reports the failed checks and new harms of one extra seed. Failed checks count only if the
- * scenario has a sweep; otherwise its checks apply only to its own seed. */
+/* Reports the failed checks and new harms of one seed that the baseline check added to its saved
+ * seeds. A scenario without a sweep promises its checks only for its own "seed", so its failed
+ * checks are ignored here. */
 static void report_added_seed(const struct suite *suite, struct suite_case *one, uint64_t seed)
 {
     const struct runs *runs = one->baseline->runs;

@@ -1,4 +1,4 @@
-/* Checks a case against the baseline file next to its scenario. */
+/* Checks one scenario of a test suite against the baseline file next to it. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -91,8 +91,8 @@ static void describe_change_from_baseline(struct suite_case *one)
         text_add(&one->change_words, "; a symptom that the scenario checks for is gone");
 }
 
-/* Reports a safety or liveness failure on a seed of the baseline, which may be outside the
- * sweep. */
+/* Prints a safety or liveness failure that the baseline check found, with its seed and a replay
+ * command. The scenario's own sweep may not include that seed. */
 static void print_safety_or_liveness_failure(const struct suite *suite,
                                              const struct suite_case *one, struct doc *doc)
 {
@@ -129,9 +129,10 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
         baseline_name_worst_regression(check, key);
 }
 
-/* Compares the case's runs with its baseline. Returns false if a setting differs from the baseline
- * but was never exercised in these runs. The case's result must then wait for the other cases,
- * which may exercise that setting. */
+/* Compares the scenario's runs with its baseline. Returns true if the result, pass or fail, is
+ * final. Returns false if a setting differs from the baseline but was never exercised in these
+ * runs. The result must then wait for the suite's other scenarios, which may exercise that
+ * setting. */
 bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
@@ -144,7 +145,8 @@ bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
     return !check->change.unexercised.count;
 }
 
-/* Completes the baseline check, records its result and any failure in the case, and frees it. */
+/* Completes the baseline check, records its result and any failure in the test case, and frees the
+ * check. */
 void suite_baseline_finish(struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;

@@ -5,6 +5,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 
+/* Returns the name of a test case's outcome, such as "passed" or "safety broken". */
 const char *suite_kind_name(enum suite_kind kind)
 {
 #define X(id, name, status, junit) name,
@@ -36,8 +37,9 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-/* Returns the index of the case that a job belongs to: the last whose first_job is at most `job`.
- * This skips invalid scenarios, which have no jobs and share their first_job with the next case. */
+/* Returns the index of the test case that a job (one run) belongs to: the last whose first_job is
+ * at most `job`. This skips invalid scenarios, which have no jobs and share their first_job with
+ * the next test case. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 {
     uint32_t low = 0, high = suite->count;
@@ -51,12 +53,16 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job)
     return low;
 }
 
-/* Returns the number of the case's first job for the baseline check. */
+/* Returns the index of the first job (run) that only compares the scenario with its baseline. These
+ * jobs follow the run of the scenario's own seed and the runs of the sweep. */
 uint64_t suite_baseline_job(const struct suite_case *one)
 {
     return one->first_job + 1 + one->seeds;
 }
 
+/* Returns the seed that a job runs. A test case's first job runs the scenario's own seed. The next
+ * jobs run the sweep's seeds, and the last jobs run those of the baseline's seeds that the sweep
+ * lacks. With random scenarios, the first job also uses the sweep's first seed. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 {
     if (job >= suite_baseline_job(one)) {
@@ -69,7 +75,8 @@ uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
     return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
 }
 
-/* Returns true if this job of the sweep has a seed that the baseline check needs too. */
+/* Returns true if this run of the sweep also counts for the baseline check, because the baseline
+ * has the same seed. */
 bool suite_job_is_shared(const struct suite_case *one, uint64_t job)
 {
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
@@ -96,7 +103,7 @@ struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum sui
     return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
 }
 
-/* Records that the case has this harm, with a description and a seed that shows it. */
+/* Records that the test case has this harm, with a description and a seed that shows it. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)
 {
     must(id < HARM_COUNT);
@@ -105,7 +112,7 @@ void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, 
     one->harms |= 1U << id;
 }
 
-/* Counts the cases with this outcome. */
+/* Counts the test cases with this outcome. */
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
 {
     uint32_t count = 0;
@@ -114,7 +121,7 @@ uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
     return count;
 }
 
-/* Counts the cases that have this harm and do not expect it. */
+/* Counts the test cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id)
 {
     uint32_t count = 0;
@@ -145,6 +152,7 @@ bool suite_case_lost_data(const struct suite_case *one)
     return false;
 }
 
+/* Returns a sort key that is lowest for data loss, then follows the outcome, then the harms. */
 static uint32_t severity_rank(const struct suite_case *one)
 {
     uint32_t kind = suite_case_lost_data(one) ? 0 : 1U + one->kind;
@@ -152,7 +160,7 @@ static uint32_t severity_rank(const struct suite_case *one)
            harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }
 
-/* Returns the indexes of all cases, most serious outcome first. The caller frees the array. */
+/* Returns the indexes of all test cases, most serious outcome first. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite)
 {
     uint32_t *order = allocate(suite->count + 1U, sizeof *order);
@@ -164,7 +172,7 @@ uint32_t *suite_most_serious_first(const struct suite *suite)
     return order;
 }
 
-/* Returns the most serious failing outcome among all cases, or SUITE_PASSED. */
+/* Returns the most serious outcome among the failed test cases, or SUITE_PASSED if none failed. */
 enum suite_kind suite_most_serious(const struct suite *suite)
 {
     for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)

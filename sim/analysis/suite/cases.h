@@ -1,5 +1,4 @@
-/* Defines a suite and its cases. A case is one scenario, with its jobs (runs), failures and
- * results. */
+/* Defines a test suite. A test case is one scenario, with its jobs (runs), failures and results. */
 #ifndef SIM_ANALYSIS_SUITE_CASES_H
 #define SIM_ANALYSIS_SUITE_CASES_H
 
@@ -8,8 +7,8 @@
 #include "sim/observe/measure/silent_node.h"
 #include "sim/show/results.h"
 
-/* Lists the outcomes of a case, most serious first, as id, name, exit status and JUnit outcome.
- * ERROR means that the scenario could not be judged. */
+/* Lists the outcomes of a test case, most serious first, as id, name, exit status and JUnit
+ * outcome. ERROR means that the scenario could not be judged. */
 #define SUITE_KINDS(X)                                                                             \
     X(REFUSED, "scenario error", 2, ERROR)                                                         \
     X(FAULT, "fault of raftsim", 70, ERROR)                                                        \
@@ -70,8 +69,10 @@ struct suite_failure {
      * otherwise the lowest failing seed. For a sweep or baseline, it is the worst seed. UINT64_MAX
      * means that no single seed shows the failure. */
     uint64_t seed;
-    uint64_t runs; /* the number of failed runs in the sweep, or of the baseline's seeds */
-    uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest seeds of those runs, in order */
+    /* For a group of runs, how many runs of the sweep failed. For a baseline failure, how many
+     * seeds the baseline check ran in total. */
+    uint64_t runs;
+    uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest failing seeds, in order */
     bool own;                         /* the scenario's own seed has this failure */
     /* If too few runs left the check undecided, a text such as "needs 368 runs". Otherwise
      * empty. */
@@ -79,7 +80,8 @@ struct suite_failure {
     bool loses; /* committed data was lost, and `key` is the rule that shows it */
 };
 
-/* One harm of a case. The example comes from the sweep, or else from the scenario's own seed. */
+/* One harm of a test case, with a description and an example seed. They come from the sweep, or
+ * else from the single run with the scenario's "seed". */
 struct suite_harm {
     char *words;
     uint64_t seed; /* the seed of a run with this harm */
@@ -88,35 +90,41 @@ struct suite_harm {
 struct suite_case {
     struct scenario scenario; /* if it was refused, only `file` is valid */
     bool swarm;               /* each seed is a random scenario; `scenario` is the first */
-    bool generated;           /* the scenario has no file, and so no baseline or accepted run */
+    bool generated;           /* the scenario has no file, and so no baseline or golden file */
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
-    bool sweep_dropped; /* set if the scenario's own seed failed and never had a leader */
+    /* The sweep and baseline check were skipped, because the run with the scenario's own seed
+     * failed without ever electing a leader. */
+    bool sweep_dropped;
     enum suite_kind kind;
     char *refusal; /* why it was refused or skipped, or NULL */
     char *errors;  /* one line per error in the file, or NULL */
     /* Jobs run in this order: the scenario's own seed, the sweep, the baseline. */
     uint64_t first_job, jobs, ended;
-    uint64_t seeds;                /* the number of seeds in the sweep, or 0 */
-    uint64_t first_shared, shared; /* the sweep's seeds that the baseline check also uses */
-    uint64_t added_seeds;          /* seeds that the baseline check added because it had too few */
+    uint64_t seeds; /* the number of seeds in the sweep, or 0 */
+    /* The first of the sweep's seeds that the baseline check also uses, and how many there are. */
+    uint64_t first_shared, shared;
+    uint64_t added_seeds; /* seeds that the baseline check added because it had too few */
     struct baseline_check *baseline; /* NULL without a baseline, or after its check */
-    struct scenario *gated;          /* the scenario without --strict, which `baseline` checks */
+    /* A copy of the scenario for the baseline check, parsed without --strict. */
+    struct scenario *gated;
     struct text veto; /* A warning about a timeout that is shorter than the baseline's, or empty. */
     struct columns columns;         /* the sweep's columns, while it runs */
-    struct store *store;            /* receives the results while the case runs */
+    struct store *store;            /* the database for the sweep's results, while it runs */
     struct suite_failure *failures; /* sorted most serious first when the case ends */
     uint32_t failure_count;
     size_t failure_room;
-    /* Bit sets of harms: all harms, the unexpected harms, and the harms that are less serious than
-     * long-outage in these runs. The first two sets leave out a harm if it is only a consequence of
-     * a more serious harm. */
+    /* Bit sets of harms: all harms, and the unexpected harms. Both leave out a harm that is only a
+     * consequence of a more serious harm. `outweighed` holds the harms that normally rank above
+     * long-outage, but rank below it here because the outage cost more time. */
     uint32_t harms, unexpected, outweighed;
     struct suite_harm harm[HARM_COUNT];
     /* The number of the sweep's runs with each harm, even if a more serious harm implies it. */
     uint64_t harm_runs[HARM_COUNT];
-    struct silent_node silence;          /* found in the run of the scenario's own seed */
+    /* A warning about a node of the user's Raft library that never sends, replies or campaigns, or
+     * that campaigns too early. Only the run with the scenario's own seed is checked. */
+    struct silent_node silence;
     struct results results;              /* from the sweep, or else from the scenario's own seed */
     struct objective_answers objectives; /* from the same runs as `results` */
     const char *change;                  /* one word for the change from the baseline, or NULL */
@@ -129,7 +137,8 @@ struct suite_case {
 struct suite_accepted {
     const char *rule;
     uint64_t runs;
-    uint64_t job; /* the first job that violated it */
+    /* the lowest index of a run that violated the rule, among all runs of the suite */
+    uint64_t job;
 };
 
 struct suite {
@@ -142,50 +151,54 @@ struct suite {
     /* The seeds for every scenario. If `runs` is 0, each uses its own sweep.seeds. */
     uint64_t first_seed, runs;
     bool can_shrink, can_explain; /* whether output may suggest these commands */
-    struct paths found_by_name;   /* the files and folders that operands such as "library" meant */
-    struct paths exercised;       /* the changed settings that came into play in some case */
+    /* The files and folders that were found for command-line arguments that are names, such as
+     * "library", instead of paths. */
+    struct paths found_by_name;
+    struct paths exercised; /* settings that differ from a baseline and affected some run */
     struct suite_case *cases;
     uint32_t count;
     size_t room;
-    struct suite_accepted *accepted; /* in the order of their names */
+    struct suite_accepted *accepted; /* the violated rules that scenarios accept, sorted by name */
     size_t accepted_count, accepted_room;
-    uint64_t jobs, ended;  /* the numbers of all runs and of finished runs */
+    uint64_t jobs, ended;  /* how many runs there are, and how many have finished */
     uint32_t shown;        /* the number of cases reported so far */
-    char store_error[480]; /* the store error that stopped the suite, or "" */
+    char store_error[480]; /* the error of a results database that stopped the suite, or "" */
 };
 
-/* Returns the index of the case that a job belongs to. */
+/* Returns the index of the test case that a job (one run) belongs to. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job);
-/* Returns a job's seed. The scenario's own seed comes first, then the sweep's, then the
- * baseline's. */
+/* Returns the seed that a job runs. A test case's jobs run the scenario's own seed, then the
+ * sweep's seeds, then the baseline's remaining seeds. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
-/* Returns the case's first job for the baseline check. */
+/* Returns the index of the first job (run) that only compares the scenario with its baseline. */
 uint64_t suite_baseline_job(const struct suite_case *one);
-/* Returns true if this job of the sweep has a seed that the baseline check needs too. */
+/* Returns true if this run of the sweep also counts for the baseline check, because the baseline
+ * has the same seed. */
 bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
 /* Adds a failure for the caller to fill in. The pointer is valid until the next failure is
  * added. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);
-/* Returns the failure of single runs with this kind and key, adding it if there is none. */
+/* Returns the failure with this kind and key, adding it if there is none. Considers only failures
+ * of individual runs, not those of the whole sweep or of the baseline check. */
 struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
                                                 const char *key);
-/* Records a harm of the case, replacing any earlier description of that harm. */
+/* Records a harm of the test case, replacing any earlier description of that harm. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed);
 
 uint32_t suite_count(const struct suite *suite, enum suite_kind kind);
-/* Counts the cases that finished and did not pass. */
+/* Counts the test cases that finished and did not pass. */
 uint32_t suite_count_failed(const struct suite *suite);
-/* Counts the cases that have this harm and do not expect it. */
+/* Counts the test cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id);
-/* Counts the cases that passed, with or without harms. */
+/* Counts the test cases that passed, with or without harms. */
 uint32_t suite_count_passed(const struct suite *suite);
-/* Returns true if a run of the case lost committed data. */
+/* Returns true if a run of the test case lost committed data. */
 bool suite_case_lost_data(const struct suite_case *one);
-/* Returns the indexes of all cases, sorted with data loss first, then by kind, then by most serious
- * harm. The caller frees the array. */
+/* Returns the indexes of all test cases, sorted with data loss first, then by outcome, then by most
+ * serious harm. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite);
-/* Returns the most serious failing kind among all cases, or SUITE_PASSED. */
+/* Returns the most serious outcome among the failed test cases, or SUITE_PASSED if none failed. */
 enum suite_kind suite_most_serious(const struct suite *suite);
 
 #endif

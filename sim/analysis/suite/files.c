@@ -77,7 +77,8 @@ static bool refuse_empty_folder(const struct suite_files *files, struct error *e
                   files->path, *why.text ? "; " : "", why.text);
 }
 
-/* Finds the scenario files that files->operand refers to. Returns false if there are none. */
+/* Fills `files` with the scenario files that the command-line argument files->operand refers to,
+ * and with any baselines that have no scenario. Returns false if no scenario is found. */
 bool suite_files_open(struct suite_files *files, struct error *error)
 {
     files->path = files->by_name ? NULL : scenario_find_path(files->operand);

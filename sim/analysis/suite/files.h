@@ -1,4 +1,4 @@
-/* Finds the scenario files that one operand of `test` or `baseline` refers to. */
+/* Finds the scenario files that one command-line argument of `test` or `baseline` refers to. */
 #ifndef SIM_ANALYSIS_SUITE_FILES_H
 #define SIM_ANALYSIS_SUITE_FILES_H
 
@@ -7,20 +7,22 @@
 
 struct suite_files {
     /* The caller sets the next three fields. */
-    const char *operand;
+    const char *operand; /* the argument: a file, a folder, or a name such as "library" */
     const struct settings *settings;
-    bool by_name; /* the operand is a name, not a path; also set if no such path exists */
+    /* Look `operand` up as a name, not as a path. suite_files_open turns this on if no such path
+     * exists. */
+    bool by_name;
 
     char *path; /* the file or folder that was found */
     bool is_folder;
     struct paths scenarios; /* in the order of their names */
     struct paths misnamed;  /* scenarios that are skipped because of their file extension */
-    /* Baseline files that have no scenario. If the operand is a file, that file's folder is
-     * searched too, so that a deleted scenario is noticed even when the shell expands `*.json`. */
+    /* Baseline files that have no scenario. If `operand` is a file, that file's folder is searched
+     * too, so that a deleted scenario is noticed even when the shell expands `*.json`. */
     struct paths orphans;
 };
 
-/* Finds the files. Returns false if the operand does not exist, or is a folder without scenarios.
+/* Finds the files. Returns false if `operand` does not exist, or is a folder without scenarios.
  * Close `files` in either case. */
 bool suite_files_open(struct suite_files *files, struct error *error);
 void suite_files_close(struct suite_files *files);

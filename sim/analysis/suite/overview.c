@@ -20,7 +20,7 @@ enum { PICTURES_MAX = 50 };
 /* ---- rows ---- */
 
 /* Returns the traffic-light colour of an outcome. A scenario that did not run is amber. */
-static enum light light_of_kind(enum suite_kind kind)
+static enum light outcome_traffic_light(enum suite_kind kind)
 {
     return light_of(!suite_kind_fails(kind), kind != SUITE_PASSED);
 }
@@ -49,7 +49,7 @@ static void add_case_row(struct overview *overview, const struct suite_case *one
     const struct results *results = one->over ? &one->results : &(struct results){.runs = 0};
     struct table_row *row = table_add(&overview->table, results, results_main_failover(results));
     text_add(&row->keys[0], "%s", suite_name(one));
-    row->light = light_of_kind(one->kind);
+    row->light = outcome_traffic_light(one->kind);
     text_add(&row->verdict, "%s%s", suite_outcome_name(one),
              suite_case_lost_data(one) ? ", data lost" : "");
     text_add(&row->change, "%s", one->change ? one->change : "");
@@ -92,7 +92,9 @@ void overview_close(struct overview *overview)
 
 /* ---- the whole suite ---- */
 
-static enum light light_of_suite(const struct suite *suite)
+/* Returns the traffic-light colour of the whole suite: red if a scenario failed or did not run,
+ * green if all passed without remarks, and otherwise amber. */
+static enum light suite_traffic_light(const struct suite *suite)
 {
     return light_of(!suite_count_failed(suite) && !suite_count(suite, SUITE_NOT_RUN),
                     suite_count(suite, SUITE_PASSED) < suite->count);
@@ -120,6 +122,7 @@ static void add_outcome_counts(const struct suite *suite, struct text *text)
         text_add(text, " because %s more runs", undecided == 1 ? "it needs" : "they need");
 }
 
+/* Adds a headline such as "3 of 40 scenarios failed, and 1 more has a harm". */
 void overview_title(const struct suite *suite, struct text *text)
 {
     uint32_t failed = suite_count_failed(suite);
@@ -178,7 +181,7 @@ cJSON *overview_to_json(const struct overview *overview)
     overview_caveats(suite, &headline);
     tree_add_text(object, "schema", "raftsim-test/1");
     tree_add_text(object, "headline", text_of(&headline));
-    tree_add_text(object, "light", light_name(light_of_suite(suite)));
+    tree_add_text(object, "light", light_name(suite_traffic_light(suite)));
     tree_add_count(object, "passed", suite_count_passed(suite));
     tree_add_count(object, "failed", suite_count_failed(suite));
     tree_add_count(object, "skipped", suite_count(suite, SUITE_SKIPPED));
@@ -283,7 +286,7 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     text_add(&title, ".");
     text_add(&limits, "%s.", short_counted(suite->ended, "run").text);
     overview_caveats(suite, &limits);
-    web_verdict(&doc, light_of_suite(suite), text_of(&title), text_of(&limits));
+    web_verdict(&doc, suite_traffic_light(suite), text_of(&title), text_of(&limits));
     suite_objectives_table(suite, overview->order, &doc);
     suite_default_limits(suite, &doc);
     for (uint32_t i = 0; i < suite->count; i++)
@@ -311,6 +314,8 @@ static bool write_page(struct overview *overview, const char *folder, struct err
     return ok;
 }
 
+/* Registers the page's file names with the output folder, which uses them to delete stale
+ * output. */
 void overview_declare_files(struct out_folder *folder)
 {
     out_folder_declare(folder, "index.html");

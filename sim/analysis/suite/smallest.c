@@ -100,7 +100,7 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
 
 void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
-    struct scenario storm = {0};
+    struct scenario generated = {0};
     struct error error;
     const struct chosen chosen = choose_failure_to_shrink(suite);
     if (!chosen.one)
@@ -108,7 +108,7 @@ void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
     fflush(out); /* forked workers must not inherit buffered output */
     if (!chosen.one->swarm)
         shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
-    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &storm, &error))
-        shrink_and_print(suite, chosen, storm.text, out);
-    scenario_close(&storm);
+    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &generated, &error))
+        shrink_and_print(suite, chosen, generated.text, out);
+    scenario_close(&generated);
 }

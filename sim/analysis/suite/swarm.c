@@ -12,9 +12,11 @@
 #include "sim/show/json/tree.h"
 
 enum {
-    LIBRARY_SCHEDULES = 6000,
-    PROGRAM_SCHEDULES = 2000, /* a call to an external program is about 50 times slower */
-    ELECTOR_SCHEDULES = 100   /* few, because an elector's runs cannot be shortened */
+    /* The default numbers of random scenarios. */
+    LIBRARY_SCENARIOS = 6000,
+    PROGRAM_SCENARIOS = 2000, /* a call to an external program is about 50 times slower */
+    /* Tests of a partition elector get few scenarios, because each needs a full-length run. */
+    ELECTOR_SCENARIOS = 100
 };
 
 /* Gives the scenario a description such as "Schedule 17: nodes: 3, raft: {preset: paper}". */
@@ -32,14 +34,14 @@ static void add_description(cJSON *plan, uint64_t seed)
     free(cluster);
 }
 
-static bool generate_storm_text(const struct settings *settings, uint64_t seed, bool brief,
-                                struct text *text, struct error *error)
+static bool generate_scenario_text(const struct settings *settings, uint64_t seed, bool brief,
+                                   struct text *text, struct error *error)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
     cJSON *plan = storm_generate(&swarm, seed, brief, error);
     if (!plan)
         return false;
-    if (suite_swarm_library(settings)) /* --backend already names the library */
+    if (suite_user_library(settings)) /* --backend already names the library */
         cJSON_DeleteItemFromObjectCaseSensitive(json_member(plan, "cluster"), "backend");
     add_description(plan, seed);
     tree_write_plan(plan, text);
@@ -49,32 +51,34 @@ static bool generate_storm_text(const struct settings *settings, uint64_t seed, 
 }
 
 /* Returns the Raft library that --backend gives to all nodes, or NULL. */
-const struct raft_backend *suite_swarm_library(const struct settings *settings)
+const struct raft_backend *suite_user_library(const struct settings *settings)
 {
     const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
     return name ? library_find(name) : NULL;
 }
 
-/* Returns part of the path of the scenario folder that suits the user's library or elector, or
- * NULL. Testing that folder also runs the random scenarios. */
+/* Returns "/scenarios/elector/" if the user tests an elector, "/scenarios/library/" if the user
+ * tests a Raft library, or else NULL. Testing a folder whose path contains this string also runs
+ * the random scenarios. */
 const char *suite_swarm_folder(const struct settings *settings)
 {
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
         return "/scenarios/elector/";
-    return suite_swarm_library(settings) ? "/scenarios/library/" : NULL;
+    return suite_user_library(settings) ? "/scenarios/library/" : NULL;
 }
 
 /* Returns how many random scenarios to run if --runs is not given. */
 uint64_t suite_swarm_size(const struct settings *settings)
 {
-    const struct raft_backend *library = suite_swarm_library(settings);
+    const struct raft_backend *library = suite_user_library(settings);
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
-        return ELECTOR_SCHEDULES;
-    return !library || library_shares_process(library) ? LIBRARY_SCHEDULES : PROGRAM_SCHEDULES;
+        return ELECTOR_SCENARIOS;
+    return !library || library_shares_process(library) ? LIBRARY_SCENARIOS : PROGRAM_SCENARIOS;
 }
 
-/* Returns true if this seed may first run in shortened form. If the short run passes, the full run
- * is skipped. */
+/* Returns true if this seed's random scenario may first get a brief run, which ends soon after the
+ * faults. If that passes, the full run is skipped. Most seeds qualify, unless their scenario has
+ * Kafka topics. */
 bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
@@ -95,7 +99,7 @@ bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief
 {
     struct text text = {0};
     *scenario = (struct scenario){0};
-    bool read = generate_storm_text(settings, seed, brief, &text, error) &&
+    bool read = generate_scenario_text(settings, seed, brief, &text, error) &&
                 variant_read(scenario, suite_swarm_file(seed).text, text.data, settings, error);
     text_close(&text);
     return read;
@@ -107,7 +111,7 @@ bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct er
     struct text text = {0};
     struct file_out file = {0};
     struct out_folder folder = {.path = "."};
-    const char *stage = generate_storm_text(settings, seed, false, &text, error)
+    const char *stage = generate_scenario_text(settings, seed, false, &text, error)
                             ? out_folder_begin(&folder, error)
                             : NULL;
     bool opened =
