@@ -16,10 +16,10 @@ bool baseline_exists(const char *scenario)
 
 /* ---- the saved scenario ---- */
 
-/* Prepares a scenario's JSON for comparison with the saved scenario: keeps only the first `count`
- * clients, and removes their timing and retry settings. Timeouts and retries may differ, because
- * they are changes to judge. The request rate is checked separately, by has_less_load. */
-static void drop_client_settings(cJSON *root, uint32_t count)
+/* Prepares a scenario's JSON for comparison with the saved scenario. Keeps only the first `count`
+ * clients, and removes the keys below from them. Settings such as "acks" and "timeout" may differ,
+ * because they are changes to judge. The request rate is checked separately, by has_less_load. */
+static void strip_clients_for_comparison(cJSON *root, uint32_t count)
 {
     static const char *const keys[] = {"acks", "timeout", "give_up", "buffer",
                                        "ask",  "every",   "from",    "until"};
@@ -69,8 +69,8 @@ static const char *changed_workload_or_fault_key(const struct scenario *saved,
     bool read[2] = {json_open(&trees[0], "", saved->text, strlen(saved->text), &ignored),
                     json_open(&trees[1], "", now->text, strlen(now->text), &ignored)};
     must(read[0] && read[1]);
-    drop_client_settings(trees[0].root, saved->client_count);
-    drop_client_settings(trees[1].root, saved->client_count);
+    strip_clients_for_comparison(trees[0].root, saved->client_count);
+    strip_clients_for_comparison(trees[1].root, saved->client_count);
     for (size_t i = 0; i < countof(keys) && !differs; i++) {
         const cJSON *a = json_member(trees[0].root, keys[i]);
         const cJSON *b = json_member(trees[1].root, keys[i]);
@@ -104,8 +104,8 @@ static bool reread_without_verdict_keys(struct scenario *scenario, const char *f
 }
 
 /* Reads the scenario with which the baseline was saved. raftsim 0.2.0 stored only the scenario's
- * digest, not its text. In that case the current file is read without --set, and must match the
- * digest. */
+ * digest (a hash), not its text. In that case the current file is read without --set, and must
+ * match the digest. */
 static bool read_saved_scenario(struct baseline_check *check, struct error *error)
 {
     const struct baseline *baseline = &check->baseline;
@@ -179,9 +179,10 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
                       short_count(baseline->last - baseline->first + 1).text);
     check->given = check->now;
     ignore_cosmetic_edits(check);
-    /* A different digest alone is no reason to rerun the saved scenario. If the scenario's text
-     * is the same, the digest changed because the user's program was rebuilt, and the old build
-     * can no longer be run. */
+    /* The saved scenario is rerun if the seeds are fresh, or if the scenario was edited. A
+     * different digest does not prove an edit: the digest is a hash of the scenario's text, but
+     * also of the build of a user's Raft library or elector. A rebuild alone causes no rerun,
+     * because the old build is no longer available. */
     bool same_text = baseline->text && strcmp(baseline->text, check->now->text) == 0;
     bool runs_saved = check->is_fresh || (baseline->plan != check->now->digest && !same_text);
     if (runs_saved && !read_saved_scenario(check, error))
@@ -224,7 +225,9 @@ static bool same_value(double a, double b)
     return a == b || (isnan(a) && isnan(b));
 }
 
-static bool matches_saved_values(const struct baseline_check *check, uint32_t side)
+/* Returns true if new runs have the metric values that the baseline file stores. `side` selects the
+ * runs: NOW for the current scenario, or SAVED_AGAIN for the rerun of the saved scenario. */
+static bool has_baseline_metric_values(const struct baseline_check *check, uint32_t side)
 {
     const struct runs *runs = check->runs;
     for (uint32_t metric = 0; metric < check->baseline.kept_count; metric++)
@@ -240,7 +243,9 @@ static bool matches_saved_values(const struct baseline_check *check, uint32_t si
     return true;
 }
 
-static bool matches_saved_harms(const struct runs *runs, uint32_t side)
+/* Returns true if each new run has the harms that the baseline file stores for its seed, and agrees
+ * with the file on whether a check failed. `side` is NOW or SAVED_AGAIN. */
+static bool has_baseline_harms(const struct runs *runs, uint32_t side)
 {
     const struct side *saved = &runs->sides[SAVED_VALUES];
     for (uint64_t job = 0; job <= runs->last - runs->first; job++) {
@@ -254,18 +259,19 @@ static bool matches_saved_harms(const struct runs *runs, uint32_t side)
     return true;
 }
 
-/* Returns true if the runs of scenario `side` reproduce the baseline. A match of either the
- * trace hashes or the metric values is enough, because another version of raftsim may compute
- * hashes or metrics differently. The harms must always match, because a run can lose Kafka
- * records without changing its hash. */
+/* Returns true if new runs reproduce the baseline. `side` selects the current scenario (NOW) or the
+ * rerun of the saved scenario (SAVED_AGAIN). A match of either the trace hashes or the metric
+ * values is enough, because another version of raftsim may compute hashes or metrics differently.
+ * The harms must always match, because a run can lose Kafka records without changing its hash. */
 static bool reproduces_baseline(const struct baseline_check *check, uint32_t side)
 {
-    return matches_saved_harms(check->runs, side) &&
+    return has_baseline_harms(check->runs, side) &&
            (check->runs->sides[side].hash == check->baseline.trace_hash ||
-            matches_saved_values(check, side));
+            has_baseline_metric_values(check, side));
 }
 
-/* Up to version 0.3.0, a baseline stored the name of a sample file instead of its samples. */
+/* Returns true if the saved scenario names a file of measured samples instead of containing them,
+ * as baselines did up to version 0.3.0. That file may have changed since the baseline was saved. */
 static bool refers_to_sample_file(const struct baseline *baseline)
 {
     return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
@@ -302,10 +308,10 @@ static const char *why_undecided(const struct baseline_check *check)
                : "cannot tell: a metric has no values to compare";
 }
 
-/* Makes the verdict WORSE if the new runs have more harm than the baseline's saved values show.
- * A comparison with a rerun of the saved scenario could miss the increase, because a changed
- * simulator may cause the harm in both scenarios. */
-static void fail_if_more_harm_than_saved(struct baseline_check *check)
+/* Makes the verdict WORSE if the current runs have more harms than the baseline file records. The
+ * usual comparison, with a rerun of the saved scenario, can miss such an increase: after a change
+ * to the simulator, the rerun may have the new harm too. */
+static void fail_if_more_harms_than_baseline(struct baseline_check *check)
 {
     struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
     if (harms.verdict == RATING_WORSE && check->change.harms.verdict != RATING_WORSE)
@@ -325,8 +331,8 @@ static enum verdict gate_verdict(const struct baseline_check *check, uint32_t be
                                            : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
-    /* An unchanged scenario passes even if the comparison is inconclusive, as it may be on fresh
-     * seeds. */
+    /* On fresh seeds, even the comparison of a scenario with itself can be inconclusive. An
+     * unchanged scenario passes anyway. */
     bool unchanged = check->baseline.plan == check->now->digest && !check->change.undecided;
     return unchanged && verdict == VERDICT_UNDECIDED ? VERDICT_PASS : verdict;
 }
@@ -361,8 +367,8 @@ static void adjust_for_objectives(struct baseline_check *check)
     struct scenario saved = {0};
     struct error ignored;
     objectives_setting(check->given, &setting);
-    const char *item = text_of(&setting);
-    if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &item},
+    const char *argument = text_of(&setting);
+    if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
                      &ignored)) {
         struct objective_answers before =
             evaluate_objectives(check->runs, check->change.harms.sides[0], &saved);
@@ -398,9 +404,9 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                            ? runs_are_identical(runs, before, NOW)
                            : same && runs->sides[before].hash == runs->sides[NOW].hash;
     check->tolerance = tolerance;
-    /* If the new runs reproduce the baseline, judge them against themselves, which gives "no
-     * change". Any difference from the saved values could only come from how this version of
-     * raftsim measures them. */
+    /* If the current runs reproduce the baseline, compare them with themselves, which gives "no
+     * change". Runs with the baseline's trace hashes can still have other metric values, but only
+     * because this version of raftsim measures them differently. */
     compare_runs_with_baseline(check, same && before == SAVED_VALUES ? NOW : before);
     if (check->verdict != VERDICT_PASS)
         return;
@@ -408,7 +414,7 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
                      strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
     check->model_changed = !same && !new_build;
     if (check->model_changed)
-        fail_if_more_harm_than_saved(check);
+        fail_if_more_harms_than_baseline(check);
     else if (before == SAVED_AGAIN)
         adjust_for_objectives(check);
     check->verdict = gate_verdict(check, before);
@@ -453,9 +459,9 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
         check->why = why_undecided(check);
 }
 
-/* Retries a baseline check in two steps. First, judges the runs again if another scenario has
- * since exercised a changed setting that these runs did not. Then adds seeds if the verdict is
- * undecided and more seeds could help. */
+/* Tries to settle an undecided baseline check. A check can be undecided because its runs never used
+ * a changed setting. Such a check is judged again if another scenario of the suite has used that
+ * setting since. If the check is still undecided and more seeds could help, seeds are added. */
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
@@ -477,7 +483,7 @@ void baseline_check_objectives(struct baseline_check *check)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
-/* Appends the warning that a timeout is too short, if the verdict has such a warning. */
+/* If the check rejected a shorter timeout as too risky, appends a warning with the reason. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
     if (check->change.veto.count)

@@ -25,8 +25,9 @@ static void add_most_changed_phase(const struct comparison *c, struct text *text
                  mean_ms < 0 ? "shorter" : "longer");
 }
 
-/* Prints how one metric changed, and which failover phase changed most. A metric without phases,
- * such as the client wait, uses the phases of a failover metric with the same verdict. */
+/* Prints how one metric changed, and which failover phase changed most. Some metrics, such as the
+ * client wait, have no phases. To point to a cause anyway, the phase is then taken from the next
+ * metric that has phases and got the same rating. */
 static void write_metric_change(const struct change_verdict *verdict, const struct comparison *c,
                                 const char *label, struct doc *doc)
 {
@@ -117,6 +118,8 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     write_missing_data_note(check, doc);
 }
 
+/* Appends the name of what made the check fail: a harm, a reason such as "objectives", or a metric
+ * and its statistic. */
 void baseline_name_worst_regression(const struct baseline_check *check, struct text *text)
 {
     const struct harm_comparison *harms = &check->change.harms;

@@ -8,6 +8,8 @@
 #include "sim/analysis/sweep/sweep.h"
 #include "sim/observe/run/verdict.h"
 
+/* Returns true if a check failed because the result is better than the check expects, for example a
+ * fast failover where the scenario expects a slow one. */
 static bool fails_by_improvement(const struct expectation_result *one)
 {
     return !one->held && !one->unchecked && one->bound && check_side(one) == CHECK_BETTER;
@@ -35,16 +37,19 @@ static bool did_expectation_pass(const struct expectation *check,
     return found;
 }
 
-static void excuse_improved_checks(struct expectation_result *findings, uint32_t count,
-                                   const struct expectation_result *saved, uint32_t saved_count)
+/* Marks each check in `findings` as passed if it failed on a better result than expected, and the
+ * same check passed for the saved scenario (`saved`). */
+static void pass_checks_of_fixed_symptoms(struct expectation_result *findings, uint32_t count,
+                                          const struct expectation_result *saved,
+                                          uint32_t saved_count)
 {
     for (uint32_t i = 0; i < count; i++)
         if (fails_by_improvement(&findings[i]))
             findings[i].held = did_expectation_pass(findings[i].expectation, saved, saved_count);
 }
 
-/* Marks a run's failed checks as passed if they fail only because a result is now better than
- * expected. */
+/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
+ * such checks of a run as passed, if a rerun of the saved scenario on `seed` passes them. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
     if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||
@@ -52,8 +57,8 @@ void baseline_excuse_run(const struct baseline_check *check, struct run *run, ui
         return;
     struct run *saved = run_new();
     run_execute(saved, &check->saved, seed, NULL);
-    excuse_improved_checks(run->findings, run->finding_count, saved->findings,
-                           saved->finding_count);
+    pass_checks_of_fixed_symptoms(run->findings, run->finding_count, saved->findings,
+                                  saved->finding_count);
     run_free(saved);
     verdict_find(run);
 }
@@ -63,8 +68,9 @@ static void add_run_to_totals(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
-/* Marks a sweep's failed checks as passed if they fail only because a result is now better than
- * expected. */
+/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
+ * such checks of a sweep as passed, if a rerun of the saved scenario on the same seeds passes
+ * them. */
 void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
                            struct expectation_result *findings, uint32_t count)
 {
@@ -83,7 +89,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     const struct expectations *checks = &check->saved.sweep_expect;
     struct expectation_result *saved =
         allocate(checks->count * countof(checks->items->bounds), sizeof *saved);
-    excuse_improved_checks(findings, count, saved, sweep_findings(&sweep, saved));
+    pass_checks_of_fixed_symptoms(findings, count, saved, sweep_findings(&sweep, saved));
     free(saved);
     sweep_close(&sweep);
     runs_close(runs);

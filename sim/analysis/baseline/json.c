@@ -1,4 +1,5 @@
-/* Writes a baseline check as JSON, with every significant change, including those of the phases. */
+/* Writes a baseline check as JSON. It lists every significant change, including changes in the
+ * individual phases of a failover. */
 #include <math.h>
 
 #include "sim/analysis/baseline/baseline.h"
@@ -42,7 +43,9 @@ static void add_change(cJSON *list, const char *metric, const struct change *cha
     cJSON_AddItemToArray(list, one);
 }
 
-static struct change change_from_hit_rates(const struct run_hits sides[2], enum rating rating)
+/* Returns how the frequency of an event, such as a harm, changed. sides[0] counts the event in the
+ * baseline, and sides[1] in the current runs. */
+static struct change frequency_change(const struct run_hits sides[2], enum rating rating)
 {
     return (struct change){.a = {true, (double)sides[0].hits / (double)sides[0].count},
                            .b = {true, (double)sides[1].hits / (double)sides[1].count},
@@ -55,8 +58,8 @@ static void add_statistic_changes(cJSON *list, const struct comparison *c)
         add_change(list, c->runs->metrics[c->metric].name, &c->changes[row]);
 }
 
-/* Adds the significant changes of a metric that only gives detail, such as one phase of a failover.
- * It does not affect the verdict. */
+/* Adds the significant changes of a supporting metric, such as one phase of a failover. A
+ * supporting metric helps to explain the comparison `whole`, but does not affect the verdict. */
 static void add_supporting_metric(cJSON *list, const struct comparison *whole, uint32_t metric)
 {
     struct comparison c;
@@ -73,17 +76,18 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
         const struct run_hits sides[2] = {
             {.hits = harms->rows[row].runs[0], .count = harms->seeds},
             {.hits = harms->rows[row].runs[1], .count = harms->seeds}};
-        struct change change = change_from_hit_rates(sides, harms->rows[row].rating);
+        struct change change = frequency_change(sides, harms->rows[row].rating);
         add_change(list, harm_row_name(row), &change);
     }
     for (uint32_t i = 0; i < verdict->count; i++) {
         const struct comparison *c = &verdict->comparisons[i];
         add_statistic_changes(list, c);
-        if (!c->tolerance.title ||
-            c->tolerance.without_churn) /* only Raft elections have details */
+        /* The rates and supporting metrics below are added only for the built-in comparisons of
+         * Raft elections. Only those have a title and also judge term churn. */
+        if (!c->tolerance.title || c->tolerance.without_churn)
             continue;
         for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {
-            struct change change = change_from_hit_rates(rate->sides, rate->judged);
+            struct change change = frequency_change(rate->sides, rate->judged);
             add_change(list, rate->name, &change);
         }
         for (enum phase phase = 0; c->has_phases && phase < PHASE_COUNT; phase++)

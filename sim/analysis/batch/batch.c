@@ -14,7 +14,8 @@ static bool overrides_until(const struct settings *changes)
     return false;
 }
 
-/* Reads a scenario from `text`, or from the file if `text` is NULL, and applies `changes`. */
+/* Reads a variant of a scenario, that is, the scenario with the settings in `changes` applied.
+ * Reads `text`, or the file if `text` is NULL. Also validates the scenario's expectations. */
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error)
 {
@@ -43,7 +44,8 @@ uint64_t run_cost(const struct run *run)
 
 struct batch_state {
     const struct job_batch *batch;
-    struct run *worlds[SIDES_MAX]; /* each worker has its own copy */
+    /* Run objects that successive jobs reuse. Each worker process has its own set. */
+    struct run *run_slots[SIDES_MAX];
     struct bytes *waiting; /* results by job, buffered for in-order delivery; NULL if unordered */
     uint64_t done;
     bool enough;
@@ -54,9 +56,9 @@ static void run_job_in_worker(void *context, void *state, uint64_t job, struct b
 {
     struct batch_state *batch_state = context;
     (void)state;
-    if (!batch_state->worlds[0])
-        batch_state->worlds[0] = run_new();
-    batch_state->batch->work(batch_state->batch->context, batch_state->worlds, job, result);
+    if (!batch_state->run_slots[0])
+        batch_state->run_slots[0] = run_new();
+    batch_state->batch->work(batch_state->batch->context, batch_state->run_slots, job, result);
 }
 
 static void deliver_result(void *context, uint64_t job, const struct bytes *result)
@@ -132,8 +134,8 @@ void batch_run_in_order(const struct job_batch *batch)
         }
     progress_end(&batch_state.progress);
     for (uint32_t i = 0; i < SIDES_MAX; i++)
-        if (batch_state.worlds[i])
-            run_free(batch_state.worlds[i]);
+        if (batch_state.run_slots[i])
+            run_free(batch_state.run_slots[i]);
     for (uint64_t job = 0; job < batch->count; job++)
         free(batch_state.waiting[job].data);
     free(batch_state.waiting);

@@ -1,5 +1,5 @@
-/* Reads variants of a scenario, and runs batches of jobs on all processors while showing a progress
- * line. */
+/* Reads a scenario with changed settings, and runs batches of jobs on all processors while showing
+ * a progress line. */
 #ifndef SIM_ANALYSIS_BATCH_BATCH_H
 #define SIM_ANALYSIS_BATCH_BATCH_H
 
@@ -21,15 +21,16 @@ struct job_batch {
     uint64_t count;   /* number of jobs; they are numbered from 0 */
     uint32_t workers; /* 0 means one per processor */
     void *context;
-    /* Runs one job in a worker and appends the job's output to `result`. `worlds` has SIDES_MAX
-     * slots for `struct run` objects, which later jobs reuse. The first slot is already
-     * allocated; the others are NULL until a job allocates them. */
-    void (*work)(void *context, struct run **worlds, uint64_t job, struct bytes *result);
+    /* Runs one job in a worker and appends the job's output to `result`. `run_slots` has SIDES_MAX
+     * slots for `struct run` objects, which later jobs reuse. The first slot is already allocated;
+     * the others are NULL until a job allocates them. */
+    void (*work)(void *context, struct run **run_slots, uint64_t job, struct bytes *result);
     /* Receives a job's result, whose bytes may be unaligned. Returns false to stop the batch. */
     bool (*take)(void *context, uint64_t job, const struct bytes *result);
-    /* Called when a job kills its worker. Only batch_run calls it. The next member, `tick`, is
-     * called periodically and may stop the batch; `tick` may be NULL. See struct workers. */
+    /* Called when a worker process dies during a job. `why` says how, such as "signal 11".
+     * batch_run_in_order never calls it. */
     void (*lost)(void *context, uint64_t job, const char *why);
+    /* Called periodically, and returns whether the batch should stop. May be NULL. */
     enum workers_stop (*tick)(void *context);
 };
 

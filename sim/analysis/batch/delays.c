@@ -7,14 +7,16 @@
 #include "sim/analysis/batch/loss.h"
 #include "sim/analysis/batch/quiet.h"
 
-/* A range of delay lengths is not oversampled if its probability is below 10^-15. */
+/* Importance sampling draws rare, long delays more often than they really occur. It ignores a range
+ * of delays whose real probability is below 10^-15. */
 #define MIN_RANGE_WIDTH (UINT64_MAX / 1000000000000000)
 /* TCP's first retransmission takes about this long. Later ones back off exponentially. */
 #define RESEND_NS (250 * NS_PER_MS)
 
 /* ---- timers ---- */
 
-/* Returns how long the slowest voter typically waits for replies from a quorum. */
+/* Returns how long the slowest voter typically waits for replies from a quorum: a median round trip
+ * plus a median disk sync. */
 uint64_t answer_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
@@ -60,35 +62,38 @@ static uint64_t large_command_queueing_ns(const struct scenario *scenario)
     return (uint64_t)fmin(bits * NS_PER_S / ((double)least + 1), (double)NS_MAX);
 }
 
-/* Returns the total delay that overlapping faults can add to a message or step. If a fault's delay
- * is over half of `slack_ns`, one instance of that fault is not counted, because the sampled runs
- * simulate it. */
-static uint64_t overlapping_delay_ns(const struct scenario *quiet, uint64_t slack_ns)
+/* Returns the total delay that overlapping faults can add to a message, or to a node's processing
+ * of an input. `slack_ns` is the extra delay that the election timeout can absorb. A fault that
+ * adds over half of it counts with one instance fewer, because importance sampling simulates that
+ * instance. */
+static uint64_t overlapping_delay_ns(const struct scenario *crash_free, uint64_t slack_ns)
 {
     double sum = 0;
-    for (uint32_t i = 0; i < quiet->item_count; i++) {
-        const struct item *item = &quiet->items[i];
-        uint64_t ns = item_added_ns(quiet, item);
-        sum += (double)ns * (item_max_overlaps(item) - (ns > slack_ns / 2));
+    for (uint32_t i = 0; i < crash_free->item_count; i++) {
+        const struct item *fault = &crash_free->items[i];
+        uint64_t ns = fault_added_delay_ns(crash_free, fault);
+        sum += (double)ns * (fault_max_overlaps(fault) - (ns > slack_ns / 2));
     }
     return (uint64_t)fmin(sum, (double)NS_MAX);
 }
 
-/* Subtracts `ns` from the slack, the extra delay that the timeout can absorb. This accounts for
- * a delay that is too rare to occur in short runs, by treating the delay as always present. If
- * `ns` is over 3/4 of the slack, nothing is subtracted. Instead, `what` is stored as a cause of
- * elections that sampling misses. */
+/* Accounts for a delay of `ns` that is too rare to occur in short runs, by treating it as always
+ * present: subtracts it from the slack, the extra delay that the election timeout can absorb. */
 static void subtract_from_slack(struct delays *delays, uint64_t ns, const char *what)
 {
-    delays->assumes |= ns > delays->margins.slack_ns / 4;
+    delays->has_unsimulated_delay |= ns > delays->margins.slack_ns / 4;
+    /* A delay that takes most of the slack is not subtracted. Its description, `what`, is reported
+     * as a cause of elections that the estimate misses. */
     if (ns > delays->margins.slack_ns / 4 * 3)
-        delays->unseen = what;
+        delays->missed_cause = what;
     else
         delays->margins.slack_ns -= ns;
 }
 
-static void include_timer_in_margins(struct margins *margins, uint64_t least_ns,
-                                     uint64_t longest_ns, uint64_t heartbeat_ns)
+/* Updates the extremes in `margins` with one more timer. Its timeout ranges from `least_ns` to
+ * `longest_ns`, and a heartbeat resets it every `heartbeat_ns`. */
+static void update_timeout_extremes(struct margins *margins, uint64_t least_ns, uint64_t longest_ns,
+                                    uint64_t heartbeat_ns)
 {
     margins->least_ns = min_u64(margins->least_ns, least_ns);
     margins->longest_ns = max_u64(margins->longest_ns, longest_ns);
@@ -96,42 +101,45 @@ static void include_timer_in_margins(struct margins *margins, uint64_t least_ns,
     margins->heartbeat_ns = max_u64(margins->heartbeat_ns, heartbeat_ns);
 }
 
-static void find_timeout_margins(struct delays *delays, const struct scenario *quiet,
-                                 bool of_elector)
+/* Fills in delays->margins: the range of the voters' timeouts, and how much extra delay they can
+ * absorb without an election. If `of_elector` is true, includes the timeout that deposes partition
+ * leaders. */
+static void compute_tolerated_delay(struct delays *delays, const struct scenario *crash_free,
+                                    bool of_elector)
 {
     struct margins *margins = &delays->margins;
-    *margins =
-        (struct margins){.least_ns = NS_MAX,
-                         .slack_ns = NS_MAX,
-                         .spare_link = !of_elector && raft_set_count(&quiet->members.voters) > 2};
-    for (uint32_t id = 0; (id = raft_set_next(&quiet->members.voters, id));) {
-        const struct raft_options *own = &quiet->nodes[id].options;
+    *margins = (struct margins){.least_ns = NS_MAX,
+                                .slack_ns = NS_MAX,
+                                .spare_link =
+                                    !of_elector && raft_set_count(&crash_free->members.voters) > 2};
+    for (uint32_t id = 0; (id = raft_set_next(&crash_free->members.voters, id));) {
+        const struct raft_options *own = &crash_free->nodes[id].options;
         uint64_t unit_ns = timer_unit_ns(own), beat_ns = own->heartbeat * unit_ns;
         uint64_t longest_ns = max_u64(own->election_max, own->candidate_max) * unit_ns;
-        include_timer_in_margins(margins, timer_least_ns(own, own->election_min), longest_ns,
-                                 beat_ns);
+        update_timeout_extremes(margins, timer_least_ns(own, own->election_min), longest_ns,
+                                beat_ns);
         margins->spare_link &= refuses_pre_votes(own);
         if (own->check_quorum && own->quorum_timeout)
-            include_timer_in_margins(margins, own->quorum_timeout * unit_ns,
-                                     own->quorum_timeout * unit_ns, beat_ns);
+            update_timeout_extremes(margins, own->quorum_timeout * unit_ns,
+                                    own->quorum_timeout * unit_ns, beat_ns);
     }
-    const struct elector_options *elector = &quiet->elector_options;
+    const struct elector_options *elector = &crash_free->elector_options;
     if (of_elector)
-        include_timer_in_margins(margins, elector->timeout_ns,
-                                 elector->timeout_ns + elector->check_ns, elector->heartbeat_ns);
-    margins->answer_ns = answer_ns(quiet);
+        update_timeout_extremes(margins, elector->timeout_ns,
+                                elector->timeout_ns + elector->check_ns, elector->heartbeat_ns);
+    margins->answer_ns = answer_ns(crash_free);
     margins->slack_ns -= min_u64(margins->slack_ns, margins->answer_ns);
     if (!margins->slack_ns)
         delays->obstacle = "a heartbeat interval and a round trip use up the whole timeout";
-    subtract_from_slack(delays, overlapping_delay_ns(quiet, margins->slack_ns),
+    subtract_from_slack(delays, overlapping_delay_ns(crash_free, margins->slack_ns),
                         "chaos faults can overlap and add up to the timeout");
-    subtract_from_slack(delays, large_command_queueing_ns(quiet),
+    subtract_from_slack(delays, large_command_queueing_ns(crash_free),
                         "heartbeats can wait too long behind large commands");
-    subtract_from_slack(delays, snapshot_delay_ns(quiet),
+    subtract_from_slack(delays, snapshot_delay_ns(crash_free),
                         "a sync during a snapshot can outlast the timeout");
 }
 
-/* ---- ranges of draws ---- */
+/* ---- ranges of random values that give long delays ---- */
 
 /* Returns the first random value in `within` that gives a delay of at least `ns`, or the end of the
  * range. Delays must ascend within the range. */
@@ -149,9 +157,9 @@ static uint64_t first_draw_with_delay(const struct distribution *distribution,
     return low;
 }
 
-/* Adds up the probability and the lengths of the delays that are too long to simulate in full.
- * All these delays are cut off at the same length and so give the same run. Only their mean
- * length matters. Each length is capped at a month. */
+/* `cut` is the range of random values that give very long delays. A run truncates all these delays
+ * to the same length, so only their mean real length matters. Adds to the two sums in `source` that
+ * give this mean. No delay counts as longer than a month. */
 static void add_truncated_lengths(struct delay_source *source, struct delay_range cut)
 {
     for (uint64_t left = cut.width; left > 0;) {
@@ -163,8 +171,9 @@ static void add_truncated_lengths(struct delay_source *source, struct delay_rang
     }
 }
 
-/* Groups the long delays of a distribution into ranges of similar length, and adds these to
- * `delays`. Ranges that are too improbable are left out. Returns about the longest delay added. */
+/* Splits the long delays of a distribution into ranges, so that the delays within one range are
+ * similar, and adds the ranges to `delays`. Ranges that are too improbable are left out. Returns
+ * the approximate length of the longest delay in the added ranges. */
 static uint64_t add_long_delay_ranges(struct delays *delays, struct delay_source *source,
                                       const struct distribution *part, struct delay_range within)
 {
@@ -202,7 +211,7 @@ static uint64_t add_long_delay_ranges(struct delays *delays, struct delay_source
     return longest_ns;
 }
 
-/* ---- sources ---- */
+/* ---- distributions that are sources of long delays ---- */
 
 static void append_source(struct delays *delays, struct delay_source source)
 {
@@ -212,50 +221,52 @@ static void append_source(struct delays *delays, struct delay_source source)
     delays->sources[delays->source_count++] = source;
 }
 
-/* Registers a delay distribution for oversampling. A delay counts as long if it exceeds the usual
- * delay by a quarter of `slack_ns`. The distribution is skipped if it never exceeds the usual delay
- * by half of `slack_ns`, unless it gives a fault's duration. */
+/* Registers a distribution for importance sampling, which will draw its long delays more often.
+ * `slack_ns` is the extra delay that the election timeout can absorb. A delay counts as long if it
+ * exceeds the usual delay by a quarter of `slack_ns`. */
 static void add_source_if_long(struct delays *delays, struct delay_source source, uint64_t slack_ns)
 {
-    source.usual_ns = source.item ? 0 : distribution_median(source.distribution);
+    source.usual_ns = source.fault ? 0 : distribution_median(source.distribution);
     source.long_ns = source.usual_ns + slack_ns / 4 + 1;
     source.first_range = delays->range_count;
     uint64_t longest_ns = add_long_delay_ranges(delays, &source, source.distribution,
                                                 (struct delay_range){0, UINT64_MAX});
+    /* Skip a distribution whose delays never use up half of the slack. A fault's duration is never
+     * skipped. */
     if (source.role == DELAY_LENGTH || longest_ns > source.usual_ns + slack_ns / 2)
         append_source(delays, source);
     else
         delays->range_count = source.first_range;
 }
 
-/* Registers the interval between a recurring fault's occurrences for oversampling, so that two
- * occurrences can be made to overlap. Which intervals overlap is only known during the run, so an
- * empty range is stored here. */
-static void add_fault_interval_source(struct delays *delays, struct item *item)
+/* Registers the time between a recurring fault's occurrences for importance sampling, which
+ * shortens that time to make two occurrences overlap. The times that give an overlap are known only
+ * during the run, so an empty placeholder is stored as their range. */
+static void register_fault_interval(struct delays *delays, struct item *fault)
 {
     delays->ranges = make_room(delays->ranges, &delays->range_room, delays->range_count + 1,
                                sizeof *delays->ranges);
     delays->ranges[delays->range_count] = (struct delay_range){0};
-    append_source(delays, (struct delay_source){DELAY_GAP, &item->every, item,
+    append_source(delays, (struct delay_source){DELAY_GAP, &fault->every, fault,
                                                 .first_range = delays->range_count++});
 }
 
-/* Returns true if a recurring fault need not be sampled: only a long chain of overlapping
- * instances could cause an election, and such a chain is unlikely. Slow steps may queue up, so they
- * are never negligible. */
-static bool is_fault_negligible(const struct delays *delays, const struct scenario *quiet,
-                                const struct item *item)
+/* Returns true if importance sampling can ignore a recurring fault, because only an unlikely chain
+ * of overlapping instances could cause an election. A fault that slows a node's processing is never
+ * negligible, because the node's inputs can queue up. */
+static bool is_fault_negligible(const struct delays *delays, const struct scenario *crash_free,
+                                const struct item *fault)
 {
     enum { CHAIN = 8 };
     uint64_t slack_ns = delays->margins.slack_ns;
-    uint64_t high_ns = min_u64(distribution_high(&item->length), NS_MAX / 4);
-    uint64_t silence_ns = item_silence_ns(delays, quiet, item, high_ns);
-    if (action_does(item->action, EFFECT(SLOWS_STEPS)))
+    uint64_t high_ns = min_u64(distribution_high(&fault->length), NS_MAX / 4);
+    uint64_t silence_ns = fault_blocks_messages_ns(delays, crash_free, fault, high_ns);
+    if (action_does(fault->action, EFFECT(SLOWS_STEPS)))
         return false;
     return silence_ns == 0 ||
            (silence_ns < slack_ns / CHAIN &&
-            distribution_median(&item->every) > 3 * silence_ns / 2 &&
-            distribution_share_above(&item->length, max_u64(high_ns, slack_ns / CHAIN / 2)) <
+            distribution_median(&fault->every) > 3 * silence_ns / 2 &&
+            distribution_share_above(&fault->length, max_u64(high_ns, slack_ns / CHAIN / 2)) <
                 MIN_RANGE_WIDTH);
 }
 
@@ -264,100 +275,106 @@ static bool is_constant(const struct distribution *distribution)
     return distribution_share_above(distribution, distribution_min(distribution)) == 0;
 }
 
-/* Adds a fault's delays, and for a recurring fault its interval and duration, as sources to
- * sample. A constant time per step is skipped, because item_silence_ns covers it. */
-static void add_sources_of_fault(struct delays *delays, const struct scenario *quiet,
-                                 struct item *item)
+/* Registers a fault's distributions for importance sampling: the delays that it adds and, for a
+ * recurring fault, its interval and duration. A constant addition to a node's processing time is
+ * skipped, because fault_blocks_messages_ns accounts for it. */
+static void add_sources_of_fault(struct delays *delays, const struct scenario *crash_free,
+                                 struct item *fault)
 {
     uint64_t slack_ns = delays->margins.slack_ns;
     uint32_t sources = delays->source_count;
     bool by_chance = false;
-    delays->long_steps |= item->action->on_step && item_added_ns(quiet, item) > slack_ns / 2;
-    for (const struct field *field = item->action->fields; field->name; field++) {
-        void *param = (char *)item->params + field->offset;
+    delays->has_slow_processing |=
+        fault->action->on_step && fault_added_delay_ns(crash_free, fault) > slack_ns / 2;
+    for (const struct field *field = fault->action->fields; field->name; field++) {
+        void *param = (char *)fault->params + field->offset;
         if (field->kind == FIELD_PROBABILITY)
             by_chance |= *(uint64_t *)param > 0 && *(uint64_t *)param < UINT64_MAX;
-        if (field->kind == FIELD_DISTRIBUTION && !(item->action->on_step && is_constant(param)))
+        if (field->kind == FIELD_DISTRIBUTION && !(fault->action->on_step && is_constant(param)))
             add_source_if_long(
                 delays,
-                (struct delay_source){DELAY_PER_EVENT, param, item, .silence_max_ns = NS_MAX},
+                (struct delay_source){DELAY_PER_EVENT, param, fault, .silence_max_ns = NS_MAX},
                 slack_ns);
     }
     if (sources < delays->source_count && by_chance)
-        delays->unseen = "a long delay applies to only a random share of messages";
-    if (item_does(item, EFFECT(FLAPS_LINKS)))
+        delays->missed_cause = "a long delay applies to only a random share of messages";
+    if (item_does(fault, EFFECT(FLAPS_LINKS)))
         delays->obstacle = "sampling does not cover flapping links";
-    if (item->chaos && item->action->ends_by && !item->for_given)
+    if (fault->chaos && fault->action->ends_by && !fault->for_given)
         delays->obstacle = "some chaos faults never end";
-    if (!item->chaos ||
-        (sources == delays->source_count && is_fault_negligible(delays, quiet, item)))
+    if (!fault->chaos ||
+        (sources == delays->source_count && is_fault_negligible(delays, crash_free, fault)))
         return;
-    add_fault_interval_source(delays, item);
-    add_source_if_long(delays, (struct delay_source){DELAY_LENGTH, &item->length, .item = item},
+    register_fault_interval(delays, fault);
+    add_source_if_long(delays, (struct delay_source){DELAY_LENGTH, &fault->length, .fault = fault},
                        slack_ns);
 }
 
-/* Returns the largest factor by which any item multiplies the step time, rounded up. */
-static uint64_t largest_step_factor(const struct scenario *quiet)
+/* Returns the largest factor by which any fault multiplies a node's processing time, rounded up. */
+static uint64_t largest_processing_time_factor(const struct scenario *crash_free)
 {
     uint64_t most = 1;
-    for (uint32_t i = 0; i < quiet->item_count; i++)
-        most = max_u64(most, item_step_factor(&quiet->items[i]));
+    for (uint32_t i = 0; i < crash_free->item_count; i++)
+        most = max_u64(most, fault_processing_time_factor(&crash_free->items[i]));
     return most;
 }
 
-static bool loses_packets(const struct scenario *quiet)
+static bool loses_packets(const struct scenario *crash_free)
 {
-    for (uint32_t i = 0; i < quiet->class_count; i++)
-        if (quiet->classes[i].loss)
+    for (uint32_t i = 0; i < crash_free->class_count; i++)
+        if (crash_free->classes[i].loss)
             return true;
-    for (uint32_t i = 0; i < quiet->item_count; i++)
-        if (item_does(&quiet->items[i], EFFECT(LOSES_PACKETS)))
+    for (uint32_t i = 0; i < crash_free->item_count; i++)
+        if (item_does(&crash_free->items[i], EFFECT(LOSES_PACKETS)))
             return true;
     return false;
 }
 
-static void find_unsampled_causes(struct delays *delays, const struct scenario *quiet,
-                                  bool of_elector)
+/* Sets delays->missed_cause if the scenario has a cause of elections that importance sampling
+ * cannot find. */
+static void note_cause_that_sampling_misses(struct delays *delays,
+                                            const struct scenario *crash_free, bool of_elector)
 {
-    for (size_t i = 0; i < quiet->measurement_count; i++)
-        if (quiet->measurements[i].open_ended)
-            delays->unseen = "a histogram has samples above its last bucket";
-    if (of_elector && loses_packets(quiet))
-        delays->unseen = "the estimate does not cover lost broker heartbeats";
+    for (size_t i = 0; i < crash_free->measurement_count; i++)
+        if (crash_free->measurements[i].open_ended)
+            delays->missed_cause = "a histogram has samples above its last bucket";
+    if (of_elector && loses_packets(crash_free))
+        delays->missed_cause = "the estimate does not cover lost broker heartbeats";
 }
 
 /* Finds the delays and faults in the scenario that can be long enough to cause an election. */
-void delays_find(struct delays *delays, struct scenario *quiet, bool of_elector)
+void delays_find(struct delays *delays, struct scenario *crash_free, bool of_elector)
 {
     *delays = (struct delays){0};
-    find_timeout_margins(delays, quiet, of_elector);
+    compute_tolerated_delay(delays, crash_free, of_elector);
     if (delays->obstacle)
         return;
-    find_unsampled_causes(delays, quiet, of_elector);
+    note_cause_that_sampling_misses(delays, crash_free, of_elector);
     uint64_t slack_ns = delays->margins.slack_ns;
-    for (uint32_t i = 0; i < quiet->class_count; i++) {
+    for (uint32_t i = 0; i < crash_free->class_count; i++) {
         /* On an unordered link, the next heartbeat overtakes a late heartbeat, so the follower's
          * wait is limited. KRaft has no such limit, because its followers wait for the reply to
          * their fetch. */
-        bool overtaken = !quiet->classes[i].fifo && !quiet->tcp && !scenario_is_kraft(quiet);
+        bool overtaken =
+            !crash_free->classes[i].fifo && !crash_free->tcp && !scenario_is_kraft(crash_free);
         add_source_if_long(delays,
                            (struct delay_source){
-                               .distribution = &quiet->classes[i].latency,
+                               .distribution = &crash_free->classes[i].latency,
                                .of_link = true,
                                .silence_max_ns = overtaken ? delays->margins.heartbeat_ns : NS_MAX},
                            slack_ns);
     }
+    add_source_if_long(delays,
+                       (struct delay_source){
+                           .distribution = &crash_free->fsync,
+                           .silence_max_ns = can_syncs_block_heartbeats(crash_free) ? NS_MAX : 0},
+                       slack_ns);
     add_source_if_long(
         delays,
-        (struct delay_source){.distribution = &quiet->fsync,
-                              .silence_max_ns = can_syncs_block_heartbeats(quiet) ? NS_MAX : 0},
-        slack_ns);
-    add_source_if_long(
-        delays, (struct delay_source){.distribution = &quiet->step_time, .silence_max_ns = NS_MAX},
-        slack_ns / largest_step_factor(quiet));
-    for (uint32_t i = 0; i < quiet->item_count; i++)
-        add_sources_of_fault(delays, quiet, &quiet->items[i]);
+        (struct delay_source){.distribution = &crash_free->step_time, .silence_max_ns = NS_MAX},
+        slack_ns / largest_processing_time_factor(crash_free));
+    for (uint32_t i = 0; i < crash_free->item_count; i++)
+        add_sources_of_fault(delays, crash_free, &crash_free->items[i]);
 }
 
 void delays_close(struct delays *delays)
@@ -367,46 +384,51 @@ void delays_close(struct delays *delays)
 }
 
 /* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
-uint64_t item_silence_ns(const struct delays *delays, const struct scenario *quiet,
-                         const struct item *item, uint64_t length_ns)
+uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scenario *crash_free,
+                                  const struct item *fault, uint64_t length_ns)
 {
-    const struct action *action = item->action;
+    const struct action *action = fault->action;
     if (action_does(action, EFFECT(PAUSES) | EFFECT(HANGS_WRITES) | EFFECT(HOLDS_MESSAGES)))
         return length_ns;
-    if (action->on_step && delays->long_steps)
+    if (action->on_step && delays->has_slow_processing)
         return length_ns + delays->margins.slack_ns / 2;
-    if (loss_is_heavy(item) || item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
-        return quiet->tcp ? 2 * length_ns + RESEND_NS : length_ns;
+    if (loss_is_heavy(fault) || item_does(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
+        return crash_free->tcp ? 2 * length_ns + RESEND_NS : length_ns;
     /* The silence from these faults is unknown, so assume the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))
         return delays->margins.longest_ns;
-    return 0; /* any delay from this fault is sampled as a separate source */
+    /* Other faults do not block messages outright. If such a fault adds long delays,
+     * add_sources_of_fault registers their distribution for importance sampling. */
+    return 0;
 }
 
-static void describe_slow_link(const struct scenario *quiet, const struct distribution *latency,
-                               struct text *text)
+static void describe_slow_link(const struct scenario *crash_free,
+                               const struct distribution *latency, struct text *text)
 {
-    uint32_t stride = quiet->node_count + 1;
+    uint32_t stride = crash_free->node_count + 1;
     text_add(text, "slow messages");
-    for (uint32_t from = 1; latency != &quiet->classes[0].latency && from < stride; from++)
+    for (uint32_t from = 1; latency != &crash_free->classes[0].latency && from < stride; from++)
         for (uint32_t to = 1; to < stride; to++)
             if (from != to &&
-                latency == &quiet->classes[quiet->link_classes[from * stride + to]].latency) {
-                text_add(text, " from %s to %s", quiet->nodes[from].name, quiet->nodes[to].name);
+                latency ==
+                    &crash_free->classes[crash_free->link_classes[from * stride + to]].latency) {
+                text_add(text, " from %s to %s", crash_free->nodes[from].name,
+                         crash_free->nodes[to].name);
                 return;
             }
 }
 
-void delay_source_text(const struct scenario *quiet, const struct delay_source *source,
-                       struct text *text)
+/* Appends a description of what causes the source's delays, such as "slow syncs". */
+void describe_delay_source(const struct scenario *crash_free, const struct delay_source *source,
+                           struct text *text)
 {
-    if (source->item)
-        text_add(text, "the scenario's %s\"%s\" fault", source->item->chaos ? "recurring " : "",
-                 source->item->action->name);
-    else if (source->distribution == &quiet->fsync)
+    if (source->fault)
+        text_add(text, "the scenario's %s\"%s\" fault", source->fault->chaos ? "recurring " : "",
+                 source->fault->action->name);
+    else if (source->distribution == &crash_free->fsync)
         text_add(text, "slow syncs");
-    else if (source->distribution == &quiet->step_time)
+    else if (source->distribution == &crash_free->step_time)
         text_add(text, "slow processing");
     else
-        describe_slow_link(quiet, source->distribution, text);
+        describe_slow_link(crash_free, source->distribution, text);
 }

@@ -12,6 +12,7 @@ bool is_deposed(enum cause cause, enum outcome outcome)
            (cause != CAUSE_TRANSFER || outcome != OUTCOME_ELECTED);
 }
 
+/* Returns true if a Kafka partition lost its leader while that broker was still running. */
 bool is_deposed_in_partition(uint32_t cause)
 {
     return cause == PARTITION_LOST_PAUSE || cause == PARTITION_LOST_SESSION ||

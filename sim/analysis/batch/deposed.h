@@ -8,10 +8,11 @@
 /* Returns true if the outage began while the leader was still running. A successful leadership
  * transfer does not count. */
 bool is_deposed(enum cause cause, enum outcome outcome);
-/* Returns true if a partition lost its leader while that broker was still running. */
+/* Returns true if a Kafka partition lost its leader while that broker was still running. */
 bool is_deposed_in_partition(uint32_t cause);
 
-/* Counts over pairs of runs with the same seed, before and after a change. Start from {0}. */
+/* The result of comparing pairs of runs. Each pair has the same seed, with one run before a change
+ * and one after it. Initialise with {0}. */
 struct deposals {
     uint64_t more, fewer; /* pairs in which the change deposed more leaders, or fewer */
 };

@@ -6,57 +6,62 @@
 
 /* ---- from the action's hooks ---- */
 
-/* Returns true if the fault has any of the given effects. Total packet loss and partitions count
- * only as CUTS_LINKS. */
-bool item_does(const struct item *item, uint64_t effects)
+/* Returns true if the fault has any of the given effects. Total packet loss and network partitions
+ * count only as CUTS_LINKS. */
+bool item_does(const struct item *fault, uint64_t effects)
 {
-    const struct action *action = item->action;
+    const struct action *action = fault->action;
     const struct link_effect link =
-        action->link_effect ? action->link_effect(item->params) : (struct link_effect){0};
+        action->link_effect ? action->link_effect(fault->params) : (struct link_effect){0};
     if (action_does(action, EFFECT(PARTITIONS)) || (link.loss == UINT64_MAX && !link.choosy))
         return (effects & EFFECT(CUTS_LINKS)) != 0;
     return action_does(action, effects);
 }
 
-static uint64_t step_time_with_fault(const struct item *item, uint64_t draw, uint64_t step_ns)
+/* Returns how long a node takes to process an input under the fault, if it normally takes
+ * `step_ns`. */
+static uint64_t processing_time_with_fault(const struct item *fault, uint64_t draw,
+                                           uint64_t step_ns)
 {
-    const struct deed deed = {.action = item->action, .params = item->params};
-    return item->action->on_step ? item->action->on_step(&deed, 1, draw, step_ns) : step_ns;
+    const struct deed occurrence = {.action = fault->action, .params = fault->params};
+    return fault->action->on_step ? fault->action->on_step(&occurrence, 1, draw, step_ns) : step_ns;
 }
 
-static uint64_t message_delay_with_fault(const struct item *item, uint64_t draw,
+static uint64_t message_delay_with_fault(const struct item *fault, uint64_t draw,
                                          enum raft_message_kind kind)
 {
-    const struct deed deed = {.action = item->action, .params = item->params};
+    const struct deed occurrence = {.action = fault->action, .params = fault->params};
     struct fate fate = {.copies = 1, .number = draw};
-    item->action->on_send(&deed, &(struct raft_message){.kind = (uint8_t)kind, .from = 1, .to = 2},
-                          &fate);
+    fault->action->on_send(
+        &occurrence, &(struct raft_message){.kind = (uint8_t)kind, .from = 1, .to = 2}, &fate);
     return fate.delay_ns;
 }
 
-/* Returns the p99 of the delay that the fault adds to a message or a step. */
-uint64_t item_added_ns(const struct scenario *scenario, const struct item *item)
+/* Returns the p99 of the delay that the fault adds to a message, or to a node's processing of one
+ * input. */
+uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item *fault)
 {
     enum { DRAWS = 400 };
-    bool delays = item_does(item, EFFECT(DELAYS) | EFFECT(REORDERS));
+    bool delays = item_does(fault, EFFECT(DELAYS) | EFFECT(REORDERS));
     uint64_t step_ns = distribution_median(&scenario->step_time), most_ns = 0;
     for (enum raft_message_kind kind = 0; kind < (delays ? RAFT_MSG_KINDS : 1); kind++) {
         double added[DRAWS];
         for (uint64_t i = 0; i < DRAWS; i++)
-            added[i] = (double)(delays ? message_delay_with_fault(item, i, kind)
-                                       : max_u64(step_time_with_fault(item, i, step_ns), step_ns) -
-                                             step_ns);
+            added[i] =
+                (double)(delays ? message_delay_with_fault(fault, i, kind)
+                                : max_u64(processing_time_with_fault(fault, i, step_ns), step_ns) -
+                                      step_ns);
         statistics_sort(added, DRAWS);
         most_ns = max_u64(most_ns, (uint64_t)added[DRAWS * 99 / 100]);
     }
     return most_ns;
 }
 
-/* Returns the factor by which the fault multiplies the time of a step, rounded up. */
-uint64_t item_step_factor(const struct item *item)
+/* Returns the factor by which the fault multiplies a node's processing time, rounded up. */
+uint64_t fault_processing_time_factor(const struct item *fault)
 {
-    uint64_t growth_ns =
-        step_time_with_fault(item, 0, 2 * NS_PER_MS) - step_time_with_fault(item, 0, NS_PER_MS);
+    uint64_t growth_ns = processing_time_with_fault(fault, 0, 2 * NS_PER_MS) -
+                         processing_time_with_fault(fault, 0, NS_PER_MS);
     return (growth_ns + NS_PER_MS - 1) / NS_PER_MS;
 }
 
@@ -71,26 +76,26 @@ static struct run *run_once(const struct scenario *scenario)
     return run;
 }
 
-static bool is_healed_by_end_of_run(const struct scenario *scenario, const struct item *item)
+static bool is_healed_by_end_of_run(const struct scenario *scenario, const struct item *fault)
 {
     struct run *run = run_once(scenario);
-    const struct deed *deed = fault_find(
-        run->cluster, (struct fault_query){.item = 1 + (uint32_t)(item - scenario->items)});
-    bool healed = !deed || !deed->running;
+    const struct deed *occurrence = fault_find(
+        run->cluster, (struct fault_query){.item = 1 + (uint32_t)(fault - scenario->items)});
+    bool healed = !occurrence || !occurrence->running;
     run_free(run);
     return healed;
 }
 
 /* Returns true for a timeline fault that neither expires nor is healed during a run. */
-bool item_never_ends(const struct scenario *scenario, const struct item *item)
+bool fault_never_ends(const struct scenario *scenario, const struct item *fault)
 {
     bool outlasts_run =
-        scenario->duration_ns && distribution_min(&item->length) >= scenario->duration_ns;
-    if (item->chaos || (item->for_given && !outlasts_run))
+        scenario->duration_ns && distribution_min(&fault->length) >= scenario->duration_ns;
+    if (fault->chaos || (fault->for_given && !outlasts_run))
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (item_does(&scenario->items[i], EFFECT(HEALS)))
-            return !is_healed_by_end_of_run(scenario, item);
+            return !is_healed_by_end_of_run(scenario, fault);
     return true;
 }
 

@@ -7,15 +7,16 @@
 
 /* Returns true if the fault has any of the given effects. A partition or 100 % packet loss
  * counts only as CUTS_LINKS. */
-bool item_does(const struct item *item, uint64_t effects);
-/* Returns the p99 of the time that the fault adds to a step or a message. */
-uint64_t item_added_ns(const struct scenario *scenario, const struct item *item);
-/* Returns the factor by which the fault multiplies the time of a step, rounded up. */
-uint64_t item_step_factor(const struct item *item);
+bool item_does(const struct item *fault, uint64_t effects);
+/* Returns the p99 of the delay that the fault adds to a message, or to a node's processing of one
+ * input. */
+uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item *fault);
+/* Returns the factor by which the fault multiplies a node's processing time, rounded up. */
+uint64_t fault_processing_time_factor(const struct item *fault);
 /* Returns true for a timeline fault that is still active when the run ends: it neither expires
  * nor is healed. */
-bool item_never_ends(const struct scenario *scenario, const struct item *item);
-/* Does a run end with cut links that do not split the nodes into separate groups? */
+bool fault_never_ends(const struct scenario *scenario, const struct item *fault);
+/* Returns true if a run ends with cut links that do not split the nodes into separate groups. */
 bool ends_partly_connected(const struct scenario *scenario);
 
 #endif

@@ -14,8 +14,8 @@ enum { ARRIVALS = 4, TIMEOUTS = 32 };
  * formula predicts; at higher loss they show fewer. */
 enum { TCP_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
-/* The highest packet loss that the formula handles. The formula measures gaps from heartbeats
- * that arrive, so it fails if few arrive. */
+/* The highest packet loss from faults for which an election rate is calculated. The formula looks
+ * at the wait after each heartbeat that arrives, so it is wrong if few heartbeats arrive. */
 #define LOSS_MAX 0.75
 #define NEGLIGIBLE 1e-40
 /* What Linux adds to the round trip before it retransmits: tcp_rto_min_us, a delayed
@@ -89,9 +89,10 @@ double timeouts_per_day(const struct heartbeat_path *path, const struct raft_opt
     double heartbeat_ns = (double)timers->heartbeat * unit_ns;
     double from_ns = (double)timer_least_ns(timers, timers->election_min);
     double step_ns = ((double)timers->election_max * unit_ns - from_ns) / TIMEOUTS;
-    /* Average over the range of election timeouts. The shortest timeouts cause most elections,
-     * because they may expire after one lost heartbeat fewer than the others. So the first of
-     * the range's TIMEOUTS slices is subdivided, and each part is evaluated at its lower end. */
+    /* Average over the randomised election timeout, whose range is cut into TIMEOUTS slices. The
+     * first slice causes most elections, because the shortest timeouts can expire after fewer lost
+     * heartbeats. So the first loop cuts that slice into finer parts, and evaluates each at its
+     * lower end. The second loop evaluates the other slices at their middle. */
     for (int i = 0; i < TIMEOUTS; i++)
         sum +=
             long_gap_probability(path, heartbeat_ns, from_ns + i * step_ns / TIMEOUTS) / TIMEOUTS;
@@ -127,10 +128,11 @@ static double binomial_tail(uint32_t least, uint32_t count, double share)
     return fmin(1, sum);
 }
 
-/* The cached results for one link class. */
+/* How packet loss affects a follower and its leader. It is cached per link class, a group of links
+ * with the same network settings. */
 struct link_rates {
     const struct link_class *back; /* class of the return link; NULL until calculated */
-    double timeouts;
+    double timeouts;               /* the follower's election timeouts per day */
     double willing; /* share of time in which the follower would vote for a candidate */
     double missed;  /* probability that the leader gets no reply within a timeout */
 };
@@ -138,8 +140,8 @@ struct link_rates {
 struct calculation {
     const struct scenario *scenario;
     const struct raft_options *timers;
-    double packet_loss_from_faults; /* packet loss that faults add */
-    struct link_rates *link_rates;  /* [class_count] */
+    double sustained_fault_loss;   /* packet loss that faults add */
+    struct link_rates *link_rates; /* [class_count] */
 };
 
 static const struct link_class *link_of(const struct scenario *scenario, uint32_t from, uint32_t to)
@@ -152,9 +154,9 @@ static uint64_t p99_latency_ns(const struct link_class *link)
     return distribution_sample(&link->latency, UINT64_MAX / 100 * 99);
 }
 
-/* Sets how soon TCP resends a lost heartbeat. The retransmission timeout is a p99 round trip
- * plus a margin. The acknowledgement of the next heartbeat can reveal the loss sooner. That is
- * impossible if heartbeats are calls, because each call waits for the previous call's reply. */
+/* Sets how soon TCP resends a lost heartbeat. The retransmission timeout is a p99 round trip plus a
+ * margin. Usually the acknowledgement of the next heartbeat can reveal the loss sooner. With
+ * blocking RPCs (CHANNEL_CALLS) it cannot, because a connection carries one request at a time. */
 static void set_retransmission_times(const struct calculation *calc, const struct link_class *link,
                                      const struct link_class *back, struct heartbeat_path *path)
 {
@@ -178,8 +180,8 @@ static double no_reply_probability(const struct heartbeat_path *path,
     return pow(path->unanswered, floor((double)timers->election_base / (double)timers->heartbeat));
 }
 
-/* Returns how often packet loss between the leader and follower `id` causes timeouts. The result is
- * cached per link class. */
+/* Returns the effects of packet loss between the leader and follower `id`, such as the follower's
+ * election timeouts per day. Links with the same network settings share a cached result. */
 static const struct link_rates *link_rates_for(const struct calculation *calc, uint32_t leader,
                                                uint32_t id)
 {
@@ -189,8 +191,8 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     struct link_rates *one = &calc->link_rates[link - calc->scenario->classes];
     if (one->back == back)
         return one;
-    double arrives = (1 - probability_number(link->loss)) * (1 - calc->packet_loss_from_faults);
-    double returns = (1 - probability_number(back->loss)) * (1 - calc->packet_loss_from_faults);
+    double arrives = (1 - probability_number(link->loss)) * (1 - calc->sustained_fault_loss);
+    double returns = (1 - probability_number(back->loss)) * (1 - calc->sustained_fault_loss);
     struct heartbeat_path path = {&link->latency, link->fifo, 1 - arrives, 1 - arrives * returns,
                                   .longest_ns = INFINITY};
     if (link->fifo || calc->scenario->tcp)
@@ -235,9 +237,9 @@ static double loss_elections_per_day(const struct calculation *calc, uint32_t le
      * followers that have also lost the leader grant them; the leader refuses. */
     if (refuses_pre_votes(timers) && count > 2)
         timeouts *= binomial_tail(count / 2, count - 2, willing);
-    /* Count how often the leader checks its quorum: normally once per election timeout. Over TCP
-     * with a separate quorum timeout, count once per heartbeat, because any stall that outlasts
-     * that timeout is noticed. */
+    /* `period` is the time between two occasions on which the leader can lose its quorum. Normally
+     * the leader checks its quorum once per election timeout. A separate quorum timeout runs all
+     * the time instead, so a TCP stall that begins at any heartbeat can depose the leader. */
     uint64_t period =
         calc->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
     double checks_a_day = (double)DAY_NS / ((double)period * (double)timer_unit_ns(timers));
@@ -246,28 +248,31 @@ static double loss_elections_per_day(const struct calculation *calc, uint32_t le
     return timeouts;
 }
 
-static double fault_loss_probability(const struct item *item)
+static double fault_loss_probability(const struct item *fault)
 {
-    return probability_number(item->action->link_effect(item->params).loss);
+    return probability_number(fault->action->link_effect(fault->params).loss);
 }
 
-bool loss_is_heavy(const struct item *item)
+bool loss_is_heavy(const struct item *fault)
 {
-    return item_does(item, EFFECT(LOSES_PACKETS)) && fault_loss_probability(item) >= HEAVY_LOSS;
+    return item_does(fault, EFFECT(LOSES_PACKETS)) && fault_loss_probability(fault) >= HEAVY_LOSS;
 }
 
-static double packet_loss_from_faults(const struct scenario *scenario,
-                                      const struct raft_options *timers)
+/* Returns the probability that faults drop a packet. Permanent and recurring loss is treated as
+ * always present on all links. One-off loss that ends is left out. So is recurring heavy loss that
+ * is shorter than the election timeout, because importance sampling covers it. */
+static double sustained_fault_loss(const struct scenario *scenario,
+                                   const struct raft_options *timers)
 {
     double arrives = 1;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        bool is_short = (double)distribution_high(&item->length) <
+        const struct item *fault = &scenario->items[i];
+        bool is_short = (double)distribution_high(&fault->length) <
                         (double)timer_least_ns(timers, timers->election_min);
-        if (item_does(item, EFFECT(LOSES_PACKETS)) &&
-            (item->chaos ? !(loss_is_heavy(item) && is_short)
-                         : item_is_permanent_slowdown(scenario, item)))
-            arrives *= pow(1 - fault_loss_probability(item), item_max_overlaps(item));
+        if (item_does(fault, EFFECT(LOSES_PACKETS)) &&
+            (fault->chaos ? !(loss_is_heavy(fault) && is_short)
+                          : is_permanent_degradation(scenario, fault)))
+            arrives *= pow(1 - fault_loss_probability(fault), fault_max_overlaps(fault));
     }
     return 1 - arrives;
 }
@@ -275,9 +280,9 @@ static double packet_loss_from_faults(const struct scenario *scenario,
 /* Returns an upper bound on the elections per day that packet loss causes with these timers. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers)
 {
-    struct calculation calc = {
-        scenario, timers, .packet_loss_from_faults = packet_loss_from_faults(scenario, timers)};
-    if (calc.packet_loss_from_faults > LOSS_MAX)
+    struct calculation calc = {scenario, timers,
+                               .sustained_fault_loss = sustained_fault_loss(scenario, timers)};
+    if (calc.sustained_fault_loss > LOSS_MAX)
         return INFINITY;
     double most = 0;
     calc.link_rates = allocate(scenario->class_count, sizeof *calc.link_rates);
@@ -287,8 +292,8 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
     return scenario->tcp ? TCP_MARGIN * most : most;
 }
 
-/* Returns an upper bound on the elections per day that packet loss causes, using the timers of the
- * most vulnerable voter. */
+/* Returns an upper bound on the elections per day that packet loss causes. Tries each voter's
+ * timeouts with the longest heartbeat interval of any voter, and returns the highest bound. */
 double worst_loss_bound_per_day(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;

@@ -1,6 +1,6 @@
-/* Calculates an upper bound on the needless elections that consecutive lost packets cause, because
- * sampling (tilt.h) cannot find them. On an unordered link, a message that arrives too late counts
- * as lost. */
+/* Calculates an upper bound on how often a series of lost packets deposes a healthy leader. A
+ * formula is used because importance sampling (tilt.h) makes only long delays more frequent, not
+ * lost packets. On an unordered link, a message that arrives too late counts as lost. */
 #ifndef SIM_ANALYSIS_BATCH_LOSS_H
 #define SIM_ANALYSIS_BATCH_LOSS_H
 
@@ -12,7 +12,7 @@ struct heartbeat_path {
     bool ordered;
     double lost;       /* probability that a packet is lost */
     double unanswered; /* probability that a packet or its reply is lost */
-    double longest_ns; /* longer latencies are left to sampling */
+    double longest_ns; /* latencies above this are ignored; importance sampling covers them */
     double resend_ns;  /* TCP's first retransmission timeout; 0 without TCP */
     double repair_ns;  /* time until a lost heartbeat is first resent; at most resend_ns */
 };
@@ -25,13 +25,12 @@ double timeouts_per_day(const struct heartbeat_path *path, const struct raft_opt
  * leader misses replies. If voters refuse pre-votes while they have a leader, half of them must
  * miss heartbeats at the same time. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers);
-/* Returns an upper bound on the elections per day that packet loss causes, using the timers of
- * the most vulnerable voter. */
+/* Like loss_bound_per_day, but allows for voters with different timers. Tries each voter's timeouts
+ * with the longest heartbeat interval of any voter, and returns the highest bound. */
 double worst_loss_bound_per_day(const struct scenario *scenario);
-/* Returns true if the fault drops at least a quarter of the packets. Such heavy loss is modelled as
- * a total silence, like a pause. Lighter loss, and heavy loss that can outlast the election
- * timeout, is modelled as permanent loss on all links. */
-bool loss_is_heavy(const struct item *item);
+/* Returns true if the fault drops at least a quarter of the packets. Importance sampling assumes
+ * that such a fault blocks all messages, like a pause. */
+bool loss_is_heavy(const struct item *fault);
 
 /* Returns true if a voter that has a leader refuses pre-votes, so that one bad link cannot depose
  * the leader. */

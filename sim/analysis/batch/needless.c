@@ -11,108 +11,118 @@
 #include "sim/base/interrupt.h"
 #include "sim/base/quantity.h"
 
-enum { PLAIN_RUNS = 8, PLAIN_EVENTS = 25000 };
-/* A rate needs at least this many (effective) elections; with fewer, one run could dominate it. */
-enum { MIN_HITS = 10 };
-/* With this many counted elections, the count is more informative than a bound. */
-enum { MIN_COUNTED_HITS = 4 };
+/* The number and length of the ordinary runs, which use no importance sampling. */
+enum { ORDINARY_RUNS = 8, ORDINARY_EVENTS = 25000 };
+/* A rate from importance sampling needs an effective sample size of at least this many elections.
+ * With fewer, one heavily weighted run could dominate the rate. */
+enum { MIN_ELECTIONS = 10 };
+/* If runs without importance sampling had at least this many elections, their rate is reported
+ * instead of just an upper bound on it. */
+enum { MIN_COUNTED_ELECTIONS = 4 };
 /* The number of importance-sampled runs in the first round, and the minimum number needed to
  * conclude that a rate is low. */
-enum { FIRST_RUNS = 48, MIN_TILTED_RUNS = 250 };
+enum { FIRST_RUNS = 48, MIN_BIASED_RUNS = 250 };
 /* Estimates with consecutive seeds use run seeds that are this far apart. */
 #define SEED_STRIDE (UINT64_C(1) << 32)
 
 static uint32_t required_election_count(const struct needless_request *request)
 {
-    return (uint32_t)max_u64(request->hits, MIN_HITS);
+    return (uint32_t)max_u64(request->hits, MIN_ELECTIONS);
 }
 
-/* ---- ordinary runs ---- */
+/* ---- ordinary runs, without importance sampling ---- */
 
-struct plain_run {
+struct ordinary_run {
     uint64_t elections, ns, events;
 };
 
-struct plain {
-    struct tilt *tilt;
+struct ordinary_runs {
+    struct biased_simulator *sim;
     uint64_t seed, lost;
-    struct plain_run runs[PLAIN_RUNS];
+    struct ordinary_run runs[ORDINARY_RUNS];
 };
 
-static void execute_unbiased_run(void *context, struct run **worlds, uint64_t job,
+/* In a worker process, executes one run without importance sampling and counts its elections. */
+static void execute_ordinary_run(void *context, struct run **run_slots, uint64_t job,
                                  struct bytes *result)
 {
-    const struct plain *plain = context;
-    struct plain_run one = {0};
-    one.elections = tilt_count_unbiased_elections(plain->tilt, worlds[0], plain->seed + job,
-                                                  PLAIN_EVENTS, &one.ns);
-    one.events = run_cost(worlds[0]);
+    const struct ordinary_runs *ordinary = context;
+    struct ordinary_run one = {0};
+    one.elections = count_elections_in_ordinary_run(ordinary->sim, run_slots[0],
+                                                    ordinary->seed + job, ORDINARY_EVENTS, &one.ns);
+    one.events = run_cost(run_slots[0]);
     bytes_add(result, &one, sizeof one);
 }
 
-static bool receive_unbiased_run(void *context, uint64_t job, const struct bytes *result)
+/* Stores the counts that a worker process sent for one run without importance sampling. */
+static bool receive_ordinary_run(void *context, uint64_t job, const struct bytes *result)
 {
-    struct plain *plain = context;
-    memcpy(&plain->runs[job], result->data, sizeof plain->runs[job]);
+    struct ordinary_runs *ordinary = context;
+    memcpy(&ordinary->runs[job], result->data, sizeof ordinary->runs[job]);
     return true;
 }
 
 static void count_crashed_run(void *context, uint64_t job, const char *why)
 {
-    struct plain *plain = context;
+    struct ordinary_runs *ordinary = context;
     (void)job, (void)why;
-    plain->lost++;
+    ordinary->lost++;
 }
 
-/* Executes the ordinary runs from `first` up to `end`, and adds their counts to `needless`. */
-static void add_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
+/* Executes the runs numbered from `first` to `end` - 1, without importance sampling. Adds their
+ * elections, simulated time and events to the estimate `needless`. */
+static void add_ordinary_runs(const struct needless_request *request, struct biased_simulator *sim,
                               uint64_t first, uint64_t end, struct needless *needless)
 {
-    struct plain plain = {.tilt = tilt, .seed = request->seed * SEED_STRIDE + first};
-    batch_run(&(struct job_batch){"runs without a crash", end - first, request->jobs, &plain,
-                                  execute_unbiased_run, receive_unbiased_run,
+    struct ordinary_runs ordinary = {.sim = sim, .seed = request->seed * SEED_STRIDE + first};
+    batch_run(&(struct job_batch){"runs without a crash", end - first, request->jobs, &ordinary,
+                                  execute_ordinary_run, receive_ordinary_run,
                                   .lost = count_crashed_run});
     for (size_t i = 0; i < end - first; i++) {
-        run_hits_add(&needless->seen, plain.runs[i].elections, 1);
-        needless->days += (double)plain.runs[i].ns / (double)DAY_NS;
-        needless->events += plain.runs[i].events;
+        run_hits_add(&needless->seen, ordinary.runs[i].elections, 1);
+        needless->days += (double)ordinary.runs[i].ns / (double)DAY_NS;
+        needless->events += ordinary.runs[i].events;
     }
-    needless->lost += plain.lost;
+    needless->lost += ordinary.lost;
 }
 
-/* Counts elections in up to PLAIN_RUNS ordinary runs, whose delays are not oversampled. If
- * packet loss alone may exceed request->limit, only the first run is certain, and the others are
- * done as far as the event budget allows. In that case more runs only narrow the confidence
- * interval, and runs with a long timeout are expensive. */
-static void count_in_unbiased_runs(const struct needless_request *request, struct tilt *tilt,
-                                   struct needless *needless)
+/* Counts needless elections in ORDINARY_RUNS runs without importance sampling. If packet loss alone
+ * may exceed the allowed rate, does only as many runs as the budget of simulated events allows, but
+ * at least one. Further runs would then only narrow the confidence interval, and runs with a long
+ * timeout are expensive. */
+static void count_elections_without_sampling(const struct needless_request *request,
+                                             struct biased_simulator *sim,
+                                             struct needless *needless)
 {
-    uint64_t done = needless->loss_bound > request->limit ? 1 : PLAIN_RUNS, runs = PLAIN_RUNS;
-    uint64_t events = max_u64(request->events, (uint64_t)2 * PLAIN_RUNS * PLAIN_EVENTS);
-    add_unbiased_runs(request, tilt, 0, done, needless);
+    uint64_t done = needless->loss_bound > request->limit ? 1 : ORDINARY_RUNS, runs = ORDINARY_RUNS;
+    uint64_t events = max_u64(request->events, (uint64_t)2 * ORDINARY_RUNS * ORDINARY_EVENTS);
+    add_ordinary_runs(request, sim, 0, done, needless);
     if (needless->days > 0)
         runs = min_u64(runs, events / max_u64(needless->events, 1));
     if (runs > done)
-        add_unbiased_runs(request, tilt, done, runs, needless);
+        add_ordinary_runs(request, sim, done, runs, needless);
 }
 
-/* Adds ordinary runs to count the elections caused by consecutive lost packets, which importance
- * sampling cannot find. Does nothing if request->events is too small to expect even one such
+/* Adds runs without importance sampling, to count the elections that consecutive lost packets
+ * cause. Importance sampling cannot find those. Does nothing if packet loss cannot exceed the
+ * allowed rate, or if the budget of simulated events is too small to expect even one such
  * election. */
-static void count_loss_elections(const struct needless_request *request, struct tilt *tilt,
-                                 struct needless *needless)
+static void count_loss_elections(const struct needless_request *request,
+                                 struct biased_simulator *sim, struct needless *needless)
 {
     double days = needless->days * (double)request->events / (double)(needless->events + 1);
     if (needless->loss_bound <= request->limit || needless->loss_bound * days < 1)
         return;
     for (uint64_t first = SEED_STRIDE / 2;
-         needless->seen.hits < MIN_HITS && needless->events < request->events && !needless->lost &&
-         !interrupt_signal();
-         first += PLAIN_RUNS)
-        add_unbiased_runs(request, tilt, first, first + PLAIN_RUNS, needless);
+         needless->seen.hits < MIN_ELECTIONS && needless->events < request->events &&
+         !needless->lost && !interrupt_signal();
+         first += ORDINARY_RUNS)
+        add_ordinary_runs(request, sim, first, first + ORDINARY_RUNS, needless);
 }
 
-static struct confidence counted_rate_interval(const struct needless *needless)
+/* Returns the confidence interval of the elections per day, as counted in the runs without
+ * importance sampling. */
+static struct confidence counted_rate_confidence(const struct needless *needless)
 {
     struct confidence count = hit_total_interval(&needless->seen);
     return needless->days > 0
@@ -122,8 +132,8 @@ static struct confidence counted_rate_interval(const struct needless *needless)
 
 /* ---- importance-sampled runs ---- */
 
-/* Returns true if sampling can stop. `left` is the remaining budget, as a multiple of the events
- * spent so far. */
+/* Returns true if importance sampling can stop. `limit` is the allowed rate of elections. `left` is
+ * the remaining budget of simulated events, as a multiple of the events simulated so far. */
 static bool can_stop_sampling(const struct needless_request *request,
                               const struct sampled_rate *found, double limit, double left)
 {
@@ -148,10 +158,10 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
      * effect of delays. */
     double limit =
         request->limit - (needless->loss_bound < request->limit ? needless->loss_bound : 0);
-    const struct tilt_sums *all = &sampler->all;
+    const struct biased_run_sums *all = &sampler->all;
     struct sampled_rate found = sampler_rate(sampler);
     for (uint64_t runs = FIRST_RUNS; !found.obstacle && !interrupt_signal(); runs *= 2) {
-        bool enough = sampler->last[0].runs + sampler->last[1].runs >= MIN_TILTED_RUNS;
+        bool enough = sampler->last[0].runs + sampler->last[1].runs >= MIN_BIASED_RUNS;
         uint64_t events = max_u64(request->events, enough ? 0 : NEEDLESS_EVENTS);
         double left = (double)events / all->events - 1;
         if ((enough || found.bounds.low > limit) && can_stop_sampling(request, &found, limit, left))
@@ -173,39 +183,43 @@ static void replay_example_election(const struct needless_replay *wanted,
                                     const struct sampler *sampler)
 {
     struct text text = {0};
-    const struct tilted_result *incident =
-        tilt_replay(sampler->tilt, wanted->run, sampler->example.chances, sampler->example.seed,
-                    &wanted->options);
-    for (uint32_t i = 0; i < incident->delay_count; i++) {
-        const struct long_delay *delay = &incident->delays[i];
+    const struct biased_result *burst =
+        biased_simulator_replay(sampler->sim, wanted->run, sampler->example.chances,
+                                sampler->example.seed, &wanted->options);
+    for (uint32_t i = 0; i < burst->delay_count; i++) {
+        const struct long_delay *delay = &burst->delays[i];
         text_add(&text, "%s%s at %s (", i ? ", " : "", short_span(delay->length_ns).text,
                  short_at(delay->at_ns).text);
-        delay_source_text(wanted->run->scenario,
-                          &tilt_delays(sampler->tilt)->sources[delay->source], &text);
+        describe_delay_source(wanted->run->scenario,
+                              &biased_simulator_delays(sampler->sim)->sources[delay->source],
+                              &text);
         text_add(&text, ")");
     }
     wanted->show(wanted->options.context, text_of(&text));
     text_close(&text);
 }
 
-static struct sampled_rate estimate_by_sampling(const struct needless_request *request,
-                                                struct tilt *tilt, const struct scenario *quiet,
+/* Estimates the rate of needless elections by importance sampling. Also stores the cost of the runs
+ * and the main cause of the elections in `needless`. */
+static struct sampled_rate sample_election_rate(const struct needless_request *request,
+                                                struct biased_simulator *sim,
+                                                const struct scenario *crash_free,
                                                 struct needless *needless)
 {
-    const struct delays *delays = tilt_delays(tilt);
+    const struct delays *delays = biased_simulator_delays(sim);
     if (delays->obstacle)
         return (struct sampled_rate){.bounds.high = INFINITY, .obstacle = delays->obstacle};
     if (!delays->source_count)
         return (struct sampled_rate){0};
     struct sampler sampler;
-    sampler_open(&sampler, tilt, request->seed * SEED_STRIDE + PLAIN_RUNS, request->jobs);
+    sampler_open(&sampler, sim, request->seed * SEED_STRIDE + ORDINARY_RUNS, request->jobs);
     struct sampled_rate found = sample_until_settled(request, &sampler, needless);
     needless->tilted_runs = (uint64_t)sampler.all.runs;
     needless->events += (uint64_t)sampler.all.events;
     needless->lost += sampler.lost;
     if (sampler_main_election_cause(&sampler)) {
         struct text cause = {0};
-        delay_source_text(quiet, sampler_main_election_cause(&sampler), &cause);
+        describe_delay_source(crash_free, sampler_main_election_cause(&sampler), &cause);
         snprintf(needless->cause, sizeof needless->cause, "%s", text_of(&cause));
         text_close(&cause);
     }
@@ -227,28 +241,30 @@ static const char *why_rate_is_unknown(const struct sampled_rate *found)
                            : "no run had an election, but delays often come close to the timeout";
 }
 
-static void combine_estimates(struct needless *needless, const struct sampled_rate *found,
-                              double limit)
+/* Sets the final rate and bounds in `needless`. Chooses between the result of importance sampling
+ * (`found`), the count from ordinary runs and, if both had too few elections, bounds alone. */
+static void choose_best_rate_estimate(struct needless *needless, const struct sampled_rate *found,
+                                      double limit)
 {
-    const struct confidence plain = counted_rate_interval(needless);
+    const struct confidence ordinary = counted_rate_confidence(needless);
     uint64_t counted = needless->seen.hits;
     double high = found->bounds.high + needless->loss_bound;
-    /* If the ordinary runs had significantly more elections than estimated, trust their count: they
-     * include every cause of elections. */
-    bool refuted = plain.low > high;
-    bool has_rate = found->hits >= MIN_HITS && !found->vague && !refuted &&
+    /* If the runs without importance sampling had significantly more elections than sampling and
+     * the packet-loss formula predict, trust those runs: they include every cause of elections. */
+    bool refuted = ordinary.low > high;
+    bool has_rate = found->hits >= MIN_ELECTIONS && !found->vague && !refuted &&
                     needless->loss_bound <= found->rate / 10;
     if (has_rate && (double)counted <= found->hits) {
         needless->method = NEEDLESS_SAMPLED;
         needless->rate = found->rate;
         needless->bounds = (struct confidence){found->bounds.low, high};
-    } else if (counted >= MIN_COUNTED_HITS) {
+    } else if (counted >= MIN_COUNTED_ELECTIONS) {
         needless->method = NEEDLESS_COUNTED;
         needless->rate = (double)counted / needless->days;
-        needless->bounds = plain;
+        needless->bounds = ordinary;
     } else {
-        needless->bounds.high = refuted ? plain.high : fmin(high, plain.high);
-        needless->bounds.low = fmin(fmax(found->bounds.low, plain.low), needless->bounds.high);
+        needless->bounds.high = refuted ? ordinary.high : fmin(high, ordinary.high);
+        needless->bounds.low = fmin(fmax(found->bounds.low, ordinary.low), needless->bounds.high);
         needless->method = !refuted && needless->loss_bound > found->bounds.high
                                ? NEEDLESS_LOSS_BOUND
                            : needless->bounds.high <= limit ? NEEDLESS_BOUND
@@ -261,67 +277,68 @@ static void combine_estimates(struct needless *needless, const struct sampled_ra
                                      : why_rate_is_unknown(found);
 }
 
-/* Returns true if a long delay or packet loss could cause needless elections in this
- * scenario. */
-static bool can_have_rare_elections(struct scenario *quiet, double limit)
+/* Returns true if a long delay could replace a healthy leader, or if packet loss could do so more
+ * than `limit` times per day. */
+static bool can_have_needless_elections(struct scenario *crash_free, double limit)
 {
-    struct tilt *tilt = tilt_new(quiet, false);
-    const struct delays *delays = tilt_delays(tilt);
-    bool found = delays->source_count || delays->obstacle || delays->unseen;
-    tilt_free(tilt);
-    return found || worst_loss_bound_per_day(quiet) > limit;
+    struct biased_simulator *sim = biased_simulator_new(crash_free, false);
+    const struct delays *delays = biased_simulator_delays(sim);
+    bool found = delays->source_count || delays->obstacle || delays->missed_cause;
+    biased_simulator_free(sim);
+    return found || worst_loss_bound_per_day(crash_free) > limit;
 }
 
 /* Returns true if a change may alter the rate of needless elections. This is much cheaper than
  * estimating both rates. */
-bool needless_may_differ(const struct scenario *before, const struct scenario *after)
+bool needless_elections_may_differ(const struct scenario *before, const struct scenario *after)
 {
     const struct quiet_plan plan = {.duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true};
-    struct scenario quiet_before, quiet_after;
+    struct scenario crash_free_before, crash_free_after;
     if (strcmp(before->text, after->text) == 0)
         return false;
-    bool read = crash_free_scenario_read(before, &plan, &quiet_before);
-    read = crash_free_scenario_read(after, &plan, &quiet_after) && read;
-    bool differs = read && strcmp(quiet_before.text, quiet_after.text) != 0 &&
-                   can_have_rare_elections(&quiet_after, needless_limit(after));
-    scenario_close(&quiet_before);
-    scenario_close(&quiet_after);
+    bool read = crash_free_scenario_read(before, &plan, &crash_free_before);
+    read = crash_free_scenario_read(after, &plan, &crash_free_after) && read;
+    bool differs = read && strcmp(crash_free_before.text, crash_free_after.text) != 0 &&
+                   can_have_needless_elections(&crash_free_after, needless_limit(after));
+    scenario_close(&crash_free_before);
+    scenario_close(&crash_free_after);
     return differs;
 }
 
-/* Estimates how many times per day the scenario replaces a healthy leader. */
+/* Estimates the rate of needless elections: how many times per day a healthy leader is replaced. */
 struct needless needless_estimate(const struct needless_request *request)
 {
     const struct quiet_plan plan = {
         .duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true, .topics = request->of_elector};
     struct needless needless = {.bounds.high = INFINITY,
                                 .obstacle = "the scenario cannot run without its faults"};
-    struct scenario quiet;
-    if (!crash_free_scenario_read(request->scenario, &plan, &quiet)) {
-        scenario_close(&quiet);
+    struct scenario crash_free;
+    if (!crash_free_scenario_read(request->scenario, &plan, &crash_free)) {
+        scenario_close(&crash_free);
         return needless;
     }
-    needless.loss_bound = worst_loss_bound_per_day(&quiet);
+    needless.loss_bound = worst_loss_bound_per_day(&crash_free);
     needless.obstacle = NULL;
     const struct item *left_out = fault_omitted_from_estimate(request->scenario);
     needless.left_out = left_out ? left_out->action->name : NULL;
-    struct tilt *tilt = tilt_new(&quiet, request->of_elector);
-    count_in_unbiased_runs(request, tilt, &needless);
-    if (request->counts_longer)
-        count_loss_elections(request, tilt, &needless);
+    struct biased_simulator *sim = biased_simulator_new(&crash_free, request->of_elector);
+    count_elections_without_sampling(request, sim, &needless);
+    if (request->counts_loss_elections)
+        count_loss_elections(request, sim, &needless);
     struct sampled_rate found = {.bounds.high = INFINITY};
     if (needless.days == 0)
         found.obstacle = "no leader is ever elected";
     else if (needless.seen.hits < required_election_count(request) || request->replay)
-        found = estimate_by_sampling(request, tilt, &quiet, &needless);
-    if (!found.obstacle && (tilt_delays(tilt)->unseen || isinf(needless.loss_bound)))
+        found = sample_election_rate(request, sim, &crash_free, &needless);
+    if (!found.obstacle &&
+        (biased_simulator_delays(sim)->missed_cause || isinf(needless.loss_bound)))
         found = (struct sampled_rate){
             .bounds = {found.bounds.low, INFINITY},
-            .obstacle = tilt_delays(tilt)->unseen
-                            ? tilt_delays(tilt)->unseen
+            .obstacle = biased_simulator_delays(sim)->missed_cause
+                            ? biased_simulator_delays(sim)->missed_cause
                             : "a fault drops most packets for longer than the timeout"};
-    combine_estimates(&needless, &found, request->limit);
-    scenario_close(&quiet);
-    tilt_free(tilt);
+    choose_best_rate_estimate(&needless, &found, request->limit);
+    scenario_close(&crash_free);
+    biased_simulator_free(sim);
     return needless;
 }

@@ -1,6 +1,8 @@
-/* Estimates how often a scenario replaces a healthy leader, for `tune` and for the veto on shorter
- * timeouts. Ordinary runs count frequent elections, importance sampling (tilt.h) measures rare
- * ones, and loss.h bounds those that neither finds. Rates are per day. */
+/* Estimates the rate of needless elections: those that replace a healthy leader. `tune` uses it,
+ * and so does the check that rejects risky shorter timeouts (shorter.h). Frequent elections are
+ * counted in ordinary runs. Rare ones are measured by importance sampling (tilt.h), which makes
+ * long delays more frequent and weights the runs to compensate. loss.h gives an upper bound for the
+ * elections that neither method finds. Rates are per day. */
 #ifndef SIM_ANALYSIS_BATCH_NEEDLESS_H
 #define SIM_ANALYSIS_BATCH_NEEDLESS_H
 
@@ -11,15 +13,15 @@
 /* The default limit: one needless election per month. `tune --spurious` changes it. */
 #define NEEDLESS_PER_DAY (1.0 / DAYS_A_MONTH)
 
-/* The number of events that one estimate usually simulates. An estimate with a smaller budget may
- * still use this many to complete its minimum number of runs. */
+/* The usual budget of one estimate, in simulated events such as message deliveries. An estimate
+ * with a smaller budget may overspend, up to this number, to finish its minimum number of runs. */
 enum { NEEDLESS_EVENTS = 10000000 };
 
 /* The methods by which a rate can be obtained, as X(id, name). */
 #define NEEDLESS_METHODS(X)                                                                        \
-    X(UNKNOWN, "unknown")       /* only bounds.high is valid, and above the limit */               \
-    X(BOUND, "bound")           /* too few elections for a rate; bounds.high meets the limit */    \
-    X(LOSS_BOUND, "loss_bound") /* bounds.high comes mostly from packet loss */                    \
+    X(UNKNOWN, "unknown")       /* no rate; the upper bound exceeds the allowed rate */            \
+    X(BOUND, "bound")           /* no rate; the upper bound is within the allowed rate */          \
+    X(LOSS_BOUND, "loss_bound") /* no rate; the upper bound is mostly from packet loss */          \
     X(COUNTED, "counted")                                                                          \
     X(SAMPLED, "sampled")
 
@@ -27,13 +29,17 @@ enum { NEEDLESS_EVENTS = 10000000 };
 enum needless_method { NEEDLESS_METHODS(X) };
 #undef X
 
+/* An estimate of how many times per day a healthy leader is replaced. */
 struct needless {
     enum needless_method method;
     double rate;              /* valid only if needless_is_measured */
     struct confidence bounds; /* 95 % confidence interval */
-    struct run_hits seen;     /* elections counted in ordinary runs */
-    double days;              /* simulated time of those ordinary runs */
-    double loss_bound;        /* included in bounds.high, unless the rate is counted */
+    struct run_hits seen;     /* elections counted in runs without importance sampling */
+    double days;              /* simulated time of those runs */
+    /* A calculated upper bound on the elections per day that packet loss causes. bounds.high
+     * includes it, unless the rate was counted. */
+    double loss_bound;
+    /* The number of importance-sampled runs, and the simulated events of all runs. */
     uint64_t tilted_runs, events;
     uint64_t lost;        /* runs on which raftsim crashed */
     const char *obstacle; /* why the rate is unknown */
@@ -45,37 +51,44 @@ struct needless {
 struct needless_replay {
     struct run *run;
     struct run_options options;
-    /* Called after the replay, if an election was found. `delays` lists the run's long delays. */
+    /* Called after the replay. Nothing is replayed if no importance-sampled run had an election.
+     * `delays` describes the long delays that led to the election, each with its length, time and
+     * cause, such as "slow syncs". */
     void (*show)(void *context, const char *delays);
 };
 
 struct needless_request {
     const struct scenario *scenario;
     bool of_elector; /* needless elections of partition leaders count too */
-    double limit;    /* sampling continues until the rate is known to be above or below this */
-    uint32_t hits;   /* required precision, as an equivalent count of elections (at least 10) */
-    uint64_t events; /* budget: sampling stops after about this many events */
+    double limit; /* allowed rate; sampling goes on until the rate is known to be above or below */
+    /* The required precision: the estimate should be as precise as a count of this many elections.
+     * Values below 10 count as 10. */
+    uint32_t hits;
+    uint64_t events; /* budget: sampling stops after about this many simulated events */
     uint64_t seed;
     /* The number of workers, or 0 for one per processor. It never affects the result. */
     uint32_t jobs;
     const struct needless_replay *replay; /* NULL for no replay */
-    bool counts_longer; /* add ordinary runs to count the elections that packet loss causes */
+    /* Do more runs without importance sampling, to count the elections that packet loss causes. */
+    bool counts_loss_elections;
 };
 
+/* Estimates how many times per day the scenario replaces a healthy leader. */
 struct needless needless_estimate(const struct needless_request *request);
-/* Returns true if a change may alter the rate of needless elections. The two scenarios must differ
- * in more than their crashes, and `after` must have a delay or packet loss that can outlast its
- * timeouts. This test is much cheaper than an estimate. */
-bool needless_may_differ(const struct scenario *before, const struct scenario *after);
+/* Returns true if a change may alter how often a healthy leader is replaced. That is the case if
+ * the scenarios still differ without their crashes, and `after` has a delay or packet loss that can
+ * outlast its timeouts. This test is much cheaper than an estimate. */
+bool needless_elections_may_differ(const struct scenario *before, const struct scenario *after);
 
+/* Returns true if the estimate of needless elections has a rate, and not just bounds. */
 static inline bool needless_is_measured(const struct needless *needless)
 {
     return needless->method >= NEEDLESS_COUNTED;
 }
 
-/* Whether the rate of needless elections is within a limit. FEW_ENOUGH: its upper bound is within
- * the limit. CANNOT_TELL: the rate is unknown and its lower bound is within the limit. TOO_MANY:
- * all other cases. */
+/* Whether the rate of needless elections is within the allowed rate. FEW_ENOUGH: the upper bound is
+ * within it. CANNOT_TELL: the rate is unknown, and the lower bound is within it. TOO_MANY: all
+ * other cases. */
 enum needless_verdict { NEEDLESS_FEW_ENOUGH, NEEDLESS_TOO_MANY, NEEDLESS_CANNOT_TELL };
 
 static inline enum needless_verdict needless_verdict(const struct needless *needless, double limit)
@@ -89,12 +102,12 @@ static inline enum needless_verdict needless_verdict(const struct needless *need
 
 /* ---- needless_objective.c ---- */
 
-/* Returns the allowed elections per day: the scenario's objective, or else the default. */
+/* Returns the allowed needless elections per day: the scenario's objective, or the default. */
 double needless_limit(const struct scenario *scenario);
-/* Marks the estimated rate as unknown if it cannot prove the scenario's objective on needless
- * elections, for example because the delays were not measured. Returns true if it did so;
- * found->obstacle then has the reason. */
-bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario);
+/* Marks the estimated rate as unknown if the scenario has an objective for needless elections, but
+ * the estimate is too unreliable to judge that objective. This happens, for example, if the delays
+ * were not measured. Returns true if the rate was marked; found->obstacle then has the reason. */
+bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenario *scenario);
 /* Evaluates the objective needless_per_month, if there is one. The result does not depend on the
  * user's seed. */
 void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,

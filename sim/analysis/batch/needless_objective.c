@@ -1,4 +1,5 @@
-/* Evaluates a scenario's objective on the rate of needless elections. */
+/* Evaluates a scenario's objective on the rate of needless elections, which replace a healthy
+ * leader. */
 #include <math.h>
 #include <stdio.h>
 
@@ -6,7 +7,7 @@
 #include "sim/analysis/batch/quiet.h"
 #include "sim/analysis/batch/shorter.h"
 
-/* Returns the reason why no estimate can show that this scenario's rate is low, or NULL. */
+/* Returns why an estimate of this scenario's needless elections may be too low, or NULL. */
 static const char *why_unprovable(const struct scenario *scenario)
 {
     if (fault_omitted_from_estimate(scenario))
@@ -14,16 +15,18 @@ static const char *why_unprovable(const struct scenario *scenario)
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }
 
-/* Returns the allowed needless elections per day: the scenario's objective, or the default. */
+/* Returns how many needless elections are allowed per day: the scenario's objective, or the
+ * default. */
 double needless_limit(const struct scenario *scenario)
 {
     double limit = objectives_election_rate_limit(scenario);
     return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
 }
 
-/* Marks the estimated rate as unknown if it cannot prove the scenario's objective on needless
- * elections. Returns true if it did so. */
-bool needless_drop_unproven_bound(struct needless *found, const struct scenario *scenario)
+/* Marks the estimated rate as unknown if the scenario has an objective for how often a healthy
+ * leader is replaced, but the estimate is too unreliable to judge that objective. Returns true if
+ * the rate was marked. */
+bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenario *scenario)
 {
     const char *reason =
         objectives_election_rate_limit(scenario) > 0 ? why_unprovable(scenario) : NULL;
@@ -35,8 +38,8 @@ bool needless_drop_unproven_bound(struct needless *found, const struct scenario 
     return true;
 }
 
-/* Estimates the rate of needless elections and judges the scenario's objective on it, if there is
- * one. */
+/* Judges the objective needless_per_month, which limits how often a healthy leader is replaced, by
+ * estimating that rate. Does nothing if the scenario has no such objective. */
 void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
                                  uint32_t jobs)
 {
@@ -45,14 +48,14 @@ void needless_evaluate_objective(struct objective_answers *answers, const struct
     struct needless found = needless_estimate(
         &(struct needless_request){scenario, scenario->elector != NULL, needless_limit(scenario),
                                    .events = NEEDLESS_EVENTS, .seed = 1, .jobs = jobs});
-    const char *reason = needless_drop_unproven_bound(&found, scenario) ? found.obstacle : NULL;
-    struct text figure = {0};
-    needless_rate_text(&found, &figure);
+    const char *reason = mark_rate_unknown_if_unprovable(&found, scenario) ? found.obstacle : NULL;
+    struct text rate_text = {0};
+    needless_rate_text(&found, &rate_text);
     objectives_judge_election_rate(
         answers, (struct value){needless_is_measured(&found), found.rate * DAYS_A_MONTH},
         (struct confidence){found.bounds.low * DAYS_A_MONTH, found.bounds.high * DAYS_A_MONTH},
-        text_of(&figure));
-    text_close(&figure);
+        text_of(&rate_text));
+    text_close(&rate_text);
     for (uint32_t i = 0; reason && i < answers->count; i++) {
         struct objective_answer *answer = &answers->items[i];
         if (objective_is_needless(answer->objective) && answer->state == OBJECTIVE_UNDECIDED)

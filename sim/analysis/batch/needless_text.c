@@ -4,6 +4,7 @@
 #include "sim/analysis/batch/needless.h"
 #include "sim/base/quantity.h"
 
+/* Returns the name of a method of estimating needless elections, such as "sampled". */
 const char *needless_method_name(enum needless_method method)
 {
 #define X(id, name) name,
@@ -52,7 +53,7 @@ void needless_rate_text(const struct needless *needless, struct text *text)
                  per_month(needless->bounds.low).text, upper_bound_text(needless).text);
 }
 
-/* Appends a phrase such as "causes at most 0.3 needless elections per month." */
+/* Appends the estimate as a phrase, such as "causes at most 0.3 needless elections per month." */
 void needless_text(const struct needless *needless, bool with_cause, struct text *text)
 {
     if (should_report_lower_bound(needless)) {

@@ -9,18 +9,18 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 
-static void remove_member(cJSON *object, const char *name)
+static void remove_json_key(cJSON *object, const char *name)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
 }
 
-static void set_member(cJSON *object, const char *name, cJSON *value)
+static void set_json_key(cJSON *object, const char *name, cJSON *value)
 {
-    remove_member(object, name);
+    remove_json_key(object, name);
     cJSON_AddItemToObject(object, name, value);
 }
 
-/* Removes the "from" and "until" times of a recurring item or client. In a link fault, "from"
+/* Removes the "from" and "until" times of a recurring fault or a client. In a link fault, "from"
  * names a node instead of a time. Such a "from" is kept, even if the node's name looks like a
  * duration, such as "1d". */
 static void remove_start_and_end_times(const struct scenario *scenario, cJSON *object)
@@ -31,7 +31,7 @@ static void remove_start_and_end_times(const struct scenario *scenario, cJSON *o
         const cJSON *value = json_member(object, names[i]);
         if (cJSON_IsString(value) && duration_parse(value->valuestring, &ns) &&
             !scenario_node(scenario, value->valuestring))
-            remove_member(object, names[i]);
+            remove_json_key(object, names[i]);
     }
     for (cJSON *child = object->child; child; child = child->next)
         if (cJSON_IsObject(child))
@@ -41,17 +41,17 @@ static void remove_start_and_end_times(const struct scenario *scenario, cJSON *o
 /* ---- faults ---- */
 
 /* Returns true for a timeline fault that slows a node or degrades a link, and never ends. */
-bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item)
+bool is_permanent_degradation(const struct scenario *scenario, const struct item *fault)
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
                      EFFECT(LOSES_PACKETS) | EFFECT(REORDERS) | EFFECT(FLAPS_LINKS);
-    return item_does(item, slows) && item_never_ends(scenario, item);
+    return item_does(fault, slows) && fault_never_ends(scenario, fault);
 }
 
-static bool is_recurring_slowdown(const struct item *item)
+static bool is_recurring_slowdown(const struct item *fault)
 {
-    return item->chaos && item->action->traits & ACTION_BACKGROUND &&
-           !item_does(item, EFFECT(CUTS_LINKS));
+    return fault->chaos && fault->action->traits & ACTION_BACKGROUND &&
+           !item_does(fault, EFFECT(CUTS_LINKS));
 }
 
 /* A link cut that nearly always lasts longer than this is a real outage. An election during such a
@@ -60,28 +60,28 @@ static bool is_recurring_slowdown(const struct item *item)
 
 /* Returns true for a fault that is part of normal operation: a permanent or recurring slowdown, or
  * a brief recurring link cut. */
-bool is_everyday_fault(const struct scenario *scenario, const struct item *item)
+bool is_everyday_fault(const struct scenario *scenario, const struct item *fault)
 {
-    if (!item->chaos)
-        return item_is_permanent_slowdown(scenario, item);
-    if (item_does(item, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
-        return distribution_share_above(&item->length, SHORT_CUT_NS) < UINT64_MAX / 100 * 99;
-    return is_recurring_slowdown(item) || item_does(item, EFFECT(FLAPS_LINKS));
+    if (!fault->chaos)
+        return is_permanent_degradation(scenario, fault);
+    if (item_does(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
+        return distribution_share_above(&fault->length, SHORT_CUT_NS) < UINT64_MAX / 100 * 99;
+    return is_recurring_slowdown(fault) || item_does(fault, EFFECT(FLAPS_LINKS));
 }
 
-/* Returns a fault that can keep deposing leaders, but that the estimate of needless elections
- * omits; or NULL. */
+/* The estimate of how often a healthy leader is replaced leaves out some faults that can depose
+ * leaders again and again. Returns the scenario's first such fault, or NULL if it has none. */
 const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
 {
     uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
                        EFFECT(SILENCES_BROKER);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (item->chaos && item_does(item, deposes) && !is_everyday_fault(scenario, item))
-            return item;
-        if (item_does(item, EFFECTS_ON_SOME_LINKS) && item_never_ends(scenario, item) &&
-            (!item_does(item, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
-            return item;
+        const struct item *fault = &scenario->items[i];
+        if (fault->chaos && item_does(fault, deposes) && !is_everyday_fault(scenario, fault))
+            return fault;
+        if (item_does(fault, EFFECTS_ON_SOME_LINKS) && fault_never_ends(scenario, fault) &&
+            (!item_does(fault, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
+            return fault;
     }
     return NULL;
 }
@@ -89,14 +89,14 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
 /* Returns how many instances of a recurring fault can be active at once. The number of active
  * instances follows a Poisson distribution. Overlaps rarer than once in a thousand months are
  * ignored. A minimum gap between instances also caps the number. */
-uint32_t item_max_overlaps(const struct item *item)
+uint32_t fault_max_overlaps(const struct item *fault)
 {
     enum { MOST = 1000 };
-    if (!item->chaos)
+    if (!fault->chaos)
         return 1;
-    double length_ns = (double)distribution_high(&item->length);
-    double gap_ns = (double)distribution_median(&item->every) + 1;
-    double most = 1 + length_ns / ((double)distribution_min(&item->every) + 1);
+    double length_ns = (double)distribution_high(&fault->length);
+    double gap_ns = (double)distribution_median(&fault->every) + 1;
+    double most = 1 + length_ns / ((double)distribution_min(&fault->every) + 1);
     double times = 1000.0 * DAYS_A_MONTH * (double)DAY_NS / gap_ns * length_ns / gap_ns;
     uint32_t count = 1;
     for (; times >= 1 && count + 1 <= most && count < MOST; count++)
@@ -104,9 +104,9 @@ uint32_t item_max_overlaps(const struct item *item)
     return count;
 }
 
-static const char *fault_kind_name(const struct item *item)
+static const char *fault_kind_name(const struct item *fault)
 {
-    return item_does(item, EFFECT(CUTS_LINKS)) ? "cut" : item->action->name;
+    return item_does(fault, EFFECT(CUTS_LINKS)) ? "cut" : fault->action->name;
 }
 
 static bool have_same_kind_and_timing(const struct item *a, const struct item *b)
@@ -118,42 +118,45 @@ static bool have_same_kind_and_timing(const struct item *a, const struct item *b
 
 /* Gives the fault an id that depends on neither its position nor any name. The id seeds the
  * fault's random draws, so reordering or renaming then leaves the estimate unchanged. */
-static void assign_stable_id(const struct scenario *scenario, const struct item *item, cJSON *tree)
+static void assign_stable_id(const struct scenario *scenario, const struct item *fault, cJSON *tree)
 {
     struct text id = {0};
     uint32_t before = 0;
-    for (const struct item *other = scenario->items; other < item; other++)
-        before += have_same_kind_and_timing(item, other);
-    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", fault_kind_name(item),
-             distribution_median(&item->every), distribution_median(&item->length), before);
-    set_member(tree, "id", cJSON_CreateString(text_of(&id)));
+    for (const struct item *other = scenario->items; other < fault; other++)
+        before += have_same_kind_and_timing(fault, other);
+    text_add(&id, "%s %" PRIu64 " %" PRIu64 " %u", fault_kind_name(fault),
+             distribution_median(&fault->every), distribution_median(&fault->length), before);
+    set_json_key(tree, "id", cJSON_CreateString(text_of(&id)));
     text_close(&id);
 }
 
-/* Removes all faults except slowdowns. A permanent slowdown is moved to start when the first leader
- * is elected, because it may target the leader. */
-static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON *root)
+/* Removes all faults except recurring slowdowns from the scenario's JSON. If `keeps_everyday` is
+ * true, also keeps the other faults of normal operation, such as permanent slowdowns and brief
+ * recurring link cuts. A permanent fault is moved to start when the first leader is elected,
+ * because it may target the leader. */
+static void remove_all_but_everyday_faults(const struct scenario *scenario, bool keeps_everyday,
+                                           cJSON *root)
 {
     cJSON *timeline = json_member(root, "timeline"), *chaos = json_member(root, "chaos");
     int first_chaos = cJSON_GetArraySize(timeline);
     for (int i = (int)scenario->item_count; i-- > 0;) {
-        const struct item *item = &scenario->items[i];
-        cJSON *list = item->chaos ? chaos : timeline;
-        int at = item->chaos ? i - first_chaos : i;
+        const struct item *fault = &scenario->items[i];
+        cJSON *list = fault->chaos ? chaos : timeline;
+        int at = fault->chaos ? i - first_chaos : i;
         cJSON *tree = cJSON_GetArrayItem(list, at);
-        if (standing ? !is_everyday_fault(scenario, item) : !is_recurring_slowdown(item)) {
+        if (keeps_everyday ? !is_everyday_fault(scenario, fault) : !is_recurring_slowdown(fault)) {
             cJSON_DeleteItemFromArray(list, at);
             continue;
         }
-        assign_stable_id(scenario, item, tree);
+        assign_stable_id(scenario, fault, tree);
         remove_start_and_end_times(scenario, tree);
-        if (item->chaos)
+        if (fault->chaos)
             continue;
-        remove_member(tree, "at");
-        remove_member(tree, "for");
-        remove_member(tree, "after");
-        set_member(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
-        set_member(tree, "optional", cJSON_CreateTrue());
+        remove_json_key(tree, "at");
+        remove_json_key(tree, "for");
+        remove_json_key(tree, "after");
+        set_json_key(tree, "when", cJSON_Parse("{\"record\": \"serving\"}"));
+        set_json_key(tree, "optional", cJSON_CreateTrue());
     }
 }
 
@@ -165,9 +168,9 @@ static void keep_slowdowns(const struct scenario *scenario, bool standing, cJSON
 static bool disk_is_slow(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (action_does(item->action, EFFECTS_DELAYING_WRITES) &&
-            (item->chaos || item_is_permanent_slowdown(scenario, item)))
+        const struct item *fault = &scenario->items[i];
+        if (action_does(fault->action, EFFECTS_DELAYING_WRITES) &&
+            (fault->chaos || is_permanent_degradation(scenario, fault)))
             return true;
     }
     const struct distribution *fsync = &scenario->fsync;
@@ -197,8 +200,8 @@ static void adapt_clients_for_long_run(const struct scenario *scenario, bool top
                          cJSON_Parse("{\"propose\": {\"every\": \"100ms\"}}"));
 }
 
-/* Returns true if partition traffic can delay Raft. That needs a voter that is also a broker,
- * and either limited bandwidth or steps that take time. */
+/* Returns true if the traffic of Kafka partitions can delay Raft. That needs a voter that is also a
+ * broker, and either limited bandwidth or a processing time above zero. */
 static bool partition_load_can_slow_voters(const struct scenario *scenario)
 {
     bool shared = false;
@@ -207,19 +210,20 @@ static bool partition_load_can_slow_voters(const struct scenario *scenario)
     return shared && (scenario->any_bandwidth || distribution_high(&scenario->step_time));
 }
 
-/* Saves simulation time by not starting KRaft's observers, which only fetch. They are kept if
- * their fetches cost the leader anything, or if a fault may hit an observer instead of a voter. */
-static void skip_irrelevant_observers(struct scenario *quiet)
+/* Saves simulation time by not starting KRaft's observers, the non-voters that only fetch the log.
+ * They are kept if their fetches cost the leader anything, or if a fault may hit an observer
+ * instead of a voter. */
+static void disable_irrelevant_observers(struct scenario *crash_free)
 {
-    if (!scenario_is_kraft(quiet) || quiet->elector || quiet->any_bandwidth ||
-        quiet->client_count || distribution_high(&quiet->step_time))
+    if (!scenario_is_kraft(crash_free) || crash_free->elector || crash_free->any_bandwidth ||
+        crash_free->client_count || distribution_high(&crash_free->step_time))
         return;
-    for (uint32_t i = 0; i < quiet->item_count; i++)
-        if (is_everyday_fault(quiet, &quiet->items[i]))
+    for (uint32_t i = 0; i < crash_free->item_count; i++)
+        if (is_everyday_fault(crash_free, &crash_free->items[i]))
             return;
-    for (uint32_t id = 1; id <= quiet->node_count; id++)
-        if (!raft_set_has(&quiet->members.voters, id))
-            quiet->nodes[id].start = NODE_NEVER;
+    for (uint32_t id = 1; id <= crash_free->node_count; id++)
+        if (!raft_set_has(&crash_free->members.voters, id))
+            crash_free->nodes[id].start = NODE_NEVER;
 }
 
 /* ---- the scenario ---- */
@@ -234,7 +238,7 @@ uint64_t last_node_start_ns(const struct scenario *scenario)
 
 static bool build_crash_free_scenario(const struct scenario *scenario,
                                       const struct quiet_plan *plan, bool topics,
-                                      struct scenario *quiet)
+                                      struct scenario *crash_free)
 {
     static const char *const parts[] = {"until", "windows",  "expect",
                                         "sweep", STRICT_KEY, OBJECTIVES_KEY};
@@ -243,33 +247,35 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
     bool ok = json_open(&json, scenario->file, scenario->text, strlen(scenario->text), &error);
     must(ok);
     for (size_t i = 0; i < countof(parts); i++)
-        remove_member(json.root, parts[i]);
+        remove_json_key(json.root, parts[i]);
     if (!topics) {
-        remove_member(json.root, "topics");
-        remove_member(json.root, "elector");
+        remove_json_key(json.root, "topics");
+        remove_json_key(json.root, "elector");
     }
-    keep_slowdowns(scenario, plan->standing, json.root);
+    remove_all_but_everyday_faults(scenario, plan->standing, json.root);
     adapt_clients_for_long_run(scenario, topics, json.root);
-    set_member(
+    set_json_key(
         json.root, "duration",
         cJSON_CreateString(duration_write(last_node_start_ns(scenario) + plan->duration_ns).text));
     char *text = json_text(json.root);
-    ok = variant_read(quiet, scenario->file, text, &plan->changes, &error);
+    ok = variant_read(crash_free, scenario->file, text, &plan->changes, &error);
     free(text);
     json_close(&json);
     return ok;
 }
 
+/* Builds a copy of `scenario` without crashes, outages and operator actions, by editing its JSON
+ * and reading the result. Returns false if the copy is invalid. */
 bool crash_free_scenario_read(const struct scenario *scenario, const struct quiet_plan *plan,
-                              struct scenario *quiet)
+                              struct scenario *crash_free)
 {
     bool topics = scenario->elector && (plan->topics || partition_load_can_slow_voters(scenario));
-    bool ok = build_crash_free_scenario(scenario, plan, topics, quiet);
+    bool ok = build_crash_free_scenario(scenario, plan, topics, crash_free);
     if (!ok && scenario->elector && !topics) { /* a fault or a node option needs the topics */
-        scenario_close(quiet);
-        ok = build_crash_free_scenario(scenario, plan, true, quiet);
+        scenario_close(crash_free);
+        ok = build_crash_free_scenario(scenario, plan, true, crash_free);
     }
     if (ok)
-        skip_irrelevant_observers(quiet);
+        disable_irrelevant_observers(crash_free);
     return ok;
 }

@@ -13,28 +13,33 @@ enum { DAYS_A_MONTH = 30 };
  * one that writes at least this often. */
 #define QUIET_WRITE_GAP_NS (60 * NS_PER_S)
 
+/* Options for building a crash-free ("quiet") copy of a scenario. */
 struct quiet_plan {
     uint64_t duration_ns; /* counted from the start of the last node */
     bool standing;        /* also keep permanent slowdowns and brief link cuts */
-    bool topics;          /* keep topics even if they cannot slow the voters */
+    /* Always keep the Kafka topics. By default they are dropped, unless their traffic can slow a
+     * voter that is also a broker. */
+    bool topics;
     struct settings changes;
 };
 
-/* Returns true for a timeline slowdown that never ends, such as one node's slow disk. */
-bool item_is_permanent_slowdown(const struct scenario *scenario, const struct item *item);
+/* Returns true for a timeline fault that slows a node or degrades a link, and never ends, such as
+ * one node's slow disk. */
+bool is_permanent_degradation(const struct scenario *scenario, const struct item *fault);
 /* Returns true if the fault is part of normal operation: a permanent or recurring slowdown, or a
  * brief recurring link cut. The estimate of needless elections includes only such faults. */
-bool is_everyday_fault(const struct scenario *scenario, const struct item *item);
-/* Returns a fault that the estimate omits although it can keep deposing leaders, or NULL. */
+bool is_everyday_fault(const struct scenario *scenario, const struct item *fault);
+/* The estimate of needless elections leaves out some faults that can depose leaders again and
+ * again. Returns the scenario's first such fault, or NULL if it has none. */
 const struct item *fault_omitted_from_estimate(const struct scenario *scenario);
 /* Returns how many instances of a recurring fault can be active at once, ignoring overlaps that
  * are rarer than once in a thousand months. */
-uint32_t item_max_overlaps(const struct item *item);
+uint32_t fault_max_overlaps(const struct item *fault);
 /* Returns the time at which the last node starts. */
 uint64_t last_node_start_ns(const struct scenario *scenario);
 /* Builds a copy of `scenario` without crashes, outages and operator actions. Returns false if
- * `plan->changes` are invalid. The caller closes `quiet` either way. */
+ * `plan->changes` are invalid. The caller closes `crash_free` either way. */
 bool crash_free_scenario_read(const struct scenario *scenario, const struct quiet_plan *plan,
-                              struct scenario *quiet);
+                              struct scenario *crash_free);
 
 #endif

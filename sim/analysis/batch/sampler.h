@@ -7,30 +7,34 @@
 #include "sim/analysis/batch/tilt.h"
 #include "sim/base/statistics.h"
 
-/* Totals over many importance-sampled runs; see struct tilted_result. `sum` and `squares` add up
- * the weighted elections and their squares. */
-struct tilt_sums {
+/* Totals over many importance-sampled runs. Each run has a weight that corrects for its bias. */
+struct biased_run_sums {
+    /* The number of runs and of simulated events, of runs that ended early, and of runs whose
+     * cluster was not calm when the long delays were to begin. */
     double runs, events, cut_short, found_busy;
-    double sum, squares;
-    double danger, danger_squares;
-    double extra_time;
-    double least, least_squares;
+    double sum, squares; /* the weighted elections of each run, and their squares */
+    /* The weights of the runs whose delays nearly reached the timeout, and their squares. */
+    double near_miss, near_miss_squares;
+    /* Added to `runs`, this gives the total time that the runs represent; see biased_result. */
+    double extra_windows;
+    double least, least_squares; /* like `sum` and `squares`, without extrapolated elections */
 };
 
 struct sampler {
-    struct tilt *tilt;
+    struct biased_simulator *sim;
     uint64_t seed; /* seed of the next run */
     uint32_t jobs;
     uint32_t rounds;
-    uint64_t lost;            /* jobs on which raftsim crashed */
-    struct tilt_sums last[2]; /* the last two rounds, from which the rate is estimated */
-    struct tilt_sums all;
-    /* The initial and current sampling probabilities, each with TILT_STAGES * range_count
+    uint64_t lost;                  /* jobs on which raftsim crashed */
+    struct biased_run_sums last[2]; /* the last two rounds, from which the rate is estimated */
+    struct biased_run_sums all;
+    /* The initial and current sampling probabilities, each with BURST_STAGES * range_count
      * entries. */
     double *first_chances, *chances;
-    /* Weighted sums of all rounds so far, arranged by struct layout in sampler.c. */
+    /* What the rounds so far have shown: which delays were drawn in the runs that had, or nearly
+     * had, an election. `struct sums_layout` in sampler.c describes the parts of this array. */
     double *learned;
-    /* The election with the largest weight in the last round that had any. */
+    /* The run with the most weighted elections, from the last round that had an election. */
     struct {
         double weight;
         uint64_t seed;
@@ -41,15 +45,18 @@ struct sampler {
 struct sampled_rate {
     double rate;
     struct confidence bounds;
-    double hits;          /* effective sample size of the weighted elections */
-    double unseen;        /* the upper bound that would apply if no run had an election */
-    bool vague;           /* the rate depends too much on extrapolating truncated stalls */
+    double hits;   /* effective sample size of the weighted elections */
+    double unseen; /* the upper bound that would apply if no run had an election */
+    /* Most of the rate is extrapolated. Runs simulate only the start of a very long stall, and
+     * assume that elections continue for the rest of it. */
+    bool vague;
     const char *obstacle; /* why even the bounds are invalid, or NULL */
 };
 
 /* Initialises the sampler. This executes a few unbiased runs to count how often each kind of
  * delay is drawn. */
-void sampler_open(struct sampler *sampler, struct tilt *tilt, uint64_t seed, uint32_t jobs);
+void sampler_open(struct sampler *sampler, struct biased_simulator *sim, uint64_t seed,
+                  uint32_t jobs);
 void sampler_close(struct sampler *sampler);
 /* Updates the sampling probabilities and executes a round of about `runs` runs. */
 void sampler_run_round(struct sampler *sampler, uint64_t runs);

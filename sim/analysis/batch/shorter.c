@@ -46,7 +46,7 @@ bool delays_are_placeholders(const struct scenario *scenario)
            !specifies_network_latency(scenario);
 }
 
-/* Appends a warning that the scenario's delays were not measured. */
+/* Appends a warning that the scenario's delays are placeholders or invented, not measured. */
 void placeholders_text(const struct scenario *scenario, struct text *text)
 {
     bool invented = scenario->invented_delays;
@@ -73,21 +73,21 @@ static uint64_t tolerated_delay_ns(const struct reduced_timeout *reduced)
     return reduced->timeout_ns - min_u64(reduced->heartbeat_ns, reduced->timeout_ns / 2);
 }
 
-/* Replaces `*shortest` with `reduced` if `reduced` describes a timeout that got shorter, and
- * `*shortest` is unset or tolerates more heartbeat delay. On a tie, the larger `old_longest_ns`
- * wins. */
-static void keep_tighter_reduction(struct reduced_timeout *shortest, struct reduced_timeout reduced)
+/* Keeps in `*tightest` the shortened timeout that tolerates the least heartbeat delay. `reduced` is
+ * the next candidate, and is ignored if it did not get shorter. On a tie, the timeout that used to
+ * be longer wins. */
+static void keep_tighter_reduction(struct reduced_timeout *tightest, struct reduced_timeout reduced)
 {
-    uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(shortest);
+    uint64_t ns = tolerated_delay_ns(&reduced), least_ns = tolerated_delay_ns(tightest);
     if (reduced.timeout_ns && reduced.timeout_ns < reduced.old_ns &&
-        (!shortest->timeout_ns || ns < least_ns ||
-         (ns == least_ns && reduced.old_longest_ns > shortest->old_longest_ns)))
-        *shortest = reduced;
+        (!tightest->timeout_ns || ns < least_ns ||
+         (ns == least_ns && reduced.old_longest_ns > tightest->old_longest_ns)))
+        *tightest = reduced;
 }
 
 /* Among the timeouts that the change shortens, returns the one that tolerates the least heartbeat
  * delay. */
-static struct reduced_timeout shortest_reduced_timeout(const struct scenario *before,
+static struct reduced_timeout tightest_reduced_timeout(const struct scenario *before,
                                                        const struct scenario *after)
 {
     struct reduced_timeout reduced = {0};
@@ -122,6 +122,8 @@ static struct reduced_timeout shortest_reduced_timeout(const struct scenario *be
     return reduced;
 }
 
+/* Returns true if the change shortens the timeout after which a silent broker loses its
+ * partitions. */
 static bool shortens_elector_timeout(const struct scenario *before, const struct scenario *after)
 {
     return after->elector && after->elector_options.timeout_ns < before->elector_options.timeout_ns;
@@ -129,7 +131,7 @@ static bool shortens_elector_timeout(const struct scenario *before, const struct
 
 bool shortens_timeouts(const struct scenario *before, const struct scenario *after)
 {
-    return shortest_reduced_timeout(before, after).timeout_ns > 0;
+    return tightest_reduced_timeout(before, after).timeout_ns > 0;
 }
 
 /* ---- the system's recommended minimum ---- */
@@ -147,7 +149,8 @@ bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t time
                 ends[0] = a;
                 ends[1] = b;
             }
-    slowest_ns = round_near(slowest_ns, 3); /* a median is not exact to the nanosecond */
+    /* A round trip is a sum of median latencies, which are not exact to the nanosecond. */
+    slowest_ns = round_near(slowest_ns, 3);
     if (!trips || timeout_ns / trips >= slowest_ns)
         return false;
     if (why)
@@ -171,28 +174,29 @@ static bool fault_outlasts_timeout(const struct scenario *before,
         before, (struct silence_query){reduced->of_elector, reduced->old_heartbeat_ns,
                                        tolerated_delay_ns(reduced),
                                        reduced->old_longest_ns + reduced->old_heartbeat_ns});
-    if (found.item && why)
+    if (found.fault && why)
         text_add(why,
                  "A timeout of %s would be too short, because the scenario's %s\"%s\" fault "
                  "delayed heartbeats by %s.",
-                 short_duration(reduced->timeout_ns).text, found.item->chaos ? "recurring " : "",
-                 found.item->action->name, short_span(found.delay_ns).text);
-    return found.item != NULL;
+                 short_duration(reduced->timeout_ns).text, found.fault->chaos ? "recurring " : "",
+                 found.fault->action->name, short_span(found.delay_ns).text);
+    return found.fault != NULL;
 }
 
 /* ---- needless elections ---- */
 
 /* Estimates the rate of needless elections with a fixed seed, so that all commands get the same
  * answer. */
-static struct needless estimate_needless_rate(const struct scenario *scenario, bool of_elector)
+static struct needless estimate_needless_elections(const struct scenario *scenario, bool of_elector)
 {
     return needless_estimate(&(struct needless_request){
         scenario, of_elector, needless_limit(scenario), .events = NEEDLESS_EVENTS, .seed = 1});
 }
 
-/* Appends the timeout's rate of needless elections to `why`, if given. Always returns true. */
-static bool explain_rejection(uint64_t timeout_ns, const struct needless *needless,
-                              struct text *why)
+/* Appends to `why`, if given, how many needless elections a rejected timeout causes. Always returns
+ * true, so that a caller can explain and reject the timeout in one expression. */
+static bool explain_rejected_timeout(uint64_t timeout_ns, const struct needless *needless,
+                                     struct text *why)
 {
     if (why) {
         text_add(why, "A timeout of %s ", short_duration(timeout_ns).text);
@@ -206,7 +210,8 @@ static const struct raft_options *first_voter_timers(const struct scenario *scen
     return &scenario->nodes[raft_set_next(&scenario->members.voters, 0)].options;
 }
 
-static uint64_t voter_timeout_ns(const struct scenario *scenario)
+/* Returns the first voter's election timeout, before randomisation. */
+static uint64_t first_voter_timeout_ns(const struct scenario *scenario)
 {
     const struct raft_options *timers = first_voter_timers(scenario);
     return timers->election_base * timer_unit_ns(timers);
@@ -221,7 +226,8 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
            min_u64(least_ns, timers->heartbeat * unit_ns + slowest_link_p99_ns(scenario));
 }
 
-/* Returns true if the change shortens a timeout, or the leader pause that followers tolerate. */
+/* Returns true if the change shortens a timeout. Also returns true if followers now time out after
+ * a shorter pause of the leader, as with less frequent heartbeats. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after)
 {
     return shortens_timeouts(before, after) ||
@@ -234,13 +240,13 @@ bool tightens_timers(const struct scenario *before, const struct scenario *after
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why)
 {
-    if (timeout_is_below_recommended(scenario, voter_timeout_ns(scenario), why))
+    if (timeout_is_below_recommended(scenario, first_voter_timeout_ns(scenario), why))
         return true;
-    const struct needless found = estimate_needless_rate(scenario, false);
+    const struct needless found = estimate_needless_elections(scenario, false);
     enum needless_verdict verdict = needless_verdict(&found, needless_limit(scenario));
     if (verdict == NEEDLESS_TOO_MANY ||
         (verdict == NEEDLESS_CANNOT_TELL && relaxed != scenario && timeouts_suffice(relaxed)))
-        return explain_rejection(voter_timeout_ns(scenario), &found, why);
+        return explain_rejected_timeout(first_voter_timeout_ns(scenario), &found, why);
     uint64_t relaxed_ns = tolerated_pause_ns(relaxed, first_voter_timers(relaxed));
     if (tolerated_pause_ns(scenario, first_voter_timers(scenario)) >= USUAL_PAUSE_NS ||
         relaxed_ns < USUAL_PAUSE_NS || relaxed_ns >= 2 * USUAL_PAUSE_NS)
@@ -254,13 +260,15 @@ bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
     return timers_are_too_tight(scenario, scenario, why);
 }
 
-/* Estimates the rate again with more sampling and counting than the first estimate. */
-static struct needless estimate_precisely(const struct scenario *scenario, bool of_elector)
+/* Estimates the rate of needless elections like estimate_needless_elections, but with more runs,
+ * for a narrower confidence interval. */
+static struct needless estimate_elections_precisely(const struct scenario *scenario,
+                                                    bool of_elector)
 {
     enum { PRECISE_HITS = 200 };
-    return needless_estimate(
-        &(struct needless_request){scenario, of_elector, needless_limit(scenario), PRECISE_HITS,
-                                   .events = NEEDLESS_EVENTS, .seed = 1, .counts_longer = true});
+    return needless_estimate(&(struct needless_request){
+        scenario, of_elector, needless_limit(scenario), PRECISE_HITS, .events = NEEDLESS_EVENTS,
+        .seed = 1, .counts_loss_elections = true});
 }
 
 static bool is_significantly_higher(const struct needless *less, const struct needless *more,
@@ -282,33 +290,35 @@ static bool needs_more_precision(const struct needless *less, const struct needl
            more->bounds.high > 1.25 * less->bounds.high;
 }
 
-static bool may_raise_needless_rate(const struct scenario *before, const struct scenario *after)
+static bool may_add_needless_elections(const struct scenario *before, const struct scenario *after)
 {
     return !delays_are_placeholders(after) &&
-           (tightens_timers(before, after) || needless_may_differ(before, after));
+           (tightens_timers(before, after) || needless_elections_may_differ(before, after));
 }
 
-/* Returns whether the change raises or lowers the rate of needless elections significantly. */
+/* Returns whether the change significantly raises or lowers the rate of needless elections. Looks
+ * for a fall only if `seeks_fall` is true. Unless it returns NEEDLESS_STEADY, stores the estimates
+ * for `before` and `after` in `rates`. */
 enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
                                      bool seeks_fall, struct needless rates[2])
 {
-    bool rise = may_raise_needless_rate(before, after),
-         fall = seeks_fall && may_raise_needless_rate(after, before);
+    bool rise = may_add_needless_elections(before, after),
+         fall = seeks_fall && may_add_needless_elections(after, before);
     if (!rise && !fall)
         return NEEDLESS_STEADY;
     bool of_elector = shortens_elector_timeout(before, after) ||
                       (fall && shortens_elector_timeout(after, before));
     const struct scenario *const plans[2] = {before, after};
     const double limits[2] = {needless_limit(before), needless_limit(after)};
-    rates[rise] = estimate_needless_rate(plans[rise], of_elector);
+    rates[rise] = estimate_needless_elections(plans[rise], of_elector);
     if (rise != fall && rates[rise].bounds.high <= limits[rise])
         return NEEDLESS_STEADY;
-    rates[!rise] = estimate_needless_rate(plans[!rise], of_elector);
+    rates[!rise] = estimate_needless_elections(plans[!rise], of_elector);
     if ((rise && needs_more_precision(&rates[0], &rates[1], limits[1])) ||
         (fall && needs_more_precision(&rates[1], &rates[0], limits[0])))
         for (size_t side = 0; side < 2; side++)
             if (rates[side].bounds.high > limits[side])
-                rates[side] = estimate_precisely(plans[side], of_elector);
+                rates[side] = estimate_elections_precisely(plans[side], of_elector);
     if (rise && is_significantly_higher(&rates[0], &rates[1], limits[1]))
         return NEEDLESS_RISE;
     if (rise && rates[0].bounds.high <= limits[1] && rates[1].loss_bound > limits[1] &&
@@ -322,15 +332,16 @@ enum needless_trend needless_compare(const struct scenario *before, const struct
  * elections. */
 bool timeouts_suffice(const struct scenario *scenario)
 {
-    if (timeout_is_below_recommended(scenario, voter_timeout_ns(scenario), NULL))
+    if (timeout_is_below_recommended(scenario, first_voter_timeout_ns(scenario), NULL))
         return false;
-    const struct needless found = estimate_needless_rate(scenario, false);
+    const struct needless found = estimate_needless_elections(scenario, false);
     return (needless_is_measured(&found) ? found.rate : found.bounds.high) <=
            needless_limit(scenario);
 }
 
-static bool variant_with_timers(struct scenario *variant, const struct scenario *scenario,
-                                const struct raft_options *timers)
+/* Builds `variant`, a copy of `scenario` with these Raft timers. Returns false if it is invalid. */
+static bool copy_scenario_with_timers(struct scenario *variant, const struct scenario *scenario,
+                                      const struct raft_options *timers)
 {
     struct option_text options[TIMER_OPTIONS_MAX];
     struct text texts[TIMER_OPTIONS_MAX] = {{0}};
@@ -348,10 +359,12 @@ static bool variant_with_timers(struct scenario *variant, const struct scenario 
     return ok;
 }
 
+/* Builds `variant`, a copy of `scenario` with the Raft timers of the first voter in `source`.
+ * Returns false if the copy is invalid. */
 bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                             const struct scenario *source)
 {
-    return variant_with_timers(variant, scenario, first_voter_timers(source));
+    return copy_scenario_with_timers(variant, scenario, first_voter_timers(source));
 }
 
 /* A timeout is excessive if one that is this many times shorter would suffice. */
@@ -360,7 +373,7 @@ enum { EXCESS_FACTOR = 3 };
 /* Returns true if the change makes the election timeout far longer than necessary. */
 bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after)
 {
-    if (voter_timeout_ns(after) / EXCESS_FACTOR <= voter_timeout_ns(before))
+    if (first_voter_timeout_ns(after) / EXCESS_FACTOR <= first_voter_timeout_ns(before))
         return false;
     struct raft_options timers = *first_voter_timers(after);
     uint64_t *times[] = {&timers.tick_ns,       &timers.heartbeat,     &timers.election_base,
@@ -369,7 +382,8 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
     for (size_t i = timers.tick_ns ? 1 : countof(times); i-- > 0;)
         *times[i] /= EXCESS_FACTOR;
     struct scenario shorter;
-    bool excessive = !variant_with_timers(&shorter, after, &timers) || timeouts_suffice(&shorter);
+    bool excessive =
+        !copy_scenario_with_timers(&shorter, after, &timers) || timeouts_suffice(&shorter);
     scenario_close(&shorter);
     return excessive;
 }
@@ -377,46 +391,47 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
 /* Returns true if the scenario has significantly more needless elections than it allows. */
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
 {
-    const struct needless found = estimate_needless_rate(scenario, false);
+    const struct needless found = estimate_needless_elections(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&
-           explain_rejection(voter_timeout_ns(scenario), &found, why);
+           explain_rejected_timeout(first_voter_timeout_ns(scenario), &found, why);
 }
 
 /* ---- a long run ---- */
 
-/* A pilot run measures how much simulated time PILOT_EVENTS events cover. The two compared runs
- * then cover PILOTS times that time, but stop at LONG_EVENTS events. */
+/* To look for new harms, the scenario is run without crashes, both before and after the change. A
+ * short pilot run of PILOT_EVENTS events comes first. The two long runs simulate PILOTS times as
+ * much time as the pilot did, but at most a day, and stop after LONG_EVENTS events. */
 enum { PILOT_EVENTS = 30000, PILOTS = 10, LONG_EVENTS = 400000, LONG_SEED = 1 };
 
-struct day {
+struct long_run {
     uint64_t simulated_ns;
     uint32_t harms;
     double amounts[HARM_COUNT];
 };
 
-static struct day run_without_crashes(const struct scenario *scenario,
-                                      const struct quiet_plan *plan, uint64_t events)
+static struct long_run run_without_crashes(const struct scenario *scenario,
+                                           const struct quiet_plan *plan, uint64_t events)
 {
-    struct scenario quiet;
-    struct day day = {0};
-    if (crash_free_scenario_read(scenario, plan, &quiet)) {
+    struct scenario crash_free;
+    struct long_run outcome = {0};
+    if (crash_free_scenario_read(scenario, plan, &crash_free)) {
         struct run *run = run_new();
-        run_execute(run, &quiet, LONG_SEED,
+        run_execute(run, &crash_free, LONG_SEED,
                     &(struct run_options){.event_limit = events, .stops_at_duration = true});
-        day.simulated_ns = run->simulated_ns;
-        day.harms = run->account.harms & ~HARMS_OF_SCENARIO;
+        outcome.simulated_ns = run->simulated_ns;
+        outcome.harms = run->account.harms & ~HARMS_OF_SCENARIO;
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
-            day.amounts[id] = run_metric(run, harm_at(id)->metric);
+            outcome.amounts[id] = run_metric(run, harm_at(id)->metric);
         run_free(run);
     }
-    scenario_close(&quiet);
-    return day;
+    scenario_close(&crash_free);
+    return outcome;
 }
 
 /* Returns the most serious harm that only `new_run` has, or HARM_COUNT. A harm of kind HARM_EXCESS
  * (too much of something normal) counts only if its amount has grown, because a shorter timeout
  * also lowers the threshold for reporting it. */
-static enum harm_id added_harm(const struct day *old_run, const struct day *new_run)
+static enum harm_id added_harm(const struct long_run *old_run, const struct long_run *new_run)
 {
     for (uint32_t left = new_run->harms & ~old_run->harms; left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
@@ -434,26 +449,27 @@ static bool long_run_shows_new_harm(const struct scenario *before, const struct 
     uint64_t pilot_ns = run_without_crashes(after, &plan, PILOT_EVENTS).simulated_ns;
     if (pilot_ns < plan.duration_ns / PILOTS)
         plan.duration_ns = round_down(pilot_ns * PILOTS + 1, 2);
-    const struct day new_run = run_without_crashes(after, &plan, LONG_EVENTS);
+    const struct long_run new_run = run_without_crashes(after, &plan, LONG_EVENTS);
     if (!new_run.harms)
         return false;
     plan.duration_ns = min_u64(plan.duration_ns, new_run.simulated_ns + 1);
-    const struct day old_run = run_without_crashes(before, &plan, LONG_EVENTS);
+    const struct long_run old_run = run_without_crashes(before, &plan, LONG_EVENTS);
     enum harm_id harm = added_harm(&old_run, &new_run);
     if (harm != HARM_COUNT && why)
         text_add(why, "With a timeout of %s, a crash-free run of %s showed a new harm: %s.",
-                 short_duration(shortest_reduced_timeout(before, after).timeout_ns).text,
+                 short_duration(tightest_reduced_timeout(before, after).timeout_ns).text,
                  short_span(plan.duration_ns).text, harm_at(harm)->title);
     return harm != HARM_COUNT;
 }
 
-/* ---- the veto ---- */
+/* ---- rejecting a risky shorter timeout ---- */
 
-/* Returns true if the change shortens a timeout and a cheap check shows that this is risky. */
+/* Returns true if the change shortens a timeout and a cheap check rejects the shorter timeout. If
+ * the scenario's delays were not measured, every shorter timeout is rejected. */
 bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why)
 {
-    const struct reduced_timeout reduced = shortest_reduced_timeout(before, after);
+    const struct reduced_timeout reduced = tightest_reduced_timeout(before, after);
     if (!reduced.timeout_ns)
         return false;
     if (!delays_are_placeholders(before))
@@ -464,7 +480,8 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
     return true;
 }
 
-/* Returns true if the change shortens a timeout enough to risk deposing healthy leaders. */
+/* Returns true if the change shortens a timeout, and either a cheap check rejects the shorter
+ * timeout or it may depose healthy leaders too often. */
 bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
                           struct text *why)
 {
@@ -473,13 +490,14 @@ bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *
     if (shorter_fails_quick_checks(before, after, why))
         return true;
     const struct needless found =
-        estimate_needless_rate(after, shortens_elector_timeout(before, after));
+        estimate_needless_elections(after, shortens_elector_timeout(before, after));
     return found.bounds.high > needless_limit(after) &&
-           explain_rejection(shortest_reduced_timeout(before, after).timeout_ns, &found, why);
+           explain_rejected_timeout(tightest_reduced_timeout(before, after).timeout_ns, &found,
+                                    why);
 }
 
-/* Returns true if the change shortens a timeout, and that risks deposing healthy leaders or causes
- * a new harm in a long run. */
+/* The full test of a shorter timeout. Returns true if the function above rules the timeout out, or
+ * if a long run without crashes shows a new harm. */
 bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
                        struct text *why)
 {

@@ -1,6 +1,7 @@
-/* Decides whether a shorter timeout is too risky, for `explain`, `tune`, `compare` and baselines. A
- * shorter timeout always speeds up failover after a crash, but it also deposes healthy leaders,
- * which happens too rarely to show in the few seconds of most scenarios. */
+/* Decides whether a shorter timeout is too risky. `explain`, `tune`, `compare` and baselines all
+ * use this decision. A shorter timeout always speeds up failover after a crash, but it can also
+ * depose healthy leaders. That cost is too rare to show in the few seconds that most scenarios
+ * last. */
 #ifndef SIM_ANALYSIS_BATCH_SHORTER_H
 #define SIM_ANALYSIS_BATCH_SHORTER_H
 
@@ -9,26 +10,26 @@
 #include "sim/scenario/scenario.h"
 
 /* Returns true if the delays were not measured: the scenario sets "invented_delays", still has the
- * jitter and disk times of a starter scenario, or gives no latency. */
+ * default jitter and disk times that `raftsim new` prints, or gives no latency. */
 bool delays_are_placeholders(const struct scenario *scenario);
 /* Appends a warning that the delays were not measured, and how to fix that. */
 void placeholders_text(const struct scenario *scenario, struct text *text);
 
 /* Returns true if any node, or the elector, has a shorter timeout in `after` than in `before`. */
 bool shortens_timeouts(const struct scenario *before, const struct scenario *after);
-/* Returns true if `after` shortens a timeout and that is too risky. The reason is appended to
- * `why`, which may be NULL. The result does not depend on the user's seed. */
+/* Returns true if `after` shortens a timeout and that is too risky. This is the full test: it
+ * includes the two functions below, and a long run that looks for new harms. The reason is appended
+ * to `why`, which may be NULL. The result does not depend on the user's seed. */
 bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
                        struct text *why);
 
-/* Returns true if `after` shortens a timeout too much: it fails shorter_fails_quick_checks, or may
- * cause too many needless elections. Unlike shorter_is_vetoed, it does no long run to look for new
- * harms. */
+/* Returns true if `after` shortens a timeout, and either the cheap checks below reject the timeout
+ * or it may cause too many needless elections. Does no long run to look for new harms. */
 bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
                           struct text *why);
-/* Returns true if `after` shortens a timeout and fails any of three cheap checks. It fails if
- * the scenario's delays were not measured, if the timeout is below the system's recommended
- * minimum, or if a fault delays heartbeats for longer than the timeout tolerates. */
+/* Returns true if `after` shortens a timeout and one of three cheap checks rejects it: the
+ * scenario's delays were not measured, the timeout is below the system's recommended minimum, or a
+ * fault delays heartbeats for longer than the timeout tolerates. */
 bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why);
 
@@ -41,9 +42,11 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
  * those of `before`, as with less frequent heartbeats. Both pauses use the delays of `after`. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after);
 /* Returns true if the scenario's timeouts are too short by the default rules of `tune`, and appends
- * the reason to `why`. `relaxed` is a scenario with longer timers. Losing the leader to a pause of
- * USUAL_PAUSE_NS counts only if `relaxed` survives that pause. An unknown rate of needless
- * elections counts only if the rate of `relaxed` is known to be low. */
+ * the reason to `why`. They are too short if they are below the recommended minimum, or cause too
+ * many needless elections. Two weaker signs count only if longer timers would help, which the
+ * scenario `relaxed` shows. The first is an unknown rate of needless elections, where `relaxed` has
+ * a low rate. The second is a leader that is lost to a pause of USUAL_PAUSE_NS, where `relaxed`
+ * survives that pause, though not one twice as long. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why);
 /* Returns true if the election timeout is below the system's recommended minimum or causes too
@@ -51,25 +54,27 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Returns true if the rate of needless elections is significantly above needless_limit. */
 bool needless_exceeds_limit(const struct scenario *scenario, struct text *why);
-/* How a change affects the rate of needless elections. RISE: a significant rise to above
- * needless_limit. FALL: a significant fall from above it. A rate based on unmeasured delays never
- * counts as too high. needless_compare stores both estimates in `rates` unless the trend is
- * STEADY. */
+/* How a change affects the rate of needless elections, relative to the allowed rate
+ * (needless_limit). A rate based on unmeasured delays never counts as too high. */
 enum needless_trend {
     NEEDLESS_STEADY,
-    NEEDLESS_RISE,
-    NEEDLESS_MAY_RISE, /* only the bound for packet loss crosses the limit */
-    NEEDLESS_FALL
+    NEEDLESS_RISE, /* a significant rise to above the allowed rate */
+    /* The rate was within the allowed rate. Now the calculated upper bound on the elections from
+     * packet loss exceeds it, but no significant rise was measured. */
+    NEEDLESS_MAY_RISE,
+    NEEDLESS_FALL /* a significant fall from above the allowed rate */
 };
+/* Compares the rates of needless elections before and after a change. Looks for a fall only if
+ * `seeks_fall` is true. Unless it returns NEEDLESS_STEADY, stores both estimates in `rates`. */
 enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
                                      bool seeks_fall, struct needless rates[2]);
 /* Builds `variant`, a copy of `scenario` with the Raft timers of `source`. The caller closes
  * `variant` even if this fails. */
 bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                             const struct scenario *source);
-/* Are the election timeouts known to be long enough for the scenario's own delays? */
+/* Returns true if the election timeouts are known to be long enough for the scenario's delays. */
 bool timeouts_suffice(const struct scenario *scenario);
-/* Does the change make the election timeouts far longer than necessary? */
+/* Returns true if the change makes the election timeouts far longer than necessary. */
 bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after);
 /* Returns true if the election timeout is below the minimum number of round trips that the
  * simulated system recommends. */

@@ -7,7 +7,8 @@
 #include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 
-/* The search tries up to SEARCH_SEEDS seeds, but starts no more after SEARCH_EVENTS events. */
+/* The search for a long gap between messages does up to SEARCH_SEEDS runs. It starts no further run
+ * once it has simulated SEARCH_EVENTS events in total. */
 enum { SEARCH_SEEDS = 32, SEARCH_EVENTS = 300000, RUN_EVENTS_MAX = 5000000 };
 
 struct last_message {
@@ -22,7 +23,7 @@ struct search {
     /* Usual gap between messages; up to two heartbeat intervals in some systems. */
     uint64_t usual_ns;
     uint64_t longest_ns;
-    const struct item *item;
+    const struct item *fault;
 };
 
 static const struct item *fault_on_link_since(const struct search *search,
@@ -33,9 +34,10 @@ static const struct item *fault_on_link_since(const struct search *search,
     for (size_t i = 0; i < countof(ends); i++) {
         const struct fault_query query = {timespan_since(since_ns), .node = ends[i],
                                           .from = ends[i], .to = ends[!i]};
-        for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
-            if (search->watched[deed->item])
-                return &cluster->scenario->items[deed->item];
+        for (const struct deed *occurrence = NULL;
+             (occurrence = fault_previous(cluster, &query, occurrence));)
+            if (search->watched[occurrence->item])
+                return &cluster->scenario->items[occurrence->item];
     }
     return NULL;
 }
@@ -66,11 +68,11 @@ static void track_message_gap(void *state, const struct cluster_state *cluster,
     if (before.starts != last->starts || before.term != last->term || gap_ns <= search->usual_ns ||
         gap_ns > search->query.up_to_ns)
         return;
-    const struct item *item = fault_on_link_since(search, cluster, record, before.at_ns);
-    if (item && gap_ns > search->longest_ns) {
+    const struct item *fault = fault_on_link_since(search, cluster, record, before.at_ns);
+    if (fault && gap_ns > search->longest_ns) {
         search->longest_ns = gap_ns;
-        search->item = item;
-    } else if (!item && gap_ns <= 2 * search->query.heartbeat_ns) {
+        search->fault = fault;
+    } else if (!fault && gap_ns <= 2 * search->query.heartbeat_ns) {
         search->usual_ns = gap_ns;
     }
 }
@@ -84,13 +86,16 @@ static void subscribe_to_deliveries(void *context, const struct cluster_state *c
                       (struct subscription){.observe = track_message_gap, .state = search});
 }
 
-static struct fault_silence search_runs_for_silence(const struct scenario *scenario,
-                                                    struct search *search)
+/* Runs one seed after another until a fault causes a gap between messages that matches the query.
+ * Returns that fault and its delay, or {0} if there is none. */
+static struct fault_silence search_runs_for_message_gap(const struct scenario *scenario,
+                                                        struct search *search)
 {
     struct fault_silence found = {0};
     struct run *run = run_new();
     uint64_t events = 0;
-    for (uint64_t seed = 1; !found.item && seed <= SEARCH_SEEDS && events < SEARCH_EVENTS; seed++) {
+    for (uint64_t seed = 1; !found.fault && seed <= SEARCH_SEEDS && events < SEARCH_EVENTS;
+         seed++) {
         run_execute(run, scenario, seed,
                     &(struct run_options){.event_limit = RUN_EVENTS_MAX,
                                           .stops_at_duration = true,
@@ -98,27 +103,29 @@ static struct fault_silence search_runs_for_silence(const struct scenario *scena
                                           .context = search});
         events += run_cost(run);
         if (search->longest_ns > search->usual_ns + search->query.above_ns)
-            found = (struct fault_silence){search->item, search->longest_ns - search->usual_ns};
+            found = (struct fault_silence){search->fault, search->longest_ns - search->usual_ns};
     }
     run_free(run);
     return found;
 }
 
-/* Searches a few runs for a fault that delays heartbeats by a time within the query's range. */
+/* Searches up to SEARCH_SEEDS runs for a fault that delays heartbeats by more than query.above_ns,
+ * with a gap of at most query.up_to_ns. Returns that fault and its delay, or {0} if there is
+ * none. */
 struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query)
 {
     struct search search = {query, allocate(scenario->item_count + 1, sizeof(bool)),
                             .usual_ns = query.heartbeat_ns};
     bool any = false;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        search.watched[i] = action_is_lasting_fault(item->action) &&
-                            !action_does(item->action, EFFECTS_ENDING_PROCESS) &&
-                            !is_everyday_fault(scenario, item);
+        const struct item *fault = &scenario->items[i];
+        search.watched[i] = action_is_lasting_fault(fault->action) &&
+                            !action_does(fault->action, EFFECTS_ENDING_PROCESS) &&
+                            !is_everyday_fault(scenario, fault);
         any |= search.watched[i];
     }
     const struct fault_silence found =
-        any ? search_runs_for_silence(scenario, &search) : (struct fault_silence){0};
+        any ? search_runs_for_message_gap(scenario, &search) : (struct fault_silence){0};
     free(search.watched);
     free(search.last);
     return found;

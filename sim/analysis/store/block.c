@@ -1,7 +1,7 @@
-/* Stores partition outages (episodes) in compact blocks. A large cluster has thousands per run,
- * and consecutive ones have nearly the same times. So a block stores the minimum of each field, and
- * each outage's offset from that minimum as fixed-width decimal digits. The SQL view
- * partition_episode decodes the blocks. */
+/* Stores the outages of Kafka partitions in compact blocks, each of which is one SQLite row. A
+ * large cluster has thousands of outages per run, and consecutive ones have nearly the same times.
+ * So a block stores the minimum of each field, and each outage's offset from that minimum as
+ * fixed-width decimal digits. The SQL view partition_episode decodes the blocks. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@ static uint32_t field_count(const struct columns *columns)
     return FIELDS_FIXED + columns->partition_count;
 }
 
-/* Returns the number of columns in the SQL table partition_block. */
+/* Returns the number of columns in partition_block, the SQL table of partition outages. */
 uint32_t block_columns(const struct columns *columns)
 {
     return COLUMNS_FIXED + 2 * field_count(columns);
@@ -62,8 +62,9 @@ static void add_view_column(struct text *sql, struct block_field field, bool las
              name, last ? "" : ",");
 }
 
-/* Adds the SQL view that decodes the blocks. It uses CROSS JOIN to keep the rows ordered by seed
- * and number, because floating-point sums depend on the order. */
+/* Adds the SQL view that expands the table partition_block to one row per outage. It uses CROSS
+ * JOIN to keep the rows ordered by seed and number, because floating-point sums depend on the
+ * order. */
 static void add_decoding_view(struct text *sql, const struct columns *columns)
 {
     text_add(sql, "CREATE VIEW partition_episode AS SELECT\n"
@@ -77,7 +78,8 @@ static void add_decoding_view(struct text *sql, const struct columns *columns)
     text_add(sql, "FROM partition_block CROSS JOIN block_place ON place < episodes;\n");
 }
 
-/* Adds the SQL that creates the tables for partition outages, and the view that decodes them. */
+/* Appends the SQL schema for partition outages: the table partition_block, which stores a block of
+ * several outages in each row, a helper table, and the view that decodes the blocks. */
 void block_schema(struct text *sql, const struct columns *columns)
 {
     text_add(sql, "CREATE TABLE partition_block (\n"
@@ -107,9 +109,9 @@ static bool attached_db_has_column(struct store *store, const char *table, const
 }
 
 /* Copies the partition outages from the attached results file. A file from an older raftsim version
- * is read through partition_episode, which is a view or, in the oldest files, a table. Each of its
- * outages becomes its own block, and convergence_ms and failover_ms are computed from the phase
- * times if the file lacks them. */
+ * is read through partition_episode, a view or table with one row per outage. Each such row becomes
+ * one row of partition_block. If the file lacks convergence_ms or failover_ms, they are computed
+ * from the outage's other times, such as total_ms. */
 bool copy_partition_blocks(struct store *store, const char *where)
 {
     if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))
@@ -141,8 +143,8 @@ bool copy_partition_blocks(struct store *store, const char *where)
 
 #define UNKNOWN UINT64_MAX
 
-/* A block holds consecutive partition outages with the same cause, outcome and unknown
- * fields. */
+/* Consecutive partition outages that will be stored in one SQLite row. They all have the same cause
+ * and outcome, and lack values for the same metrics. */
 struct block {
     uint32_t count, cause, outcome;
     uint32_t fields;
@@ -164,27 +166,31 @@ static uint64_t ms_to_exact_ns(double ms)
     return (uint64_t)ns;
 }
 
-static void encode_episode(uint64_t *numbers, const struct episode_result *episode, uint32_t fields)
+static void encode_outage(uint64_t *numbers, const struct episode_result *outage, uint32_t fields)
 {
-    numbers[PARTITION] = episode->partition;
-    numbers[AT] = episode->begin_ns;
-    numbers[LOST] = episode->lost;
-    numbers[LEADER] = episode->leader;
+    numbers[PARTITION] = outage->partition;
+    numbers[AT] = outage->begin_ns;
+    numbers[LOST] = outage->lost;
+    numbers[LEADER] = outage->leader;
     for (uint32_t i = FIELDS_FIXED; i < fields; i++)
-        numbers[i] = ms_to_exact_ns(episode->values[i - FIELDS_FIXED]);
+        numbers[i] = ms_to_exact_ns(outage->values[i - FIELDS_FIXED]);
 }
 
-static bool can_join_block(const struct block *block, const struct episode_result *episode,
-                           const uint64_t *numbers)
+/* Returns true if an outage can share an SQLite row with the outages in `block`. `numbers` has the
+ * outage's encoded fields. */
+static bool can_share_sql_row(const struct block *block, const struct episode_result *outage,
+                              const uint64_t *numbers)
 {
     for (uint32_t i = FIELDS_FIXED; i < block->fields; i++)
         if ((numbers[i] == UNKNOWN) != (block->numbers[i] == UNKNOWN))
             return false;
-    return block->count < BLOCK_MAX && block->cause == episode->cause &&
-           block->outcome == episode->outcome;
+    return block->count < BLOCK_MAX && block->cause == outage->cause &&
+           block->outcome == outage->outcome;
 }
 
-/* Binds one field of the block as its minimum and a string of each outage's offset from that. */
+/* Binds one field of all outages in `block` to two SQL parameters. The first is the field's
+ * minimum. The second is a string with each outage's offset from that minimum, in fixed-width
+ * digits. For example, 100, 105 and 112 become 100 and "000512". */
 static void bind_field(sqlite3_stmt *statement, const struct block *block, uint32_t field)
 {
     const uint64_t *numbers = block->numbers + field;
@@ -210,8 +216,8 @@ static void bind_field(sqlite3_stmt *statement, const struct block *block, uint3
     sqlite3_bind_text(statement, at + 1, digits, (int)(width * block->count), SQLITE_STATIC);
 }
 
-/* Inserts the block into the database and empties it. `end` is the number of the first outage
- * after the block. */
+/* Inserts the outages in `block` as one SQLite row, and then empties `block`. `end` is the index,
+ * within the run, of the first outage after them. */
 static void flush_block(struct store *store, struct block *block, uint64_t seed, uint32_t end)
 {
     sqlite3_stmt *statement = store->partition;
@@ -241,21 +247,21 @@ uint32_t store_partition_outages(struct store *store, const struct result *run)
                           .numbers = allocate((size_t)fields * (BLOCK_MAX + 1), sizeof(uint64_t)),
                           .digits = allocate((size_t)fields * BLOCK_MAX, DIGITS_MAX)};
     for (uint32_t number = 0; number < run->partition_count; number++) {
-        struct episode_result episode = unpack_partition(&store->unpacking);
-        if (store->omits_starts && episode.cause == PARTITION_LOST_START &&
-            episode.outcome == PARTITION_ELECTED) {
+        struct episode_result outage = unpack_partition(&store->unpacking);
+        if (store->omits_starts && outage.cause == PARTITION_LOST_START &&
+            outage.outcome == PARTITION_ELECTED) {
             flush_block(store, &block, run->seed, number);
             omitted++;
             continue;
         }
         uint64_t *numbers = block.numbers + (size_t)block.count * fields;
-        encode_episode(numbers, &episode, fields);
-        if (block.count > 0 && !can_join_block(&block, &episode, numbers)) {
+        encode_outage(numbers, &outage, fields);
+        if (block.count > 0 && !can_share_sql_row(&block, &outage, numbers)) {
             flush_block(store, &block, run->seed, number);
             memcpy(block.numbers, numbers, fields * sizeof *numbers);
         }
-        block.cause = episode.cause;
-        block.outcome = episode.outcome;
+        block.cause = outage.cause;
+        block.outcome = outage.outcome;
         block.count++;
     }
     flush_block(store, &block, run->seed, run->partition_count);
@@ -283,33 +289,35 @@ static void read_field(sqlite3_stmt *row, uint32_t field, uint32_t count, uint64
     }
 }
 
-static const char *cause_name_at(uint32_t cause)
+static const char *partition_cause_index_to_name(uint32_t cause)
 {
     return partition_cause_name((enum partition_cause)cause);
 }
 
-/* Decodes one SQLite row of partition outages, appends them to `out`, and returns their number. */
+/* Decodes one SQLite row, which holds a block of partition outages. Appends the serialised outages
+ * to `out`, and returns how many there are. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out)
 {
     uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);
     uint64_t(*numbers)[BLOCK_MAX] = allocate(field_count(columns), sizeof *numbers);
-    struct episode_result episode = {
-        .cause = store_find_name(store_text(row, CAUSE), cause_name_at, PARTITION_CAUSE_COUNT, 0),
+    struct episode_result outage = {
+        .cause = store_find_name(store_text(row, CAUSE), partition_cause_index_to_name,
+                                 PARTITION_CAUSE_COUNT, 0),
         .outcome = store_find_name(store_text(row, OUTCOME), store_partition_outcome,
                                    STORE_PARTITION_OUTCOMES, PARTITION_OPEN),
         .values = columns->values};
     for (uint32_t field = 0; count > 0 && field < field_count(columns); field++)
         read_field(row, field, count, numbers[field]);
     for (uint32_t place = 0; place < count; place++) {
-        episode.partition = (uint32_t)numbers[PARTITION][place];
-        episode.begin_ns = numbers[AT][place];
-        episode.lost = (uint32_t)numbers[LOST][place];
-        episode.leader = (uint32_t)numbers[LEADER][place];
+        outage.partition = (uint32_t)numbers[PARTITION][place];
+        outage.begin_ns = numbers[AT][place];
+        outage.lost = (uint32_t)numbers[LOST][place];
+        outage.leader = (uint32_t)numbers[LEADER][place];
         for (uint32_t i = 0; i < columns->partition_count; i++) {
             uint64_t ns = numbers[FIELDS_FIXED + i][place];
             columns->values[i] = ns == UNKNOWN ? (double)NAN : value_ms(ns).number;
         }
-        pack_episode(&episode, columns->partition_count, out);
+        pack_episode(&outage, columns->partition_count, out);
     }
     free(numbers);
     return count;

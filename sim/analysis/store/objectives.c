@@ -7,8 +7,8 @@
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 
-/* Replaces the scenario's objectives by applying the --objective flags. The original objectives are
- * kept in columns->stored. */
+/* Changes the scenario's objectives by applying the --objective flags. The objectives that the runs
+ * were stored with are kept in columns->stored. Returns false if a flag is invalid. */
 bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
                               const struct settings *settings, struct error *error)
 {
@@ -119,10 +119,11 @@ static bool limits_longest_time(const struct expectation *objective)
            strcmp(statistic, "max") == 0;
 }
 
-/* Adds a stuck partition leader as a failover. A results file holds only the longest stuck time of
- * each run, measured up to the run's duration. If that is not enough to judge the objective, the
- * sample is marked SAMPLE_NOT_STORED. Older files lack the stuck time, so `stuck_ms` is NaN; the
- * longest outage is then its upper bound. */
+/* Counts a stuck partition leader as a failover. A leader is stuck if it cannot acknowledge writes
+ * and is not being replaced, for example because its disk hangs. A results file holds only each
+ * run's longest such period, `stuck_ms`, measured up to the end of the run. If that is not enough
+ * to judge the objective, the sample is marked SAMPLE_NOT_STORED. In older files `stuck_ms` is NaN,
+ * and the longest outage, `outage_ms`, is its upper bound. */
 static void sample_stuck_leader(const struct sampling *at, double stuck_ms, double outage_ms)
 {
     const struct expectation *objective = &at->tally->scenario->objectives.items[at->position];
@@ -163,14 +164,16 @@ static void sample_partition_outages(struct sampling *at)
             continue;
         bool missing = isnan(row.values[at->column]);
         add_duration_sample(at, row.values[at->column], open && missing);
-        if (missing && !open && at->run.open) /* the phase may have come after the duration */
+        /* The run ended in a bad state, so a time such as acked_ms may be missing only because the
+         * run ended first. The file then does not have the true value. */
+        if (missing && !open && at->run.open)
             add_sample(at, SAMPLE_NOT_STORED, 0);
     }
 }
 
-/* Adds the value of a per-run metric as a sample. NaN is ambiguous: the measured period either
- * never began or never ended. If it may have been unfinished, the sample is marked
- * SAMPLE_NOT_STORED. */
+/* Adds the value of a per-run metric as a sample. NaN is ambiguous: what the metric times, such as
+ * a failover, either never began or never ended. If it may have been still going on when the run
+ * ended, the sample is marked SAMPLE_NOT_STORED, which means that the file lacks the value. */
 static void add_run_metric_sample(const struct sampling *at, double value)
 {
     const struct column *column = &at->unpacking.columns->run[at->column];
@@ -181,7 +184,9 @@ static void add_run_metric_sample(const struct sampling *at, double value)
         add_sample(at, SAMPLE_NOT_STORED, 0);
 }
 
-static void sample_from_columns(struct sampling *at)
+/* Unpacks the run's outages. If at->from_column is true, also adds the values that the results file
+ * has in the metric's column as samples for the objective. */
+static void add_samples_from_metric_column(struct sampling *at)
 {
     bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
     /* Copy the value now, before the run's outages are unpacked. */
@@ -204,8 +209,9 @@ static void sample_from_columns(struct sampling *at)
         add_sample(at, SAMPLE_CUT_OFF, 0);
 }
 
-/* Collects one run's samples for the objective. Prefers samples that were stored for a matching
- * objective, because they are more complete than the metric's column. */
+/* Collects one run's samples for the objective. Prefers samples that were stored for an objective
+ * with the same metric and window. The fallback is the metric's column in the results file, which
+ * knows no windows and may lack times that were unfinished when the run ended. */
 static void collect_run_samples(struct sampling *at, bool counts_faults)
 {
     const struct scenario *scenario = at->tally->scenario;
@@ -223,7 +229,7 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
         if (!at->from_column)
             add_sample(at, SAMPLE_NOT_STORED, 0);
     }
-    sample_from_columns(at);
+    add_samples_from_metric_column(at);
     for (uint32_t i = 0; i < at->run.asked_count; i++) {
         struct expectation_sample sample = unpack_asked(&at->unpacking);
         bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;

@@ -64,8 +64,8 @@ static bool backfill_raft_outages(struct store *store)
                "DROP TABLE temp.outage");
 }
 
-/* Computes each run's longest partition outage from its leader losses and changes, which is all
- * that older files recorded. */
+/* Computes each run's longest partition outage. Older files recorded only the times at which a
+ * partition lost or changed its leader, so only those outages count. */
 static bool backfill_partition_outages(struct store *store)
 {
     return lacks_metric(store, "partition.longest_outage_ms") ||
@@ -77,8 +77,8 @@ static bool backfill_partition_outages(struct store *store)
                       "WHERE \"partition.longest_outage_ms\" IS NULL AND simulated_ms NOT NULL");
 }
 
-/* Fills in outage.open_ms and `judged`. Liveness counts as judged if it failed, or if no outage was
- * open at the end. */
+/* Fills in outage.open_ms, and the column `judged`, which says whether the run allowed a verdict on
+ * liveness. `judged` is true if liveness failed, or if no outage was still going on at the end. */
 static bool backfill_end_state(struct store *store)
 {
     static const char of_open[] =
@@ -93,8 +93,9 @@ static bool backfill_end_state(struct store *store)
                       of_open);
 }
 
-/* Fills in won_in_first_term and convergence_ms. Older raftsim versions stopped a run right at
- * `until`, so an election that was cut off there counts as converged at its first commit. */
+/* Fills in won_in_first_term and convergence_ms. Older raftsim versions stopped a run as soon as
+ * the scenario's "until" condition was met, even if some nodes did not follow the new leader yet.
+ * For such an election, convergence_ms is set to the length of the outage. */
 static bool backfill_election_metrics(struct store *store)
 {
     const struct scenario *scenario = store->columns->scenario;
@@ -188,12 +189,12 @@ static bool metric_proves_harm(const struct harm *harm, const char *metric)
             (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
-/* Infers the harms of a run that an older version stored without them. Older versions did not
- * extend runs to wait for recovery, so every bad state at the end counts as a harm, unless `until`
- * or a safety violation stopped the run early. If the run passed despite a safety or liveness
- * failure, its harms count as expected. */
+/* Infers the harms of a run that an older version stored without them, from the run's metrics. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
+    /* Older versions did not continue a run to see whether the cluster recovers. So a problem that
+     * remains at the end, such as having no leader, counts as a harm. It does not count if a safety
+     * violation or the scenario's "until" condition stopped the run early. */
     bool has_end = !run->broken && !result_met_until(run, columns->scenario);
     run->harms = run->broken ? HARM_BIT(safety) : 0;
     for (uint32_t i = 0; i < columns->run_count; i++)
@@ -204,6 +205,7 @@ void store_derive_harms(const struct columns *columns, struct result *run)
             run->open |= is_state ? 1U << id : 0;
             run->harms |= has_end || !is_state ? 1U << id : 0;
         }
+    /* A run that passed despite a safety or liveness failure must have expected its harms. */
     if (run->verdict == VERDICT_PASS && (run->broken || run->absent))
         run->expected = run->harms;
 }

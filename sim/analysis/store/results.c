@@ -13,10 +13,10 @@ static uint32_t find_column(const struct column *columns, uint32_t count, const 
     return at;
 }
 
-/* Prepares `results` for summing up serialised runs that have these columns. */
+/* Initialises `results`, an accumulator for serialised ("packed") runs that have these columns. */
 void packed_results_open(struct packed_results *results, const struct columns *columns)
 {
-    const struct column *run = columns->run, *episode = columns->episode;
+    const struct column *run = columns->run, *outage = columns->episode;
     const struct column *partition = columns->partition;
     *results = (struct packed_results){
         .columns = columns,
@@ -25,10 +25,10 @@ void packed_results_open(struct packed_results *results, const struct columns *c
                .wait = find_column(run, columns->run_count, RESULTS_WAIT),
                .cold_wait = find_column(run, columns->run_count, RESULTS_COLD_WAIT),
                .stuck = find_column(run, columns->run_count, STUCK_LEADER_METRIC),
-               .outage = find_column(episode, columns->episode_count, "outage_ms"),
-               .convergence = find_column(episode, columns->episode_count, "convergence_ms"),
-               .first_term = find_column(episode, columns->episode_count, "won_in_first_term"),
-               .announce = find_column(episode, columns->episode_count, "announce_ms"),
+               .outage = find_column(outage, columns->episode_count, "outage_ms"),
+               .convergence = find_column(outage, columns->episode_count, "convergence_ms"),
+               .first_term = find_column(outage, columns->episode_count, "won_in_first_term"),
+               .announce = find_column(outage, columns->episode_count, "announce_ms"),
                .partition_failover =
                    find_column(partition, columns->partition_count, "failover_ms"),
                .partition_convergence =
@@ -37,9 +37,9 @@ void packed_results_open(struct packed_results *results, const struct columns *c
         results->at.counts[i] = find_column(run, columns->run_count, tallied_metric(i));
 }
 
-/* Returns the longest time for which a partition's leader was stuck in the run. A stall that was
- * still going on at the end may be the start of an ordinary failover, so it counts only if the run
- * has a harm that confirms it. */
+/* Returns the longest time for which a partition's leader was stuck: unable to acknowledge writes,
+ * but not being replaced. A stall that was still going on at the end may be the start of an
+ * ordinary failover, so it counts only if the run has a harm that confirms it. */
 static struct result_time longest_stuck_leader(const struct packed_results *results,
                                                const struct result *run)
 {
@@ -72,32 +72,31 @@ void packed_results_add_head(struct packed_results *results, const struct result
 }
 
 /* Adds one Raft outage or startup election of the current run to the results. */
-void packed_results_add_episode(struct packed_results *results,
-                                const struct episode_result *episode)
+void packed_results_add_episode(struct packed_results *results, const struct episode_result *outage)
 {
-    const double *values = episode->values;
+    const double *values = outage->values;
     results_add_episode(
         results->tally,
-        &(struct tallied_episode){episode->begin_ns, episode->cause, episode->outcome,
+        &(struct tallied_episode){outage->begin_ns, outage->cause, outage->outcome,
                                   values[results->at.outage], values[results->at.convergence],
                                   values[results->at.first_term], values[results->at.announce]});
 }
 
 /* Adds one partition outage of the current run to the results. */
 void packed_results_add_partition(struct packed_results *results,
-                                  const struct episode_result *episode)
+                                  const struct episode_result *outage)
 {
-    const double *values = episode->values;
+    const double *values = outage->values;
     results_add_partition(
         results->tally,
-        &(struct tallied_episode){.begin_ns = episode->begin_ns,
-                                  .cause = episode->cause,
-                                  .outcome = episode->outcome,
+        &(struct tallied_episode){.begin_ns = outage->begin_ns,
+                                  .cause = outage->cause,
+                                  .outcome = outage->outcome,
                                   .outage_ms = values[results->at.partition_failover],
                                   .convergence_ms = values[results->at.partition_convergence]});
 }
 
-/* Adds one serialised run to the results, unless it crashed. */
+/* Adds one serialised run to the results, unless the simulator process died during that run. */
 void packed_results_add(struct packed_results *results, const struct bytes *packed)
 {
     unpack_begin(&results->unpacking, results->columns, packed);
@@ -106,12 +105,12 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
         return;
     packed_results_add_head(results, &run);
     for (uint32_t i = 0; i < run.episode_count; i++) {
-        struct episode_result episode = unpack_episode(&results->unpacking);
-        packed_results_add_episode(results, &episode);
+        struct episode_result outage = unpack_episode(&results->unpacking);
+        packed_results_add_episode(results, &outage);
     }
     for (uint32_t i = 0; i < run.partition_count; i++) {
-        struct episode_result episode = unpack_partition(&results->unpacking);
-        packed_results_add_partition(results, &episode);
+        struct episode_result outage = unpack_partition(&results->unpacking);
+        packed_results_add_partition(results, &outage);
     }
     results_end_run(results->tally);
 }

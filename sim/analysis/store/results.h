@@ -9,12 +9,14 @@
 struct packed_results {
     const struct columns *columns;
     struct results_tally *tally;
+    /* The index of each metric's column. For a metric without a column, the number of columns. */
     struct {
         uint32_t counts[TALLIED_COUNTS], outage_total, wait, cold_wait, stuck; /* columns of runs */
         uint32_t outage, convergence, first_term, announce; /* columns of outages */
         uint32_t partition_failover, partition_convergence; /* columns of partitions */
-    } at; /* the index of each metric's column, or the column count if it is missing */
-    /* Set this after opening if the runs are of real servers, whose logs show less. */
+    } at;
+    /* Set this after packed_results_open if the runs come from real servers. Their logs do not time
+     * the first election or the followers, so the results leave those times out. */
     bool of_servers;
     struct unpacking unpacking;
 };
@@ -25,12 +27,13 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
 /* Returns the results of all added runs, and frees what `results` holds. */
 struct results packed_results_finish(struct packed_results *results);
 
-/* These are for callers that unpack a run themselves. Add the run's own metrics (its head)
- * unless the run crashed, then each outage, and then call results_end_run(results->tally). */
+/* A caller that unpacks a run itself uses the next three functions instead of packed_results_add.
+ * It first adds the run's per-run metrics, then each Raft outage and each partition outage, and
+ * then calls results_end_run(results->tally). It must skip a run on which raftsim crashed. */
 void packed_results_add_head(struct packed_results *results, const struct result *run);
 void packed_results_add_episode(struct packed_results *results,
-                                const struct episode_result *episode);
+                                const struct episode_result *outage);
 void packed_results_add_partition(struct packed_results *results,
-                                  const struct episode_result *episode);
+                                  const struct episode_result *outage);
 
 #endif

@@ -76,18 +76,18 @@ uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32
     return unknown;
 }
 
-static const char *cause_name_at(uint32_t cause)
+static const char *cause_index_to_name(uint32_t cause)
 {
     return cause_name((enum cause)cause);
 }
 
-/* Reads one row of the table `episode` and serialises it. schema.c defines the column
- * numbers. */
-static void read_episode(struct scan *scan, sqlite3_stmt *row)
+/* Serialises one Raft outage or startup election from a row of the table `episode`, and appends it
+ * to scan->rows. schema.c defines the column numbers. */
+static void pack_raft_outage_row(struct scan *scan, sqlite3_stmt *row)
 {
     uint32_t count = scan->store->columns->episode_count;
     struct episode_result episode = {
-        .cause = store_find_name(store_text(row, 2), cause_name_at, CAUSE_COUNT, 0),
+        .cause = store_find_name(store_text(row, 2), cause_index_to_name, CAUSE_COUNT, 0),
         .outcome = store_find_name(store_text(row, 3), store_outcome, STORE_OUTCOMES, OUTCOME_OPEN),
         .begin_ns = ms_column_as_ns(row, 4),
         .lost = (uint32_t)column_as_u64(row, 5),
@@ -102,7 +102,7 @@ static void pack_outages_and_samples(struct scan *scan, struct result *run)
     const struct columns *columns = scan->store->columns;
     scan->rows.size = 0;
     for (; seek_seed(scan, &scan->episode, run->seed); advance_cursor(scan, &scan->episode)) {
-        read_episode(scan, scan->episode.row);
+        pack_raft_outage_row(scan, scan->episode.row);
         run->episode_count++;
     }
     for (; columns->partition_count && seek_seed(scan, &scan->partition, run->seed);

@@ -45,7 +45,7 @@ bool store_attach(struct store *store, const char *path)
     return ok;
 }
 
-/* Sets `error` to a readable message for SQLite's last error, and returns false. */
+/* Describes SQLite's last error in `error`. Like refuse(), it always returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
 {
     int code = sqlite3_extended_errcode(handle);
@@ -133,6 +133,7 @@ const char *store_text(sqlite3_stmt *statement, int column)
     return text ? (const char *)text : "";
 }
 
+/* Commits the open transaction, if there is one. Returns false if the store has had an error. */
 bool store_save(struct store *store)
 {
     if (store->failed)

@@ -1,5 +1,5 @@
-/* Implements `tune --needless`: estimates the needless elections with the scenario's own timeouts,
- * and shows one example. */
+/* Implements `tune --needless`: estimates how often the scenario's current timeouts replace a
+ * healthy leader, and shows one such needless election. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -52,7 +52,9 @@ bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *n
     return needless->bounds.high <= tune->demands.a_day && !tune->placeholders;
 }
 
-static void print_text(const struct needless *needless, const struct example *example, FILE *out)
+/* Prints whether the rate of needless elections is within the limit, and then the example run. */
+static void print_election_rate_text(const struct needless *needless, const struct example *example,
+                                     FILE *out)
 {
     const struct tune *tune = example->report->tune;
     const struct scenario *scenario = tune->scenario;
@@ -81,7 +83,8 @@ static void print_text(const struct needless *needless, const struct example *ex
         fputs(example->page, out);
 }
 
-static void print_json(const struct needless *needless, const struct example *example, FILE *out)
+static void print_election_rate_json(const struct needless *needless, const struct example *example,
+                                     FILE *out)
 {
     const struct tune *tune = example->report->tune;
     cJSON *tree = cJSON_CreateObject();
@@ -95,6 +98,8 @@ static void print_json(const struct needless *needless, const struct example *ex
     cJSON_Delete(tree);
 }
 
+/* Estimates the rate of needless elections with the scenario's current timeouts, prints a report as
+ * text or JSON, and returns the estimate. */
 struct needless tune_report_current_timeouts(const struct tune_report *report, bool json, FILE *out)
 {
     struct example example = {run_new(), strip_new(), evidence_new(), .report = report};
@@ -105,9 +110,9 @@ struct needless tune_report_current_timeouts(const struct tune_report *report, b
     struct needless_request request = tune_request(report->tune);
     request.replay = &replay;
     struct needless needless = needless_estimate(&request);
-    needless_drop_unproven_bound(&needless, request.scenario);
+    mark_rate_unknown_if_unprovable(&needless, request.scenario);
     if (!interrupt_signal())
-        (json ? print_json : print_text)(&needless, &example, out);
+        (json ? print_election_rate_json : print_election_rate_text)(&needless, &example, out);
     free(example.page);
     text_close(&example.delays);
     run_free(example.run);

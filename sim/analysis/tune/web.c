@@ -17,26 +17,27 @@ static struct short_text failover_p99_text(const struct candidate *one)
     return one->p99.at.known ? short_span_ms(one->p99.at.number) : (struct short_text){"never"};
 }
 
-static struct short_text monthly_needless_text(const struct candidate *one)
+/* Formats the candidate setting's needless elections per month. */
+static struct short_text needless_elections_text(const struct candidate *one)
 {
-    struct short_text figure = per_month(one->needless.rate);
+    struct short_text value = per_month(one->needless.rate);
     struct text text = {0};
     needless_rate_text(&one->needless, &text);
     if (!needless_is_measured(&one->needless) || one->needless.rate * DAYS_A_MONTH < 0.01)
-        snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
+        snprintf(value.text, sizeof value.text, "%s", text_of(&text));
     text_close(&text);
-    return figure;
+    return value;
 }
 
 static const struct {
     const char *title, *note;
-    struct short_text (*figure)(const struct candidate *one);
+    struct short_text (*value_text)(const struct candidate *one);
 } tiles[] = {
     {"Election timeout", "Each node picks a random timeout in this range.", timeout_range_text},
     {"Failover p99", "From the leader's crash to the next leader's first commit.",
      failover_p99_text},
     {"Needless elections per month", "Elections that replace a healthy leader.",
-     monthly_needless_text},
+     needless_elections_text},
 };
 
 /* Adds tiles that show the chosen setting next to the current one. */
@@ -45,12 +46,12 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
     const struct candidate *chosen = &tune->candidates[tune->chosen], *now = present_of(tune);
     doc_print(doc, "<div class=\"tiles\">\n");
     for (size_t i = 0; i < countof(tiles); i++) {
-        struct short_text figures[2] = {tiles[i].figure(chosen),
-                                        tiles[i].figure(now ? now : chosen)};
+        struct short_text values[2] = {tiles[i].value_text(chosen),
+                                       tiles[i].value_text(now ? now : chosen)};
         struct web_tile tile = {.title = tiles[i].title, .note = tiles[i].note};
-        tile.numbers[0] = (struct web_number){figures[0].text, chosen_label(tune)};
+        tile.numbers[0] = (struct web_number){values[0].text, chosen_label(tune)};
         if (now && now != chosen)
-            tile.numbers[1] = (struct web_number){figures[1].text, "now"};
+            tile.numbers[1] = (struct web_number){values[1].text, "now"};
         web_tile(doc, &tile);
     }
     doc_print(doc, "</div>\n");
@@ -138,7 +139,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     return ok && drawn;
 }
 
-/* Writes the charts and the index.html of `tune` into the folder. */
+/* Writes the web page for a result of `raftsim tune` into the folder: index.html and its charts. */
 enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)
 {
     enum drawn drawn = tune_draw(report, folder, prefix, error);
