@@ -1,4 +1,7 @@
-/* Tracks client calls, which are commands and reads that wait for an answer, and their results. */
+/* Tracks client calls, which are commands and reads that wait for an answer, and their results.
+ *
+ * The simulated state machine is a key-value store. Its state is the list of commands that it has
+ * applied. Each distinct list is stored once under an id, called a prefix (prefix.h). */
 #ifndef SIM_CLUSTER_CALLS_H
 #define SIM_CLUSTER_CALLS_H
 
@@ -12,9 +15,10 @@ struct call {
     uint32_t to;         /* the node that the call was sent to */
     uint32_t sequence;   /* position among the client's calls of this kind, from 0 */
     uint32_t node, incarnation; /* the process that accepted the call, or 0 if none has yet */
-    uint32_t prefix; /* id of the command sequence that `node` had applied when it answered */
+    /* The list of commands that `node` had applied when it answered, as an id in calls.prefixes. */
+    uint32_t prefix;
     uint32_t hint;   /* the leader that `node` knew when it answered */
-    uint32_t key;    /* the register that is read or written */
+    uint32_t key;    /* the key that the call reads or writes in the key-value store */
     uint8_t kind;    /* enum call_kind */
     uint8_t outcome; /* enum call_outcome, as seen by the client */
     uint8_t answer;  /* enum call_outcome, as answered by the node; CALL_OPEN until then */
@@ -23,7 +27,9 @@ struct call {
 /* The calls of one client. They time out in the order in which they were sent, so the unanswered
  * ones are kept in a queue. */
 struct client_calls {
-    uint64_t keys[2]; /* random seeds, indexed by enum call_kind */
+    /* Seeds for the random choices about this client's calls, such as which key they use. Indexed
+     * by enum call_kind. */
+    uint64_t keys[2];
     uint32_t counts[2];
     uint64_t *open; /* call ids in [first, count); some may have ended already */
     size_t first, count, room;
@@ -33,7 +39,7 @@ struct client_calls {
 /* A node's state machine, with two queues: reads that wait for entries to be applied, and commands
  * that wait for a leader. */
 struct machine {
-    uint32_t prefix; /* id of the command sequence that it has applied */
+    uint32_t prefix; /* the list of commands applied so far, as an id in calls.prefixes */
     uint64_t *waiting, *leaderless;
     size_t count, room;
     size_t leaderless_count, leaderless_room;
@@ -42,8 +48,9 @@ struct machine {
 struct calls {
     struct prefixes prefixes;
     struct packed items; /* all calls; access them with call_at */
-    /* Element [index - 1] is the id of the command sequence applied up to that log index, as
-     * recorded by the first node to get there. A snapshot at that index restores this sequence. */
+    /* For each log index, the list of commands that a state machine has applied at that index, as
+     * an id in `prefixes`. The first node to apply the index stores the id in element [index - 1].
+     * Restoring a snapshot sets a node's state machine to the list for the snapshot's index. */
     struct packed applied;
     uint64_t arriving;            /* the command being delivered to its node now, or 0 */
     struct client_calls *callers; /* indexed by client */
@@ -66,8 +73,8 @@ static inline uint64_t call_sent_ns(const struct cluster_state *cluster, const s
     return call->expires_ns - cluster->scenario->clients[call->client - 1].timeout_ns;
 }
 
-/* Returns the value of the call's register when the call was answered: the id of the last command
- * applied to that key, or 0 if there was none. */
+/* Returns the value that the call's key had when the call was answered. A key's value is the id of
+ * the last command applied to that key, or 0 if there was none. */
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call);
 
 #endif

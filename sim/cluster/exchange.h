@@ -28,8 +28,8 @@ struct exchange_source {
     size_t answer_size;
     /* If it is not NULL, only this command of the answer is shown. */
     const struct metadata_command *command;
-    /* Only the first changes that `command` makes to this partition are shown. With ELECTOR_ALL,
-     * the command's first changes are shown, whatever their partition. */
+    /* Only changes that `command` makes to this partition are shown, and at most two of them.
+     * ELECTOR_ALL shows the command's first two changes to any partition. */
     uint32_t partition;
     struct void_change void_change;
 };

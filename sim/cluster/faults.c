@@ -6,13 +6,13 @@
 
 /* Returns the time by which the fault was healed for both nodes, or NS_MAX if it has not been. The
  * two nodes may have been healed by separate actions. */
-static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct deed *deed,
+static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct deed *fault,
                                uint32_t a, uint32_t b)
 {
-    if (!raft_set_has(&deed->healed, a) || !raft_set_has(&deed->healed, b))
+    if (!raft_set_has(&fault->healed, a) || !raft_set_has(&fault->healed, b))
         return NS_MAX;
     bool has_a = false, has_b = false;
-    for (uint32_t i = deed->number + 1;; i++) {
+    for (uint32_t i = fault->number + 1;; i++) {
         must(i < cluster->deed_count);
         const struct deed *heal = &cluster->deeds[i];
         if (!action_does(heal->action, EFFECT(HEALS)))
@@ -24,54 +24,58 @@ static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct
     }
 }
 
-/* Whether a fault affected the queried node or link, and until when. */
-struct reach {
-    bool hits;
-    uint64_t healed_ns; /* when all queried parts were healed, or NS_MAX */
+/* Describes how one fault affected the node or link that a fault_query asks about. */
+struct impact {
+    bool hits; /* the fault affected that node or link */
+    /* When `heal` actions had freed that node or link, or NS_MAX if they have not. */
+    uint64_t healed_ns;
 };
 
-/* If the fault hit this link, records that in `reach`, along with when the link was healed. */
-static void add_link_to_reach(const struct cluster_state *cluster, const struct deed *deed,
-                              uint32_t from, uint32_t to, struct reach *reach)
+/* If the fault hit this link, adds that to `impact`, along with when the link was healed. */
+static void add_impact_on_link(const struct cluster_state *cluster, const struct deed *fault,
+                               uint32_t from, uint32_t to, struct impact *impact)
 {
-    if (!fault_targeted_link(deed, from, to))
+    if (!fault_targeted_link(fault, from, to))
         return;
-    reach->hits = true;
-    reach->healed_ns = max_u64(reach->healed_ns, pair_healed_ns(cluster, deed, from, to));
+    impact->hits = true;
+    impact->healed_ns = max_u64(impact->healed_ns, pair_healed_ns(cluster, fault, from, to));
 }
 
-/* Adds the fault's effect on `node` to `reach`. A node whose links are cut counts as affected until
- * all its incoming links are healed. */
-static void add_node_to_reach(const struct cluster_state *cluster, const struct deed *deed,
-                              uint32_t node, struct reach *reach)
+/* Adds the fault's effect on `node` to `impact`. A node whose links are cut counts as affected
+ * until all its incoming links are healed. */
+static void add_impact_on_node(const struct cluster_state *cluster, const struct deed *fault,
+                               uint32_t node, struct impact *impact)
 {
-    if (!raft_set_has(&deed->hit, node))
+    if (!raft_set_has(&fault->hit, node))
         return;
-    reach->hits = true;
-    reach->healed_ns = max_u64(reach->healed_ns, pair_healed_ns(cluster, deed, node, node));
-    if (set_empty(&deed->from))
+    impact->hits = true;
+    impact->healed_ns = max_u64(impact->healed_ns, pair_healed_ns(cluster, fault, node, node));
+    if (set_empty(&fault->from))
         return;
-    for (uint32_t peer = 1; peer <= cluster->node_count && reach->healed_ns < NS_MAX; peer++)
-        add_link_to_reach(cluster, deed, peer, node, reach);
+    for (uint32_t peer = 1; peer <= cluster->node_count && impact->healed_ns < NS_MAX; peer++)
+        add_impact_on_link(cluster, fault, peer, node, impact);
 }
 
-/* Returns whether the fault hit the query's node or link, and when that node or link was healed. */
-static struct reach fault_reach(const struct cluster_state *cluster, const struct deed *deed,
-                                const struct fault_query *query)
+/* Returns whether the fault hit the node or link that `query` names, and when that node or link was
+ * healed. A query that names neither is hit by every fault. */
+static struct impact compute_fault_impact(const struct cluster_state *cluster,
+                                          const struct deed *fault, const struct fault_query *query)
 {
     bool of_link = query->from && query->to;
-    struct reach reach = {0};
+    struct impact impact = {0};
     if (!query->node && !of_link)
-        return (struct reach){.hits = true, .healed_ns = NS_MAX};
+        return (struct impact){.hits = true, .healed_ns = NS_MAX};
     if (query->node)
-        add_node_to_reach(cluster, deed, query->node, &reach);
+        add_impact_on_node(cluster, fault, query->node, &impact);
     if (of_link)
-        add_link_to_reach(cluster, deed, query->from, query->to, &reach);
+        add_impact_on_link(cluster, fault, query->from, query->to, &impact);
     if (of_link && query->both)
-        add_link_to_reach(cluster, deed, query->to, query->from, &reach);
-    return reach;
+        add_impact_on_link(cluster, fault, query->to, query->from, &impact);
+    return impact;
 }
 
+/* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
+ * messages. */
 uint64_t raft_message_kinds(void)
 {
     enum { TO_BROKER, TO_BACKEND };
@@ -82,48 +86,52 @@ uint64_t raft_message_kinds(void)
     return kinds & ~(RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY));
 }
 
-bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds)
+/* Returns true if the fault applies to any message kind in the mask `kinds`. A fault without a
+ * "kinds" parameter applies to all messages. */
+bool fault_applies_to_kinds(const struct deed *fault, uint64_t kinds)
 {
-    const struct field *field = field_find(deed->action->fields, "kinds");
+    const struct field *field = field_find(fault->action->fields, "kinds");
     uint64_t chosen = 0;
     if (field)
-        memcpy(&chosen, (const char *)deed->params + field->offset, sizeof chosen);
+        memcpy(&chosen, (const char *)fault->params + field->offset, sizeof chosen);
     return !chosen || chosen & kinds;
 }
 
 /* Checks the query's filters that do not depend on time, node or link. */
-static bool matches_action_filters(const struct deed *deed, const struct fault_query *query)
+static bool matches_action_filters(const struct deed *fault, const struct fault_query *query)
 {
-    const struct action *action = deed->action;
+    const struct action *action = fault->action;
     return (!query->effects || action_does(action, query->effects)) &&
-           (!query->kinds || fault_applies_to_kinds(deed, query->kinds)) &&
+           (!query->kinds || fault_applies_to_kinds(fault, query->kinds)) &&
            (!query->causes || query->causes >> action->cause & 1) &&
-           (!query->item || query->item == deed->item + 1) && (!query->lasting || action->ends_by);
+           (!query->item || query->item == fault->item + 1) && (!query->lasting || action->ends_by);
 }
 
-bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
+bool fault_matches(const struct cluster_state *cluster, const struct deed *fault,
                    const struct fault_query *query)
 {
     const struct timespan *during = &query->during;
-    if (!matches_action_filters(deed, query) || (during->bounded && deed->began_ns > during->to_ns))
+    if (!matches_action_filters(fault, query) ||
+        (during->bounded && fault->began_ns > during->to_ns))
         return false;
-    struct reach reach = fault_reach(cluster, deed, query);
-    if (!reach.hits)
+    struct impact impact = compute_fault_impact(cluster, fault, query);
+    if (!impact.hits)
         return false;
-    if (deed->running && reach.healed_ns == NS_MAX)
+    if (fault->running && impact.healed_ns == NS_MAX)
         return true;
-    uint64_t end_ns = min_u64(fault_end_ns(deed), reach.healed_ns);
-    must(deed->began_ns <= end_ns && end_ns <= cluster->now_ns);
-    return !query->running && (end_ns > during->from_ns || deed->began_ns >= during->from_ns);
+    uint64_t end_ns = min_u64(fault_end_ns(fault), impact.healed_ns);
+    must(fault->began_ns <= end_ns && end_ns <= cluster->now_ns);
+    return !query->running && (end_ns > during->from_ns || fault->began_ns >= during->from_ns);
 }
 
-/* Returns true unless the fault is a network partition that does not cut the query's link. */
-bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
+/* Returns false if the fault is a network partition that leaves the query's link intact. Returns
+ * true for every other fault, without checking that fault's links. */
+bool fault_affects_link(const struct cluster_state *cluster, const struct deed *fault,
                         struct fault_query query)
 {
     query.node = 0;
-    return !action_does(deed->action, EFFECT(PARTITIONS)) || query.from == query.to ||
-           fault_matches(cluster, deed, &query);
+    return !action_does(fault->action, EFFECT(PARTITIONS)) || query.from == query.to ||
+           fault_matches(cluster, fault, &query);
 }
 
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
@@ -144,38 +152,39 @@ const struct deed *fault_previous(const struct cluster_state *cluster,
     return NULL;
 }
 
+/* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query)
 {
     return fault_previous(cluster, &query, NULL);
 }
 
-uint64_t fault_end_ns(const struct deed *deed)
+uint64_t fault_end_ns(const struct deed *fault)
 {
-    return deed->running ? min_u64(deed->planned_end_ns, NS_MAX) : deed->ended_ns;
+    return fault->running ? min_u64(fault->planned_end_ns, NS_MAX) : fault->ended_ns;
 }
 
 /* Returns the time at which the fault ended for the query's node or link. A heal may have ended it
  * early there. */
-uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
+uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *fault,
                           const struct fault_query *query)
 {
-    struct reach reach = fault_reach(cluster, deed, query);
-    must(reach.hits);
-    return min_u64(fault_end_ns(deed), reach.healed_ns);
+    struct impact impact = compute_fault_impact(cluster, fault, query);
+    must(impact.hits);
+    return min_u64(fault_end_ns(fault), impact.healed_ns);
 }
 
 /* Returns the time of the first heal that freed only some of the fault's nodes or links, or
  * NS_MAX. */
-uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed)
+uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *fault)
 {
-    const struct raft_set *healed = &deed->healed;
+    const struct raft_set *healed = &fault->healed;
     uint64_t first_ns = NS_MAX;
     for (uint32_t a = raft_set_next(healed, 0); a; a = raft_set_next(healed, a)) {
-        if (raft_set_has(&deed->hit, a) && set_empty(&deed->from))
-            first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, a));
+        if (raft_set_has(&fault->hit, a) && set_empty(&fault->from))
+            first_ns = min_u64(first_ns, pair_healed_ns(cluster, fault, a, a));
         for (uint32_t b = raft_set_next(healed, 0); b; b = raft_set_next(healed, b))
-            if (fault_targeted_link(deed, a, b))
-                first_ns = min_u64(first_ns, pair_healed_ns(cluster, deed, a, b));
+            if (fault_targeted_link(fault, a, b))
+                first_ns = min_u64(first_ns, pair_healed_ns(cluster, fault, a, b));
     }
-    return first_ns < fault_end_ns(deed) ? first_ns : NS_MAX;
+    return first_ns < fault_end_ns(fault) ? first_ns : NS_MAX;
 }

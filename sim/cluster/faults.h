@@ -40,10 +40,10 @@ struct fault_query {
      * end exclusive; a fault without a duration is active only at its start. */
     struct timespan during;
     bool running; /* the fault must be active now */
-    /* The fault must affect `node`, or the link from `from` to `to` (in either direction, if
-     * `both`). If both a node and a link are given, one match is enough. */
+    /* The fault must affect `node`, or the link from `from` to `to`. If a node and a link are
+     * given, one of the two is enough. */
     uint32_t node, from, to;
-    bool both;
+    bool both;        /* a fault on the reverse link, from `to` to `from`, matches too */
     uint64_t effects; /* the fault must have one of these effects; see EFFECT */
     uint64_t kinds;   /* it must apply to one of these message kinds; see RAFT_MSG_BIT */
     uint32_t causes;  /* it must have one of these causes; see CAUSE_BIT */
@@ -58,13 +58,16 @@ uint64_t raft_message_kinds(void);
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
 /* Returns true if a link fault applies to one of these message kinds. */
-bool fault_applies_to_kinds(const struct deed *deed, uint64_t kinds);
-bool fault_matches(const struct cluster_state *cluster, const struct deed *deed,
+bool fault_applies_to_kinds(const struct deed *fault, uint64_t kinds);
+bool fault_matches(const struct cluster_state *cluster, const struct deed *fault,
                    const struct fault_query *query);
-/* Returns true unless the fault is a network partition that does not cut the query's link. Use it
- * as a second check on a fault that matched the query, because a match on the node says nothing
- * about the link. For example, an isolated node may since have been reconnected to one peer. */
-bool fault_affects_link(const struct cluster_state *cluster, const struct deed *deed,
+/* Returns false if the fault is a network partition that leaves the query's link intact. Returns
+ * true for every other fault.
+ *
+ * Use it as a second check on a fault that matched the query. A partition may match the query's
+ * node and still leave the link intact: for example, a heal may have reconnected an isolated node
+ * to one peer. */
+bool fault_affects_link(const struct cluster_state *cluster, const struct deed *fault,
                         struct fault_query query);
 /* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
@@ -77,14 +80,14 @@ const struct deed *fault_previous(const struct cluster_state *cluster,
 
 /* Returns the time at which the fault ended. For an active fault, returns its planned end, or
  * NS_MAX if it has none. */
-uint64_t fault_end_ns(const struct deed *deed);
+uint64_t fault_end_ns(const struct deed *fault);
 /* Returns the time at which the fault ended for the query's node or link. A heal may have ended it
  * early there. The fault must have affected that node or link. */
-uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *deed,
+uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *fault,
                           const struct fault_query *query);
 /* Returns the time of the first heal that freed only some of the fault's nodes or links, or NS_MAX
  * if there was no such heal. */
-uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *deed);
+uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *fault);
 
 /* Returns true if the node's disk was erased and has stored no entry since. Needs KNOWS_DISKS. */
 static inline bool has_lost_disk(const struct cluster_state *cluster, uint32_t node)

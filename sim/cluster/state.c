@@ -46,56 +46,57 @@ bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
     return true;
 }
 
-/* Returns the nodes that a network partition separates from `from`. Groups may overlap: a link is
- * cut if both its nodes are in some group, but no group contains both. */
-static struct raft_set nodes_across_partition(const struct deed *deed, uint32_t from)
+/* Returns the nodes that `from` cannot send to because of a network partition. The partition's
+ * sides may overlap: a link is cut if each of its two nodes is on some side, but no side contains
+ * both nodes. A one-way partition (`both` is false) cuts only the links that leave sides[0]. */
+static struct raft_set nodes_across_partition(const struct deed *fault, uint32_t from)
 {
     struct raft_set far = {0}, near = {0};
-    for (uint32_t i = 0; i < deed->side_count; i++) {
-        if (raft_set_has(&deed->sides[i], from))
-            set_add_all(&near, &deed->sides[i]);
-        if (i > 0 || deed->both)
-            set_add_all(&far, &deed->sides[i]);
+    for (uint32_t i = 0; i < fault->side_count; i++) {
+        if (raft_set_has(&fault->sides[i], from))
+            set_add_all(&near, &fault->sides[i]);
+        if (i > 0 || fault->both)
+            set_add_all(&far, &fault->sides[i]);
     }
-    if (set_empty(&near) || (!deed->both && !raft_set_has(&deed->sides[0], from)))
+    if (set_empty(&near) || (!fault->both && !raft_set_has(&fault->sides[0], from)))
         return (struct raft_set){0};
     set_remove_all(&far, &near);
     return far;
 }
 
-/* Returns the nodes whose link from `from` the fault still affects. */
-struct raft_set deed_peers(const struct deed *deed, uint32_t from)
+/* Returns the far ends of the outgoing links of node `from` that the fault still affects. */
+struct raft_set deed_peers(const struct deed *fault, uint32_t from)
 {
     struct raft_set peers = {0};
-    if (deed->side_count > 0)
-        peers = nodes_across_partition(deed, from);
-    if (raft_set_has(&deed->from, from))
-        set_add_all(&peers, &deed->to);
-    if (deed->both && raft_set_has(&deed->to, from))
-        set_add_all(&peers, &deed->from);
-    if (raft_set_has(&deed->healed, from))
-        set_remove_all(&peers, &deed->healed);
+    if (fault->side_count > 0)
+        peers = nodes_across_partition(fault, from);
+    if (raft_set_has(&fault->from, from))
+        set_add_all(&peers, &fault->to);
+    if (fault->both && raft_set_has(&fault->to, from))
+        set_add_all(&peers, &fault->from);
+    if (raft_set_has(&fault->healed, from))
+        set_remove_all(&peers, &fault->healed);
     raft_set_remove(&peers, from);
     return peers;
 }
 
 /* Returns true if the fault hit this link, and the link has not been healed since. */
-bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to)
+bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to)
 {
-    return !(raft_set_has(&deed->healed, from) && raft_set_has(&deed->healed, to)) &&
-           fault_targeted_link(deed, from, to);
+    return !(raft_set_has(&fault->healed, from) && raft_set_has(&fault->healed, to)) &&
+           fault_targeted_link(fault, from, to);
 }
 
-bool fault_targeted_link(const struct deed *deed, uint32_t from, uint32_t to)
+bool fault_targeted_link(const struct deed *fault, uint32_t from, uint32_t to)
 {
     if (from == to)
         return false;
-    if (raft_set_has(&deed->from, from) && raft_set_has(&deed->to, to))
+    if (raft_set_has(&fault->from, from) && raft_set_has(&fault->to, to))
         return true;
-    if (deed->both && raft_set_has(&deed->to, from) && raft_set_has(&deed->from, to))
+    if (fault->both && raft_set_has(&fault->to, from) && raft_set_has(&fault->from, to))
         return true;
-    if (deed->side_count == 0)
+    if (fault->side_count == 0)
         return false;
-    struct raft_set far = nodes_across_partition(deed, from);
+    struct raft_set far = nodes_across_partition(fault, from);
     return raft_set_has(&far, to);
 }

@@ -30,7 +30,8 @@ struct clock {
     int64_t ppm;
     uint64_t highest_own_ns;  /* a clock that was set back stands still at this value */
     uint64_t stands_until_ns; /* when the clock catches up, or 0 if it was never set back */
-    /* Time that the node's clock has lost to missed ticks. Adding it gives the machine's clock. */
+    /* A blocked node misses Raft ticks, which is simulated by setting its clock back. This is the
+     * total time so removed. The node's clock plus this time is the operating system's time. */
     uint64_t skipped_ns;
 };
 
@@ -43,36 +44,42 @@ enum departure {
 
 struct node_state {
     uint32_t id;
-    bool running;           /* started and not crashed, though possibly blocked */
-    bool held;              /* paused, or blocked beyond an election timeout; see node_runs */
-    bool hands_over;        /* it has begun to transfer its leadership before it stops */
-    bool leaves;            /* it waits for its removal from the cluster before it stops */
-    uint8_t departure;      /* enum departure */
-    uint32_t incarnation;   /* how many times the node has started */
-    uint64_t held_since_ns; /* when the blocking began, which may be before it was reported */
+    bool running; /* started and not crashed, though possibly blocked */
+    /* The node makes no progress: it is paused, or a disk write or slow processing has blocked it
+     * for longer than the shortest election timeout. */
+    bool held;
+    bool hands_over;      /* it has begun to transfer its leadership before it stops */
+    bool leaves;          /* it waits for its removal from the cluster before it stops */
+    uint8_t departure;    /* enum departure */
+    uint32_t incarnation; /* how many times the node has started */
+    /* While `held` is set, the time at which the pause or blocking began. For blocking, this is
+     * earlier than the time at which `held` was set. */
+    uint64_t held_since_ns;
     const struct raft_view *view;
     /* The role, term and applied index as last reported to observers. */
     enum raft_role role;
     uint64_t term, applied;
     struct raft_options options; /* the current Raft options */
     struct host_options host;    /* the current host options */
-    /* The next three fields need KNOWS_LOGS. Read the log with node_entry. */
+    /* The next three fields are valid only if the run can observe Raft logs (KNOWS_LOGS), as a
+     * simulated run can. Read the log with node_entry. */
     struct raft_backend backend; /* a copy, because a scenario's backends are freed with it */
     void *raft;
     struct raft_ledger *ledger; /* the cluster-wide store of committed entries */
-    /* The following fields tell what blocks or slows the node. A real process reports only
-     * pauses. */
+    /* The following fields tell what blocks or slows the node. When real servers are run instead of
+     * simulated ones (`raftsim live`), only pauses are known. */
     uint32_t holds;        /* number of pauses and disk waits that block the node */
     uint32_t apply_stalls; /* number of faults that stop the state machine while Raft continues */
-    bool blocked;          /* the host's loop waits for the disk, so it neither ticks nor sends */
+    /* The server's loop around Raft waits for the disk, so the node neither ticks nor sends. */
+    bool blocked;
     bool applies_late;     /* a slow disk can delay its state machine: see world/database.h */
-    struct packet *queued; /* messages that the host is about to send, in order */
+    struct packet *queued; /* messages that the server is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
-    uint64_t overloaded_until_ns;          /* when its backlog of slow steps clears, or 0 */
-    /* The latest unbroken series of steps that each took longer than the shortest election timeout.
-     * Shorter steps do not count. */
+    uint64_t overloaded_until_ns;          /* when a slow node has caught up with its input, or 0 */
+    /* A step is the processing of one input, such as a message. This is the start of the latest
+     * unbroken series of steps that each took longer than the shortest election timeout. */
     uint64_t step_from_ns;
-    uint64_t step_until_ns; /* end of that period, or 0 if there was none */
+    uint64_t step_until_ns; /* end of that series, or 0 if there was none */
     struct clock clock;
     struct disk disk; /* valid only with KNOWS_DISKS */
 };
@@ -101,9 +108,11 @@ struct deed {
     struct raft_set hit;      /* the nodes affected at the start; never changes */
     struct raft_set nodes;    /* the nodes still affected; a heal removes nodes */
     struct raft_set from, to; /* the affected links, from each node in `from` to each in `to` */
-    bool both;
-    bool resets;            /* the cut links answer each packet with a TCP reset */
-    bool withholds;         /* the links deliver no appends, or no replies to appends */
+    bool both;                /* the reverse links are affected too */
+    bool resets;              /* the cut links answer each packet with a TCP reset */
+    /* The fault stops replication on its links: it drops or holds back every message of a kind that
+     * replication needs, such as appends or their replies. */
+    bool withholds;
     struct raft_set healed; /* links with both ends in this set are no longer affected */
     uint32_t side_count;    /* number of sides of a network partition */
     struct raft_set *sides; /* the nodes on each side; the memory is reused by the next run */
@@ -120,10 +129,11 @@ struct cluster_state {
      * scenario's, outages are measured against the shorter ones. */
     const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
-    uint64_t shortest_timeout_ns; /* shortest election timeout of any node; see node_runs */
-    uint32_t knows;               /* enum knowledge */
+    uint64_t shortest_timeout_ns; /* the shortest election timeout of any node */
+    uint32_t knows;               /* what can be observed in this run, as a mask of KNOWS_* flags */
     uint32_t node_count;
-    const struct node_state **nodes; /* [1 .. node_count]; [0] never runs */
+    /* Indexed by node id, from 1. Element 0 is a dummy node that is always down. */
+    const struct node_state **nodes;
     struct raft_members members; /* as of the latest committed change; at first the scenario's */
     uint64_t members_from;       /* log index of that change, or 0 for the initial members */
     /* The cluster-wide store of applied entries. It includes every entry that a node has compacted
@@ -136,7 +146,9 @@ struct cluster_state {
     /* The faults and operator actions that took effect. */
     struct deed *deeds; /* in order of start; their positions never change */
     uint32_t deed_count;
-    uint32_t *senders, *writers, *steppers; /* active faults with on_send, on_write, on_step */
+    /* The active faults that interfere with messages (`senders`), with disk writes (`writers`) and
+     * with processing time (`steppers`). Each array holds indexes into `deeds`. */
+    uint32_t *senders, *writers, *steppers;
     uint32_t sender_count, writer_count, stepper_count;
     uint64_t snapshot_sync_ns; /* longest delay that a snapshot has added to a log sync */
     /* 1 + the position of the timeline entry that failed to find its required target, or 0. */
@@ -156,14 +168,15 @@ struct cluster_state {
 /* Raft entries that carry metadata have ids from here up; clients' commands have lower ids. */
 #define COMMAND_FIRST (UINT64_C(1) << 56)
 
+/* Returns true if this run can observe everything in `needs`, a mask of KNOWS_* flags. */
 static inline bool cluster_knows(const struct cluster_state *cluster, uint32_t needs)
 {
     return (cluster->knows & needs) == needs;
 }
 
 /* Returns true if the node is up and not blocked. A pause blocks a node from its start. A disk
- * write or a slow step counts as blocking only once it outlasts the shortest election timeout; a
- * shorter wait is just latency. */
+ * write or slow processing counts as blocking only once it outlasts the shortest election timeout;
+ * a shorter wait is just latency. */
 static inline bool node_runs(const struct cluster_state *cluster, uint32_t id)
 {
     return cluster->nodes[id]->running && !cluster->nodes[id]->held;
@@ -178,13 +191,14 @@ static inline struct raft_entry node_entry(const struct node_state *node, uint64
     return node->backend.entry(node->raft, index);
 }
 
-/* Returns the size of the node's snapshots on the network, or 0 for a user's library that reports
- * its own size. */
+/* Returns the size of the node's snapshots on the network. Returns 0 if raftsim does not compact
+ * the node's log: a user's library does that itself, and reports the size of its own snapshots. */
 static inline uint64_t snapshot_bytes(const struct node_state *node)
 {
     return node->backend.lacks >> RAFT_COMPACT & 1 ? 0 : node->host.snapshot.bytes;
 }
 
+/* Returns true if the scenario plants this bug in the server around the node's Raft library. */
 static inline bool host_has(const struct node_state *node, enum host_fault fault)
 {
     return node->host.faults >> fault & 1;
@@ -209,11 +223,11 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id);
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
 /* Returns true if the fault affected this link when it began. */
-bool fault_targeted_link(const struct deed *deed, uint32_t from, uint32_t to);
-/* Returns true if the fault affects this link and has not been healed for it. For past times, use
- * faults.h. */
-bool deed_covers(const struct deed *deed, uint32_t from, uint32_t to);
-/* Returns each node whose link from `from` the fault still affects. */
-struct raft_set deed_peers(const struct deed *deed, uint32_t from);
+bool fault_targeted_link(const struct deed *fault, uint32_t from, uint32_t to);
+/* Returns true if the fault hit this link, and the link has not been healed since. For past times,
+ * use faults.h. */
+bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to);
+/* Returns the far ends of the outgoing links of node `from` that the fault still affects. */
+struct raft_set deed_peers(const struct deed *fault, uint32_t from);
 
 #endif

@@ -72,10 +72,11 @@ static inline void subscribe_slot_to_kinds(struct subscription_group *group, uin
     }
 }
 
-/* Returns the first subscription group with a free slot. Each full group before it is set to
- * forward these kinds of trace event to the next group. */
+/* Returns the first subscription group with a free slot, and appends a group if all are full. Each
+ * full group before the result is set to forward these kinds of trace event to the next group. */
 __attribute__((cold)) static struct subscription_group *
-group_with_room(struct subscription_group *group, const uint8_t *kinds, uint64_t messages)
+find_or_add_group_with_room(struct subscription_group *group, const uint8_t *kinds,
+                            uint64_t messages)
 {
     for (; group->count >= FORWARDER; group = group->next) {
         if (group->count == FORWARDER) {
@@ -97,7 +98,7 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     const uint64_t messages = subscription.messages ? subscription.messages & all : all;
     struct subscription_group *group = &cluster->stream->first;
     if (group->count >= FORWARDER)
-        group = group_with_room(group, kinds, messages);
+        group = find_or_add_group_with_room(group, kinds, messages);
     const uint32_t position = group->count++;
     group->subscriptions[position] = subscription;
     subscribe_slot_to_kinds(group, position, kinds, messages);

@@ -31,7 +31,9 @@ struct judge {
     struct raft_set nodes;
     char detail[240];
     char sentence[240]; /* `detail` as shown to users, with "epoch" instead of "term" for KRaft */
-    uint16_t own_from, own_to; /* range of `detail` quoted from the user's code, if any */
+    /* The byte range of `detail` that holds an error message written by the user's library. Both
+     * are 0 if there is no such message. */
+    uint16_t own_from, own_to;
 };
 
 /* True if the run stopped because the user's code failed, rather than at a safety rule. */
@@ -70,18 +72,20 @@ struct subscription_group {
 };
 
 struct stream {
-    /* The run must end: a rule broke, `until` is met, or a required target was not found. */
+    /* The run must end: a rule was violated, the scenario's `until` is met, or a timeline entry
+     * found nothing to act on, such as a crash of the leader while there is no leader. */
     bool stopped;
-    uint64_t deadline_ns; /* observers run again at the first step at or after this time */
+    uint64_t deadline_ns; /* when observers next check their deadlines; see cluster_wake_by */
     struct trace_hash hash;
     /* Counts sent, delivered, lost and duplicated messages, at [message kind * MESSAGE_RECORDS +
      * record kind]. */
     uint64_t fates[RAFT_MSG_KINDS * MESSAGE_RECORDS];
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
     struct subscription_group first;
-    struct judge judge;
-    struct exchange_text blamed; /* the answer of a user's elector that broke the first rule */
-    struct judge *damage;        /* other rules that broke after `judge`, in that order */
+    struct judge judge; /* the run's first violation, if judge.broken is set */
+    /* The call and answer of a user's elector that caused the run's first violation. */
+    struct exchange_text blamed;
+    struct judge *damage; /* later violations of other rules, oldest first */
     uint32_t damage_count;
     size_t damage_room;
     struct user_line *user_lines; /* ring of log lines (user_log.h); NULL until one is logged */
@@ -90,7 +94,7 @@ struct stream {
     struct judge *accepted; /* rules that broke and that the scenario accepts; never in `judge` */
     uint32_t accepted_count;
     size_t accepted_room;
-    /* Makes the driver take a step at `at_ns`. */
+    /* Schedules an event at `at_ns` in the driver, which runs the simulated or real cluster. */
     void (*alarm)(void *driver, uint64_t at_ns);
     void *driver;
 };
@@ -136,14 +140,15 @@ const struct judge *stream_find_break(const struct stream *stream, const char *r
 /* Returns the first broken rule that shows a loss of committed or acknowledged data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream);
 
-/* Asks for the observers to check the cluster again after the first step at or after `at_ns`. It
- * does not schedule a step; cluster_alarm does. */
+/* Asks for the observers' deadlines to be checked as soon as the run has reached `at_ns`. The check
+ * happens only after an event, so it may be late in an idle cluster. Use cluster_alarm to schedule
+ * such an event. */
 static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);
 }
 
-/* Makes the driver take a step at `at_ns`, so that an observer's deadline fires in an idle
+/* Schedules an event at `at_ns`, so that an observer's deadline is checked on time even in an idle
  * cluster. */
 static inline void cluster_alarm(const struct cluster_state *cluster, uint64_t at_ns)
 {

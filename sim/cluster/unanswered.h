@@ -1,5 +1,5 @@
-/* Tracks how long each node has left one leader's messages unanswered. The code is inlined into
- * stream_emit, because calling an observer for every heartbeat would slow all runs by 5 %. */
+/* Tracks how long one leader has been waiting for an answer from each node. The code is inlined
+ * into stream_emit, because calling an observer for every heartbeat would slow all runs by 5 %. */
 #ifndef SIM_CLUSTER_UNANSWERED_H
 #define SIM_CLUSTER_UNANSWERED_H
 

@@ -10,18 +10,18 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin_apply_stall(struct world *world, struct deed *deed)
+static bool begin_apply_stall(struct world *world, struct deed *fault)
 {
-    const struct apply_stall *stall = deed->params;
-    if (!deed_aim(world, deed, &stall->node) || !deed_begin(world, deed, HARMS_NOBODY))
+    const struct apply_stall *stall = fault->params;
+    if (!deed_aim(world, fault, &stall->node) || !deed_begin(world, fault, HARMS_NOBODY))
         return false;
-    deed_each(world, deed, node_stall_apply);
+    deed_each(world, fault, node_stall_apply);
     return true;
 }
 
-static void end_apply_stall(struct world *world, struct deed *deed)
+static void end_apply_stall(struct world *world, struct deed *fault)
 {
-    deed_each(world, deed, node_resume_apply);
+    deed_each(world, fault, node_resume_apply);
 }
 
 const struct action action_apply_stall = {

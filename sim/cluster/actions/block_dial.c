@@ -23,16 +23,16 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool begin_blocking_dials(struct world *world, struct deed *deed)
+static bool begin_blocking_dials(struct world *world, struct deed *fault)
 {
-    const struct block_dial *block = deed->params;
-    return deed_aim_links(world, deed, &block->link) && deed_begin(world, deed, HARMS_NOBODY);
+    const struct block_dial *block = fault->params;
+    return deed_aim_links(world, fault, &block->link) && deed_begin(world, fault, HARMS_NOBODY);
 }
 
-static void fail_dial(const struct deed *deed, const struct raft_message *message,
+static void fail_dial(const struct deed *fault, const struct raft_message *message,
                       struct fate *fate)
 {
-    const struct block_dial *block = deed->params;
+    const struct block_dial *block = fault->params;
     (void)message;
     if (!fate->dials)
         return;

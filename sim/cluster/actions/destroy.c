@@ -23,18 +23,18 @@ static void replace_machine(struct world *world, uint32_t id)
     node_let_up(world, id);
 }
 
-static bool destroy_machines(struct world *world, struct deed *deed)
+static bool destroy_machines(struct world *world, struct deed *fault)
 {
-    const struct destroy *destroy = deed->params;
-    if (!deed_aim(world, deed, &destroy->node) || !deed_begin(world, deed, STOPS_NODES))
+    const struct destroy *destroy = fault->params;
+    if (!deed_aim(world, fault, &destroy->node) || !deed_begin(world, fault, STOPS_NODES))
         return false;
-    deed_each(world, deed, destroy_machine);
+    deed_each(world, fault, destroy_machine);
     return true;
 }
 
-static void start_replacements(struct world *world, struct deed *deed)
+static void start_replacements(struct world *world, struct deed *fault)
 {
-    deed_each(world, deed, replace_machine);
+    deed_each(world, fault, replace_machine);
 }
 
 const struct action action_destroy = {

@@ -7,27 +7,27 @@ struct new_address {
 
 static const struct field fields[] = {NODE_FIELD(struct new_address), {0}};
 
-static bool restart_with_new_address(struct world *world, struct deed *deed)
+static bool restart_with_new_address(struct world *world, struct deed *fault)
 {
-    const struct new_address *address = deed->params;
-    if (!deed_aim(world, deed, &address->node))
+    const struct new_address *address = fault->params;
+    if (!deed_aim(world, fault, &address->node))
         return false;
-    deed->to = deed->nodes;
+    fault->to = fault->nodes;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
-        raft_set_add(&deed->from, id);
-    if (!deed_begin(world, deed, STOPS_NODES))
+        raft_set_add(&fault->from, id);
+    if (!deed_begin(world, fault, STOPS_NODES))
         return false;
-    deed_each(world, deed, node_take_down);
-    deed_each(world, deed, transport_change_address);
-    deed_each(world, deed, node_let_up);
+    deed_each(world, fault, node_take_down);
+    deed_each(world, fault, transport_change_address);
+    deed_each(world, fault, node_let_up);
     return true;
 }
 
 /* Drops connection attempts, because nothing listens at the old address. */
-static void drop_dial_to_old_address(const struct deed *deed, const struct raft_message *message,
+static void drop_dial_to_old_address(const struct deed *fault, const struct raft_message *message,
                                      struct fate *fate)
 {
-    (void)deed;
+    (void)fault;
     (void)message;
     if (fate->dials)
         fate->copies = 0;

@@ -28,32 +28,32 @@ static const struct metadata_partition *partition_seen_by_controller(const struc
 }
 
 /* Requests the reassignment of each partition that the controller has not accepted yet, as an
- * operator's tool would. Accepted partitions move to the front of deed->partitions, and deed->turns
- * holds their count. */
-static void request_reassignments(struct world *world, struct deed *deed, uint8_t number)
+ * operator's tool would. Accepted partitions move to the front of operation->partitions, and
+ * operation->turns holds their count. */
+static void request_reassignments(struct world *world, struct deed *operation, uint8_t number)
 {
-    for (size_t i = deed->turns; i < deed->partition_count; i++) {
-        uint32_t partition = deed->partitions[i];
+    for (size_t i = operation->turns; i < operation->partition_count; i++) {
+        uint32_t partition = operation->partitions[i];
         const struct metadata_partition *is = partition_seen_by_controller(world, partition);
         if (is && is->reassignment == number) {
-            deed->partitions[i] = deed->partitions[deed->turns];
-            deed->partitions[deed->turns++] = partition;
+            operation->partitions[i] = operation->partitions[operation->turns];
+            operation->partitions[operation->turns++] = partition;
         }
     }
-    for (size_t i = deed->turns; i < deed->partition_count; i++)
+    for (size_t i = operation->turns; i < operation->partition_count; i++)
         partition_ask(world, (struct elector_input){.kind = ELECTOR_REASSIGN,
-                                                    .partition = deed->partitions[i],
+                                                    .partition = operation->partitions[i],
                                                     .reassignment = number});
 }
 
-static bool is_reassignment_in_progress(const struct world *world, const struct deed *deed,
+static bool is_reassignment_in_progress(const struct world *world, const struct deed *operation,
                                         uint8_t number)
 {
     const struct metadata_layout *layout = &world->state.scenario->layout;
-    if (deed->turns < deed->partition_count)
+    if (operation->turns < operation->partition_count)
         return true;
-    for (size_t i = 0; i < deed->partition_count; i++) {
-        uint32_t partition = deed->partitions[i];
+    for (size_t i = 0; i < operation->partition_count; i++) {
+        uint32_t partition = operation->partitions[i];
         const struct metadata_partition *is = partition_seen_by_controller(world, partition);
         if (!is || is->replicas != metadata_target(layout, partition, number))
             return true;
@@ -61,14 +61,14 @@ static bool is_reassignment_in_progress(const struct world *world, const struct 
     return false;
 }
 
-static void poll_reassignment(struct world *world, struct deed *deed)
+static void poll_reassignment(struct world *world, struct deed *operation)
 {
-    uint8_t number = ((const struct reassignment *)deed->params)->number;
-    request_reassignments(world, deed, number);
-    if (is_reassignment_in_progress(world, deed, number))
-        deed_wake_at(world, deed, world->state.now_ns + 100 * NS_PER_MS);
+    uint8_t number = ((const struct reassignment *)operation->params)->number;
+    request_reassignments(world, operation, number);
+    if (is_reassignment_in_progress(world, operation, number))
+        deed_wake_at(world, operation, world->state.now_ns + 100 * NS_PER_MS);
     else
-        deed_end(world, deed->number);
+        deed_end(world, operation->number);
 }
 
 static bool includes_partition(const struct world *world, const struct partitions *partitions,
@@ -97,17 +97,17 @@ static void cancel_earlier_moves(const struct world *world, struct deed *before,
     before->turns = turns;
 }
 
-static bool begin_reassignment(struct world *world, struct deed *deed)
+static bool begin_reassignment(struct world *world, struct deed *operation)
 {
-    const struct reassignment *reassignment = deed->params;
-    deed_aim_topic(world, deed, &reassignment->partitions);
-    if (!deed_begin(world, deed, HARMS_NOBODY))
+    const struct reassignment *reassignment = operation->params;
+    deed_aim_topic(world, operation, &reassignment->partitions);
+    if (!deed_begin(world, operation, HARMS_NOBODY))
         return false;
     for (uint32_t i = 0; i < world->state.deed_count; i++)
-        if (&world->state.deeds[i] != deed && world->state.deeds[i].running &&
-            world->state.deeds[i].action == deed->action)
+        if (&world->state.deeds[i] != operation && world->state.deeds[i].running &&
+            world->state.deeds[i].action == operation->action)
             cancel_earlier_moves(world, &world->state.deeds[i], &reassignment->partitions);
-    deed_wake_at(world, deed, world->state.now_ns);
+    deed_wake_at(world, operation, world->state.now_ns);
     return true;
 }
 

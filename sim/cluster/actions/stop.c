@@ -14,19 +14,19 @@ static const struct field fields[] = {
     {0},
 };
 
-static bool shut_down_nodes(struct world *world, struct deed *deed)
+static bool shut_down_nodes(struct world *world, struct deed *fault)
 {
-    const struct stop *stop = deed->params;
-    if (!deed_aim(world, deed, &stop->node) || !deed_begin(world, deed, STOPS_NODES))
+    const struct stop *stop = fault->params;
+    if (!deed_aim(world, fault, &stop->node) || !deed_begin(world, fault, STOPS_NODES))
         return false;
-    deed_each(world, deed, node_shut_down);
+    deed_each(world, fault, node_shut_down);
     return true;
 }
 
-static void restart_nodes(struct world *world, struct deed *deed)
+static void restart_nodes(struct world *world, struct deed *fault)
 {
-    const struct stop *stop = deed->params;
-    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
+    const struct stop *stop = fault->params;
+    for (uint32_t id = raft_set_next(&fault->nodes, 0); id; id = raft_set_next(&fault->nodes, id))
         node_start_up(world, id, stop->set);
 }
 

@@ -11,8 +11,8 @@
 
 /* ---- positions ---- */
 
-/* Marks whether the partition's read offset is validated, and updates the count of unvalidated
- * partitions. */
+/* Marks whether the consumer's offset in the partition is validated, and updates the count of
+ * unvalidated partitions. */
 static void set_position_valid(struct consumer *consumer, struct assigned_partition *assigned,
                                bool valid)
 {
@@ -51,8 +51,7 @@ static void group_partitions_by_leader(const struct world *world, struct consume
 /* ---- the poll loop ---- */
 
 /* Sends a request of kind `api` to a leader, unless such a request is in flight or backing off.
- * API_FETCH covers the partitions whose read offset is validated; API_VALIDATE covers the
- * others. */
+ * API_FETCH covers the partitions whose offset is validated; API_VALIDATE covers the others. */
 static void send_leader_request(struct world *world, struct consumer *consumer, uint32_t broker,
                                 enum consumer_api api)
 {
@@ -107,9 +106,10 @@ static void disconnect_if_timed_out(struct world *world, struct consumer *consum
     poll_soon(world, consumer);
 }
 
-/* Runs one iteration of the consumer's poll(). While the group coordinator is unknown, read offsets
- * are not validated with new leaders, as in Kafka's updateAssignmentMetadataIfNeeded. A partition
- * whose leader changes during that time stalls; the other partitions are still fetched. */
+/* Runs one iteration of the consumer's poll(). After a leader change, the consumer must validate
+ * its offset with the new leader. It puts that off while its group coordinator is unknown, as in
+ * Kafka's updateAssignmentMetadataIfNeeded. Such a partition stalls, while the other partitions are
+ * still fetched. */
 static void poll_once(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
@@ -178,7 +178,8 @@ static void on_answer(struct world *world, struct consumer *consumer,
                       struct consumer_request *request)
 {
     uint32_t broker = request->to;
-    world_emit(world, request_trace_record(RECORD_DELIVERED, consumer, request, request->answer));
+    world_emit(world,
+               make_request_trace_record(RECORD_DELIVERED, consumer, request, request->answer));
     request_end(consumer, request);
     if (request->api >= API_JOIN)
         member_on_reply(world, consumer, request->answer);
@@ -241,7 +242,8 @@ static void on_disconnected(struct world *world, uint32_t number, uint32_t broke
     poll_soon(world, consumer);
 }
 
-static bool on_metadata(struct world *world, uint32_t number)
+/* Applies a metadata reply to the consumer's partitions. Returns true if a known leader changed. */
+static bool apply_new_metadata(struct world *world, uint32_t number)
 {
     struct consumer *consumer = consumer_of(world, number);
     bool news = false;
@@ -258,7 +260,7 @@ static bool on_metadata(struct world *world, uint32_t number)
 
 static void consumer_open(struct world *world, uint32_t number)
 {
-    static const struct client_hooks hooks = {on_disconnected, on_metadata};
+    static const struct client_hooks hooks = {on_disconnected, apply_new_metadata};
     struct consumer *consumer = consumer_of(world, number);
     struct arena *arena = &world->state.brokers->arena;
     size_t sources = (size_t)world->state.node_count + 1;
@@ -278,8 +280,9 @@ static void consumer_open(struct world *world, uint32_t number)
     for (uint32_t i = 0; i < topic->count; i++)
         consumer->partitions[i] = (struct assigned_partition){.partition = topic->first + i};
     group_partitions_by_leader(world, consumer);
-    consumer_due_or_schedule(world, consumer,
-                             consumer->client.plan->from_ns + 1); /* after faults at from_ns */
+    /* Poll 1 ns after the client's start time, so that faults that begin at that time come
+     * first. */
+    consumer_due_or_schedule(world, consumer, consumer->client.plan->from_ns + 1);
 }
 
 void consumers_open(struct world *world)

@@ -21,7 +21,7 @@ enum consumer_api {
 
 enum request_stage {
     STAGE_SENT,
-    STAGE_QUEUED, /* waits behind a parked fetch on its connection */
+    STAGE_QUEUED, /* waits behind a fetch that the broker has not answered yet */
     STAGE_PARKED, /* the broker waits for records, for replication or for more members */
     STAGE_ANSWERED,
 };
@@ -57,7 +57,7 @@ struct assigned_partition {
         enum produce_answer answer; /* REFUSED: the offset is out of range */
         struct leader_and_epoch hint;
         struct log_position position;
-        uint32_t record; /* the last record in the reply, or 0 */
+        uint32_t record; /* number of the reply's last record (see produced_at), or 0 */
     } reply;
 };
 
@@ -69,13 +69,16 @@ struct consumer_source {
 
 /* The consumer's own view of its consumer group. */
 struct group_member {
-    uint32_t coordinator;             /* the coordinator's broker, or 0 if unknown */
-    uint32_t named;                   /* the coordinator named in the answer to `find` */
+    uint32_t coordinator; /* the coordinator's broker, or 0 if unknown */
+    /* The broker named in the latest FindCoordinator answer, or 0. It becomes `coordinator`, unless
+     * the consumer is still backing off from that broker. */
+    uint32_t named;
     uint32_t lost, failures;          /* the last failed coordinator, and its failures in a row */
     uint64_t redial_ns;               /* when the back-off for the broker `lost` ends */
     enum consumer_api next_step;      /* API_JOIN, API_SYNC, or API_HEARTBEAT once it has joined */
     bool connected;                   /* the coordinator has read a request since it was found */
     uint64_t heartbeat_ns, commit_ns; /* when the next heartbeat and the next commit are due */
+    /* `find` is the FindCoordinator request. `request` is the latest request to the coordinator. */
     struct consumer_request find, request;
 };
 
@@ -83,12 +86,14 @@ struct group_member {
 struct coordinated_group {
     bool has_member;
     uint64_t session_ends_ns;
-    uint64_t written; /* a parked write is answered once this offset is replicated */
+    /* The log end of the offsets partition after the latest group assignment or offset commit. The
+     * coordinator answers that request once the high watermark reaches this offset. */
+    uint64_t written;
 };
 
 struct consumer {
     struct network_client client;
-    struct assigned_partition *partitions; /* indexed by partition - topic->first */
+    struct assigned_partition *partitions; /* element i is for the topic's partition i */
     struct consumer_source *sources; /* indexed by broker; [0] has the leaderless partitions */
     uint32_t invalid;                /* number of partitions whose position is not validated */
     uint32_t requests;               /* number of requests sent so far */
@@ -131,15 +136,16 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
                   enum consumer_api api, uint32_t broker);
 /* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request);
-/* Sends one message for this request: the request itself (ANSWER_REQUEST), a connection reset
- * (ANSWER_NOTHING), or the broker's answer (any other value). */
+/* Sends one message of this request's exchange. `what` selects the message. ANSWER_REQUEST sends
+ * the request to the broker. ANSWER_NOTHING sends the consumer a connection reset in place of an
+ * answer. Any other value is sent to the consumer as the broker's answer. */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what);
-struct event request_event(const struct consumer *consumer, const struct consumer_request *request,
-                           enum produce_answer what);
-struct record request_trace_record(enum record_kind kind, const struct consumer *consumer,
-                                   const struct consumer_request *request,
-                                   enum produce_answer what);
+struct event make_request_event(const struct consumer *consumer,
+                                const struct consumer_request *request, enum produce_answer what);
+struct record make_request_trace_record(enum record_kind kind, const struct consumer *consumer,
+                                        const struct consumer_request *request,
+                                        enum produce_answer what);
 
 /* ---- consumer_group.c ---- */
 
@@ -148,17 +154,19 @@ static inline bool member_has_joined(const struct group_member *member)
     return member->next_step == API_HEARTBEAT;
 }
 
-/* Sends the consumer-group request that is due, if any. Also updates consumer->blocked, which is
- * set while some partition cannot be read without the coordinator. */
+/* Sends the consumer's next request about its group membership, if one is due. Also updates
+ * consumer->blocked. That flag is set until the consumer has joined its group, and while an unknown
+ * coordinator keeps it from validating offsets. */
 void member_poll(struct world *world, struct consumer *consumer);
-/* Handles the answer to the FindCoordinator request, member.find. */
+/* Handles the answer to the consumer's FindCoordinator request. */
 void member_on_coordinator_found(struct world *world, struct consumer *consumer);
-/* Handles the answer to member.request, or the loss of its connection (ANSWER_NOTHING). */
+/* Handles the coordinator's answer to a join, sync, heartbeat or offset commit. ANSWER_NOTHING
+ * means that the connection was lost. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer);
 
 /* ---- consumer_broker.c ---- */
 
-/* Subscribes to partition changes, in order to wake the requests that are parked on them. */
+/* Subscribes to partition changes, in order to wake the requests that wait for them at a broker. */
 void consumers_watch(struct world *world);
 /* Handles a request at its broker, on arrival (ANSWER_REQUEST) or after a wait (ANSWER_DUE). */
 void consumer_serve(struct world *world, struct consumer *consumer,

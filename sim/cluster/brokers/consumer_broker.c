@@ -23,15 +23,16 @@ static void send_reply(struct world *world, struct consumer *consumer,
     request_transmit(world, consumer, request, answer);
 }
 
-/* Parks the request unless it is already parked. Returns true once it has waited for `wait_ns`. */
-static bool park_until_timeout(struct world *world, const struct consumer *consumer,
-                               struct consumer_request *request, uint64_t wait_ns)
+/* Parks the request, which makes it wait at the broker for at most `wait_ns`. Returns true if that
+ * wait is over. Later calls do not restart the wait. */
+static bool park_and_check_timeout(struct world *world, const struct consumer *consumer,
+                                   struct consumer_request *request, uint64_t wait_ns)
 {
     if (request->stage != STAGE_PARKED) {
         request->stage = STAGE_PARKED;
         request->parked_until_ns = world->state.now_ns + wait_ns;
         queue_push(&world->queue, request->parked_until_ns,
-                   request_event(consumer, request, ANSWER_DUE));
+                   make_request_event(consumer, request, ANSWER_DUE));
     }
     return world->state.now_ns >= request->parked_until_ns;
 }
@@ -42,7 +43,7 @@ static void wake_request(struct world *world, const struct consumer *consumer,
 {
     if (request->to == broker && (request->stage == STAGE_PARKED || request->stage == STAGE_QUEUED))
         queue_push(&world->queue, world->state.now_ns,
-                   request_event(consumer, request, ANSWER_DUE));
+                   make_request_event(consumer, request, ANSWER_DUE));
 }
 
 /* Returns true if the consumer's fetch is waiting for records at this broker. Other requests on
@@ -83,7 +84,8 @@ static bool read_partition(const struct world *world, struct consumer_request *r
             request->bytes + records_bytes(world, replica, from, &count), UINT32_MAX);
         to += count;
     }
-    /* Find the last real record: Chronik fills gaps in its logs with empty records. */
+    /* Find the last real record: Chronik, a Kafka-compatible server, fills gaps in its logs with
+     * empty records. */
     for (uint64_t end = to; end > from && !assigned->reply.record; end--)
         assigned->reply.record = replica_record_at(replica, end - 1)->record;
     if (to != from)
@@ -99,7 +101,7 @@ static void serve_fetch_or_validation(struct world *world, struct consumer *cons
     for (struct assigned_partition *each = source->partitions; each; each = each->next)
         if (each->request == request->number)
             ready |= read_partition(world, request, each);
-    if (!ready && !park_until_timeout(world, consumer, request, FETCH_WAIT_NS))
+    if (!ready && !park_and_check_timeout(world, consumer, request, FETCH_WAIT_NS))
         return;
     send_reply(world, consumer, request, ANSWER_ACKED);
     if (request->api != API_FETCH)
@@ -126,12 +128,13 @@ static void serve_group_write(struct world *world, struct consumer *consumer,
         group->written = replica_write_empty(world, &world->nodes[request->to], offsets);
     if (group->written && offsets->high_watermark >= group->written)
         send_reply(world, consumer, request, ANSWER_ACKED);
-    else if (!group->written || park_until_timeout(world, consumer, request, WRITE_TIMEOUT_NS))
+    else if (!group->written || park_and_check_timeout(world, consumer, request, WRITE_TIMEOUT_NS))
         send_reply(world, consumer, request, ANSWER_NOT_LEADER);
 }
 
-/* Serves a join, sync, heartbeat or offset commit at the group coordinator. Syncs and commits wait
- * for replication only if the brokers use leader epochs. */
+/* Serves a JoinGroup, SyncGroup, heartbeat or offset commit at the group coordinator. Under Kafka's
+ * rules (rules->epochs), SyncGroup and offset commits are written to the offsets partition, and
+ * wait for replication. Under the rules of other servers, they are answered at once. */
 static void serve_group_request(struct world *world, struct consumer *consumer,
                                 struct consumer_request *request)
 {
@@ -145,7 +148,7 @@ static void serve_group_request(struct world *world, struct consumer *consumer,
     drop_member_if_expired(group, world->state.now_ns);
     group->session_ends_ns = world->state.now_ns + SESSION_NS;
     if (request->api == API_JOIN && !group->has_member) {
-        if (!park_until_timeout(world, consumer, request, REBALANCE_DELAY_NS))
+        if (!park_and_check_timeout(world, consumer, request, REBALANCE_DELAY_NS))
             return;
         group->has_member = true;
     }
@@ -159,14 +162,15 @@ static void serve_group_request(struct world *world, struct consumer *consumer,
 /* ---- events ---- */
 
 /* Delivers the request to its broker, and returns true if the broker reads it now. A broker that is
- * down or starting resets the connection. A paused broker does not answer ApiVersions, so the
- * connection is not yet marked as ready. */
+ * down or starting resets the connection. The connection counts as ready only once the broker reads
+ * the request, because a paused broker cannot finish Kafka's ApiVersions handshake. */
 static bool receive_request(struct world *world, struct consumer *consumer,
                             const struct consumer_request *request, struct event *event)
 {
     struct node *node = &world->nodes[request->to];
     if (!node->state.running || broker_is_starting(world, &consumer->client, request->to)) {
-        struct record lost = request_trace_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
+        struct record lost =
+            make_request_trace_record(RECORD_LOST, consumer, request, ANSWER_REQUEST);
         lost.detail = LOSS_DOWN;
         world_emit(world, lost);
         request_transmit(world, consumer, request, ANSWER_NOTHING);
@@ -178,7 +182,8 @@ static bool receive_request(struct world *world, struct consumer *consumer,
         link_mark_ready(&consumer->client, request->to);
     else
         consumer->member.connected = true;
-    world_emit(world, request_trace_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
+    world_emit(world,
+               make_request_trace_record(RECORD_DELIVERED, consumer, request, ANSWER_REQUEST));
     return true;
 }
 
@@ -244,7 +249,7 @@ void consumers_watch(struct world *world)
 static void reset_connections(struct world *world, struct consumer *consumer, uint32_t broker)
 {
     struct consumer_requests all = requests_to_broker(consumer, broker);
-    reset_metadata_request(world, &consumer->client, broker);
+    send_reset_for_metadata_request(world, &consumer->client, broker);
     for (size_t i = 0; i < countof(all.items); i++) {
         if (all.items[i]->to != broker)
             continue;

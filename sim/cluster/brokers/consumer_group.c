@@ -62,8 +62,8 @@ void member_poll(struct world *world, struct consumer *consumer)
     consumer->blocked = blocked;
 }
 
-/* Adopts the coordinator that the answer names, or retries the lookup later. The back-off between
- * lookups does not grow, because Kafka restarts it at each poll. */
+/* Handles the answer to FindCoordinator: adopts the named coordinator, or retries the lookup later.
+ * The back-off between lookups does not grow, because Kafka resets the back-off at each poll. */
 void member_on_coordinator_found(struct world *world, struct consumer *consumer)
 {
     struct group_member *member = &consumer->member;
@@ -98,9 +98,9 @@ static void forget_coordinator_and_back_off(struct world *world, struct consumer
 }
 
 /* Handles the coordinator's answer, or the loss of the connection (ANSWER_NOTHING). A consumer that
- * must rejoin keeps its read offsets. A real consumer would rewind to its committed offsets. The
- * rewind is not simulated, because a single fetch would return both the old and the new records
- * anyway. */
+ * must rejoin keeps its offsets, whereas a real consumer would rewind to its committed offsets. The
+ * rewind is left out because it would delay no new record: a single fetch would return both the old
+ * and the new records. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
     struct group_member *member = &consumer->member;

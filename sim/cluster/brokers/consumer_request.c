@@ -12,8 +12,8 @@ bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, ui
 }
 
 /* Builds a simulation event that refers to this request. */
-struct event request_event(const struct consumer *consumer, const struct consumer_request *request,
-                           enum produce_answer what)
+struct event make_request_event(const struct consumer *consumer,
+                                const struct consumer_request *request, enum produce_answer what)
 {
     return (struct event){.kind = EVENT_CONSUME,
                           .input = (uint8_t)what,
@@ -22,8 +22,9 @@ struct event request_event(const struct consumer *consumer, const struct consume
 }
 
 /* Builds a trace event about this request or its reply. */
-struct record request_trace_record(enum record_kind kind, const struct consumer *consumer,
-                                   const struct consumer_request *request, enum produce_answer what)
+struct record make_request_trace_record(enum record_kind kind, const struct consumer *consumer,
+                                        const struct consumer_request *request,
+                                        enum produce_answer what)
 {
     static const uint8_t messages[2][2] = {{RAFT_MSG_CONSUME, RAFT_MSG_CONSUME_REPLY},
                                            {RAFT_MSG_GROUP, RAFT_MSG_GROUP_REPLY}};
@@ -37,22 +38,23 @@ struct record request_trace_record(enum record_kind kind, const struct consumer 
                            .value = request->number};
 }
 
-/* Puts one message on the network: the request (ANSWER_REQUEST), a connection reset
- * (ANSWER_NOTHING), or else the broker's answer. */
+/* Puts one message on the network. `what` selects the request itself (ANSWER_REQUEST), a connection
+ * reset in place of an answer (ANSWER_NOTHING), or else the broker's answer. */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what)
 {
-    struct record sent = request_trace_record(RECORD_SENT, consumer, request, what);
+    struct record sent = make_request_trace_record(RECORD_SENT, consumer, request, what);
     struct client_message message = {.client = consumer->client.number,
                                      .label = {.kind = sent.message,
                                                .from = sent.node,
                                                .to = sent.peer,
                                                .bytes = request->bytes},
-                                     .arrives = request_event(consumer, request, what),
-                                     .fails = request_event(consumer, request, ANSWER_NOTHING)};
+                                     .arrives = make_request_event(consumer, request, what),
+                                     .fails =
+                                         make_request_event(consumer, request, ANSWER_NOTHING)};
     if (what != ANSWER_NOTHING) {
         world_emit(world, sent);
-        message.lost = request_trace_record(RECORD_LOST, consumer, request, what);
+        message.lost = make_request_trace_record(RECORD_LOST, consumer, request, what);
     }
     link_send(world, &message, client_draw(&consumer->client), request->losses);
 }

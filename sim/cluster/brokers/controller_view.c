@@ -3,8 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-void view_open(struct controller_view *view, const struct metadata *applied,
-               const struct elector_options *options)
+/* Clears the view for a node that has just started, and increases view->round. */
+void view_reset(struct controller_view *view, const struct metadata *applied,
+                const struct elector_options *options)
 {
     const struct metadata_layout *layout = applied->layout;
     free(view->brokers);
@@ -42,15 +43,17 @@ static uint64_t elapsed_ns(const struct controller_view *view, uint64_t at_ns)
     return view->now_ns - min_u64(at_ns, view->now_ns);
 }
 
-/* Returns the longest time without a heartbeat that a correct elector could measure for the
- * broker. */
+/* Returns the longest time without a heartbeat that a correct elector could measure for the broker.
+ * Such an elector starts sessions at its election, and ignores heartbeats that arrive out of order
+ * or before it is active. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
     return elapsed_ns(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
 }
 
 /* Returns the shortest time without a heartbeat that a correct elector could measure for the
- * broker. */
+ * broker. Such an elector counts every heartbeat, starts sessions as late as allowed, and restarts
+ * a session when the broker is unfenced. */
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
     uint64_t start_ns = max_u64(view->sessions_ns, view->brokers[broker].unfenced_ns);
@@ -75,24 +78,27 @@ static bool has_reason_to_unfence(const struct controller_view *view, uint32_t b
            elapsed_ns(view, session.heard_ns) <= view->options->timeout_ns;
 }
 
+/* Returns true if the elector may fence the broker: it has a reason now, or had one recently. */
 bool view_may_fence(const struct controller_view *view, uint32_t broker)
 {
     return view_permits(view, view->brokers[broker].fence) || has_reason_to_fence(view, broker);
 }
 
+/* Returns true if the elector may unfence the broker: it has a reason now, or had one recently. */
 bool view_may_unfence(const struct controller_view *view, uint32_t broker)
 {
     return view_permits(view, view->brokers[broker].unfence) || has_reason_to_unfence(view, broker);
 }
 
-/* Returns a permission to propose a command, valid for one grace period of idle time. */
+/* Returns a permit, which makes the safety rules accept a command for view_grace_ns from now. Only
+ * time in which the elector is free to act (view->idle_ns) counts toward the permit's expiry. */
 static struct view_permit new_permit(const struct controller_view *view)
 {
     return (struct view_permit){view->idle_ns + view_grace_ns(view) + 1};
 }
 
-/* Extends the elector's permission to fence or unfence a broker, wherever the elector currently has
- * a reason to do so. */
+/* Renews the permit to fence or unfence each broker for which the elector now has a reason. A
+ * permit makes the safety rules accept that command for a while after the reason has gone. */
 static void renew_fencing_permits(struct controller_view *view)
 {
     for (uint32_t id = 1; view->active && id <= view->applied->layout->broker_count; id++) {
@@ -133,8 +139,8 @@ uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t par
     return set;
 }
 
-/* Returns a mask of the replicas whose brokers are unfenced, and which the elector has neither a
- * reason nor a valid permit to fence. */
+/* Returns a mask of the replicas whose brokers are unfenced, and which the elector has had no
+ * recent reason to fence. */
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;
@@ -165,8 +171,9 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
-/* Gives the elector more time for the elections that operators have requested. Called when the
- * elector's commands were dropped, because the elector then cannot work through its queue. */
+/* Restarts the time limit (the permit) within which the elector may carry out each partition
+ * election that an operator has requested. Called when Raft has dropped the elector's commands,
+ * because the elector then cannot work through its queue. */
 static void renew_election_permits(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
@@ -226,8 +233,9 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
         view->elected_ns = view->now_ns;
         for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++)
             view->brokers[id].fence = view->brokers[id].unfence = (struct view_permit){0};
-    } else if (input->kind ==
-               ELECTOR_DROPPED) { /* the elector may start over, as after an election */
+    } else if (input->kind == ELECTOR_DROPPED) {
+        /* Raft dropped a command. The elector may now restart its brokers' sessions, as it does
+         * after its own election. */
         view->sessions_ns = view->now_ns + view_grace_ns(view);
         renew_election_permits(view);
     }
@@ -251,10 +259,11 @@ static uint32_t apply_to_intended_metadata(struct controller_view *view,
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* Applies a command's register, fence or unfence part to view->intended, the metadata that includes
- * commands in flight. Fencing revokes the elector's permission to unfence that broker, and vice
- * versa. Registering revokes both permissions. */
-void view_apply_broker(struct controller_view *view, const struct metadata_command *command)
+/* If the command registers, fences or unfences a broker, applies that to view->intended, the
+ * metadata that includes commands in flight. Also cancels the permits that would still allow the
+ * elector to reverse the command for an outdated reason. Fencing cancels the permit to unfence.
+ * Unfencing cancels the permit to fence. Registering cancels both. */
+void view_apply_broker_state(struct controller_view *view, const struct metadata_command *command)
 {
     if (command->kind == METADATA_CHANGE)
         return;
@@ -269,7 +278,8 @@ void view_apply_broker(struct controller_view *view, const struct metadata_comma
                                                           .incarnation = command->incarnation});
 }
 
-/* Applies one partition change to view->intended. Returns false if the change has no effect. */
+/* Applies one partition change to view->intended, the metadata that includes commands in flight.
+ * Returns false if the change has no effect. */
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change)
 {
     struct metadata_change copy = *change;

@@ -1,8 +1,9 @@
 /* Tracks what a user's elector on one node has been told and has proposed. The safety rules judge
  * its commands by this view alone, because a correct elector has no other information.
  *
- * Deadlines count *idle* time on the node's clock: time in which the node is the active controller
- * and waits neither for Raft nor for an overdue timer. Slow commits and pauses do not count. */
+ * The elector's deadlines count only *idle* time, in which the elector is free to act. This is time
+ * on the node's clock in which the node is the active controller, has no command in flight and has
+ * no overdue timer. So slow commits and pauses do not make an elector late. */
 #ifndef SIM_CLUSTER_BROKERS_CONTROLLER_VIEW_H
 #define SIM_CLUSTER_BROKERS_CONTROLLER_VIEW_H
 
@@ -16,14 +17,16 @@ struct view_session {
     uint64_t incarnation; /* 0 if no heartbeat was received */
     uint64_t applied;     /* the highest applied index in any heartbeat */
     uint64_t heard_ns;    /* time of the latest heartbeat */
-    uint64_t renewed_ns;  /* time of the latest heartbeat that must renew the session, or 0 */
-    bool stops;           /* the latest heartbeat asked for a shutdown */
-    bool has_stopped;     /* some heartbeat asked for a shutdown */
+    /* The time of the latest heartbeat that every correct elector counts, or 0. An elector may
+     * ignore a heartbeat that arrives out of order, or before the controller is active. */
+    uint64_t renewed_ns;
+    bool stops;       /* the latest heartbeat asked for a shutdown */
+    bool has_stopped; /* some heartbeat asked for a shutdown */
 };
 
-/* Permission for the elector to propose a command. It expires when controller_view.idle_ns reaches
- * `until_ns`. It stays valid for a while after the reason for the command has gone, because an
- * elector may queue commands. */
+/* While a permit is valid, the safety rules accept one kind of command from the elector. The permit
+ * expires when controller_view.idle_ns reaches `until_ns`. It stays valid for a while after the
+ * reason for the command has gone, because an elector may queue commands. */
 struct view_permit {
     uint64_t until_ns;
 };
@@ -54,38 +57,44 @@ struct controller_view {
     struct view_broker *brokers;       /* indexed by broker */
     struct view_partition *partitions; /* indexed by partition */
     uint64_t now_ns, wake_ns, idle_ns;
-    uint64_t index;                   /* the index that the leader must apply before it is active */
-    uint64_t elected_ns, sessions_ns; /* earliest and latest allowed start of broker sessions */
-    uint64_t in_flight;               /* the last command that is not applied yet, or 0 */
-    uint32_t round;                   /* rises whenever the elector must discard its proposals */
-    bool has_landed;                  /* set by the host when the command `in_flight` is applied */
-    bool was_dropped;                 /* a command was dropped since the last role change */
+    uint64_t index; /* the index that the leader must apply before it is active */
+    /* An elector may start its brokers' session timeouts at any time between these two.
+     * `elected_ns` is the node's latest role change. `sessions_ns` is when it became the active
+     * controller, or a grace period after Raft last dropped one of its commands. */
+    uint64_t elected_ns, sessions_ns;
+    uint64_t in_flight; /* the last command that is not applied yet, or 0 */
+    uint32_t round;     /* rises whenever the elector must discard its proposals */
+    bool has_landed;    /* the node has just applied the command `in_flight` */
+    bool was_dropped;   /* a command was dropped since the last role change */
     bool leads, active;
 };
 
 /* Resets the view; call it whenever the node starts. The view may be zeroed or already used. */
-void view_open(struct controller_view *view, const struct metadata *applied,
-               const struct elector_options *options);
+void view_reset(struct controller_view *view, const struct metadata *applied,
+                const struct elector_options *options);
 void view_close(struct controller_view *view);
 /* Updates the view with an input. Call it before adding the elector's commands for that input. */
 void view_receive(struct controller_view *view, const struct elector_input *input);
-/* To apply a proposed command to view->intended, call view_apply_broker once, then
+/* To apply a proposed command to view->intended, call view_apply_broker_state once, then
  * view_apply_change for each partition change. The latter returns false if the change has no
  * effect. */
-void view_apply_broker(struct controller_view *view, const struct metadata_command *command);
+void view_apply_broker_state(struct controller_view *view, const struct metadata_command *command);
 bool view_apply_change(struct controller_view *view, const struct metadata_change *change);
 
-/* Returns how much idle time an elector may take to propose a command that is due. */
+/* Returns the grace period within which an elector must propose a command that is due. Only time in
+ * which the elector is free to act (view->idle_ns) counts against this period. */
 static inline uint64_t view_grace_ns(const struct controller_view *view)
 {
     return view->options->timeout_ns / 2 + view->options->check_ns;
 }
 
+/* Returns true if the node is the active controller and has no command in flight. */
 static inline bool view_is_idle(const struct controller_view *view)
 {
     return view->active && !view->in_flight;
 }
 
+/* Returns true if the permit has not expired. */
 static inline bool view_permits(const struct controller_view *view, struct view_permit permit)
 {
     return view->idle_ns < permit.until_ns;
@@ -107,7 +116,7 @@ uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t b
 bool view_may_fence(const struct controller_view *view, uint32_t broker);
 bool view_may_unfence(const struct controller_view *view, uint32_t broker);
 /* The next two functions return masks of replica positions. A replica is healthy if its broker is
- * unfenced and the elector has neither a reason nor a valid permit to fence that broker. */
+ * unfenced, and the elector has had no recent reason to fence that broker. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);
 uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t partition);
 

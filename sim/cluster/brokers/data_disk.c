@@ -1,9 +1,11 @@
 /* The disk that holds a broker's partition logs.
  *
  * Kafka writes to the page cache and does not sync: a record is acknowledged before it is durable,
- * unless its topic has flush.messages=1.
- * A write still waits while the disk hangs, and a broker whose only log directory fails stops.
- * Under Chronik's rules logs are durable at once, and no disk delays them. */
+ * unless its topic has flush.messages=1. A write still waits while the disk hangs. A broker stops
+ * if its only log directory fails.
+ *
+ * raftsim can also simulate Chronik, a Kafka-compatible server. Its simulated logs are durable at
+ * once, and no disk delays them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,8 +17,9 @@
 
 /* ---- pending writes ---- */
 
-/* Added to the numbers of the data disk's random draws, so that they differ from the draws of the
- * Raft log's disk, which count up from 0. */
+/* A write's random duration is a hash of the write's sequence number. This offset is added for the
+ * data disk, so that its durations differ from those of the Raft log's writes, which count from
+ * 0. */
 #define DATA_DRAWS (UINT64_C(1) << 41)
 
 static uint64_t write_duration_ns(struct world *world, const struct node *node, uint64_t number)
@@ -31,7 +34,7 @@ static uint64_t write_duration_ns(struct world *world, const struct node *node, 
                : fsync_ns;
 }
 
-/* Starts one disk write that covers all waiting items. */
+/* Starts one disk write that covers all waiting records and fetch replies. */
 static void begin_write(struct world *world, struct node *node)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -68,7 +71,7 @@ static bool is_disk_idle_and_healthy(const struct world *world, const struct nod
 }
 
 /* Queues the write and returns true if it must wait for the disk. This is the slow path of
- * data_disk_defers_write, and is not inlined so that the fast path stays short. */
+ * data_disk_try_defer_write, and is not inlined so that the fast path stays short. */
 __attribute__((noinline)) static bool queue_write(struct world *world, struct node *node,
                                                   uint32_t record, const struct packet *packet)
 {
@@ -97,10 +100,10 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
     return true;
 }
 
-/* Returns true if the record or fetch reply must wait for the disk. The disk then stores the data
- * later, unless it is full or the broker stops first. */
-bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
-                            const struct packet *packet)
+/* If the record or fetch reply must wait for the disk, queues it and returns true. The disk then
+ * stores the data later, unless it is full or the broker stops first. */
+bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t record,
+                               const struct packet *packet)
 {
     bool takes_time = world->state.brokers->flushes || world->state.writer_count > 0;
     return (takes_time || !is_disk_idle_and_healthy(world, node)) &&
@@ -159,7 +162,8 @@ static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)
         cache->synced = replica->end;
 }
 
-/* Updates which records have been written back to disk. Call it just before an append. */
+/* Marks the records that have been dirty for DIRTY_NS as synced, and notes the time of the next
+ * append. Call it just before that append. */
 void page_cache_store(struct replica *replica, uint64_t now_ns)
 {
     sync_old_dirty_records(replica, now_ns);

@@ -1,16 +1,16 @@
 /* Simulates the disk and page cache that hold a broker's partition logs. Call
- * data_disk_defers_write before storing records, because the disk may delay the write. */
+ * data_disk_try_defer_write before storing records, because the disk may delay the write. */
 #ifndef SIM_CLUSTER_BROKERS_DATA_DISK_H
 #define SIM_CLUSTER_BROKERS_DATA_DISK_H
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/cluster/world/broker_hooks.h"
 
-/* Call this before storing a client's `record` or a fetch reply (`packet`). Returns true if the
- * write must wait for the disk. The disk then stores the data later, or loses it if the broker
- * stops first. */
-bool data_disk_defers_write(struct world *world, struct node *node, uint32_t record,
-                            const struct packet *packet);
+/* Call this before storing a client's `record` or a fetch reply (`packet`). If the write must wait
+ * for the disk, queues it and returns true. The disk then stores the data later, or loses it if the
+ * broker stops first. */
+bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t record,
+                               const struct packet *packet);
 /* Handles BROKER_WRITTEN, the timer that ends a write. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number);
 /* Drops the broker's pending writes. */

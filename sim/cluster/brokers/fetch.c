@@ -13,10 +13,12 @@
 #define WAIT_MAX_NS (500 * NS_PER_MS) /* replica.fetch.wait.max.ms */
 #define BACKOFF_NS NS_PER_S           /* replica.fetch.backoff.ms */
 #define LOST_NS NS_PER_S              /* a fetch that is unanswered for this long is resent */
-enum { RECORDS_MAX = 65536 };         /* per partition and reply (replica.fetch.max.bytes) */
+/* The maximum number of records per partition in one reply. records_bytes applies the limit on
+ * their size (replica.fetch.max.bytes). */
+enum { RECORDS_MAX = 65536 };
 
-/* The header of a fetch or of its reply. It is followed by `count` items. In a fetch, each item is
- * a `struct fetch_offset`. In a reply, each item is a `struct fetched` with its records. */
+/* The header of a fetch or of its reply. It is followed by `count` partitions. In a fetch, each is
+ * a `struct fetch_offset`. In a reply, each is a `struct fetched` with its records. */
 struct fetch_head {
     uint64_t number, incarnation;
     uint32_t count, padding;
@@ -31,7 +33,7 @@ struct fetch_offset {
 
 enum fetched_kind {
     FETCHED_RECORDS,
-    FETCHED_DIVERGED,   /* the leader's log of `epoch` ends at `offset` */
+    FETCHED_DIVERGED,   /* the logs diverge; the leader's records of `epoch` end at `offset` */
     FETCHED_NOT_LEADER, /* the broker does not lead the partition in the requested epoch */
 };
 
@@ -102,10 +104,10 @@ static struct fetcher *fetcher_of(struct world *world, const struct node *node, 
 
 static inline void include_in_next_fetch(struct fetcher *fetcher, struct replica *replica)
 {
-    if (replica->mention)
+    if (replica->to_report)
         return;
-    replica->mention = true;
-    replica_list_add(&fetcher->mention, replica);
+    replica->to_report = true;
+    replica_list_add(&fetcher->to_report, replica);
 }
 
 /* Sends the next fetch to `leader`. Partitions that are backing off after an error are left out. */
@@ -116,15 +118,15 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
     if (fetcher->following == 0)
         return;
     struct draft draft = begin_message(world, ++fetcher->number, node->state.incarnation);
-    for (size_t i = 0; i < fetcher->mention.count; i++) {
-        struct replica *replica = fetcher->mention.items[i];
-        if (replica->source != leader || !replica->mention)
+    for (size_t i = 0; i < fetcher->to_report.count; i++) {
+        struct replica *replica = fetcher->to_report.items[i];
+        if (replica->source != leader || !replica->to_report)
             continue;
         if (replica->retry_ns > world->state.now_ns) {
-            fetcher->mention.items[kept++] = replica;
+            fetcher->to_report.items[kept++] = replica;
             continue;
         }
-        replica->mention = false;
+        replica->to_report = false;
         struct fetch_offset *offset = extend_message(world, &draft, sizeof *offset);
         *offset = (struct fetch_offset){.partition = replica->partition,
                                         .leader_epoch = replica->epoch,
@@ -132,7 +134,7 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
                                         .last_epoch = replica_epoch_before(replica, replica->end),
                                         .position = replica->position};
     }
-    fetcher->mention.count = kept;
+    fetcher->to_report.count = kept;
     fetcher->waiting = true;
     fetcher->sent_ns = world->state.now_ns;
     send_message(world, node, leader, RAFT_MSG_FETCH, draft);
@@ -152,7 +154,7 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
     if (replica->source)
         fetcher_of(world, node, replica->source)->following--;
     replica->source = source;
-    replica->mention = false;
+    replica->to_report = false;
     replica->retry_ns = 0;
     if (!source)
         return;
@@ -181,12 +183,12 @@ static void send_full_fetch(struct world *world, struct node *node, uint32_t lea
     size_t kept = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
         struct replica *replica = fetcher->followed.items[i];
-        replica->mention = replica->mention && replica->source != leader;
+        replica->to_report = replica->to_report && replica->source != leader;
     }
-    fetcher->mention.count = 0;
+    fetcher->to_report.count = 0;
     for (size_t i = 0; i < fetcher->followed.count; i++) {
         struct replica *replica = fetcher->followed.items[i];
-        if (replica->source != leader || replica->mention)
+        if (replica->source != leader || replica->to_report)
             continue;
         include_in_next_fetch(fetcher, replica);
         fetcher->followed.items[kept++] = replica;
@@ -366,8 +368,8 @@ static void send_fetch_reply(struct world *world, struct node *node, uint32_t fo
     send_message(world, node, follower, RAFT_MSG_FETCH_REPLY, draft);
 }
 
-/* Returns true if this fetch is still parked. New records, a later fetch or the leader's exit end
- * the wait. */
+/* Returns true if this fetch is still parked: it waits for records at the leader. New records, a
+ * later fetch or the leader's exit end the wait. */
 static bool is_parked(const struct world *world, const struct parked_fetch *parked)
 {
     const struct fetch_session *session =
@@ -564,7 +566,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
     if (!fetcher->waiting || fetcher->sent_ns == NS_MAX || head->number != fetcher->number ||
         head->incarnation != node->state.incarnation)
         return;
-    if (packet->label.entry_count == 0 || !data_disk_defers_write(world, node, 0, packet))
+    if (packet->label.entry_count == 0 || !data_disk_try_defer_write(world, node, 0, packet))
         fetch_take(world, node, packet);
     else if (node->state.running)
         fetcher->sent_ns = NS_MAX;
@@ -591,7 +593,7 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
         struct fetch_session *session = &broker->sessions[other];
         fetcher->waiting = false;
         fetcher->following = 0;
-        fetcher->followed.count = fetcher->mention.count = 0;
+        fetcher->followed.count = fetcher->to_report.count = 0;
         *session = (struct fetch_session){.news = session->news, .news_room = session->news_room};
     }
 }
@@ -608,7 +610,7 @@ void fetch_free(struct brokers *brokers, uint32_t id)
     struct broker *broker = &brokers->items[id];
     for (uint32_t other = 1; other <= brokers->broker_room; other++) {
         free(broker->fetchers[other].followed.items);
-        free(broker->fetchers[other].mention.items);
+        free(broker->fetchers[other].to_report.items);
         free(broker->sessions[other].news);
     }
     free(broker->fetchers);

@@ -98,7 +98,8 @@ void link_mark_ready(struct network_client *client, uint32_t broker)
     client->links[broker].greeted = true;
 }
 
-/* Closes the client's connection to the broker, fails its requests, and starts the back-off. */
+/* Closes the client's connection to the broker, fails that connection's requests, and starts the
+ * back-off. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -154,8 +155,8 @@ static struct record metadata_trace_record(enum record_kind kind,
                            .value = client->refresh.number};
 }
 
-/* Sends the metadata request (ANSWER_REQUEST), the broker's answer (ANSWER_ACKED), or a connection
- * reset (ANSWER_NOTHING). */
+/* Sends the message that `what` selects: the metadata request (ANSWER_REQUEST), the broker's answer
+ * (ANSWER_ACKED), or a connection reset in place of an answer (ANSWER_NOTHING). */
 static void send_metadata_message(struct world *world, struct network_client *client,
                                   enum produce_answer what)
 {
@@ -174,6 +175,9 @@ static void send_metadata_message(struct world *world, struct network_client *cl
     link_send(world, &message, client_draw(client), client->refresh.losses);
 }
 
+/* Returns true while the broker refuses clients because it has not yet read the metadata log. That
+ * lasts until the broker knows the assignment of the first partition in the client's topic. Under
+ * the rule `local_fallback`, a broker serves clients even without metadata. */
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker)
 {
@@ -182,16 +186,16 @@ bool broker_is_starting(const struct world *world, const struct network_client *
 }
 
 /* Copies the leaders that the broker knows into client->listed. Skips the copy if the metadata is
- * the same as last time. With local_fallback it always copies: a broker that knows no leader then
- * names itself, so the same metadata can give different answers. */
-static void copy_leaders_into_reply(const struct world *world, struct network_client *client,
-                                    uint32_t broker)
+ * the same as last time. Under the rule `local_fallback` it always copies: a broker that knows no
+ * leader then names itself, so two brokers with the same metadata can give different answers. */
+static void copy_leaders_to_client(const struct world *world, struct network_client *client,
+                                   uint32_t broker)
 {
     uint64_t digest = broker_of(world, broker)->metadata.digest;
     if (digest == client->refresh.listed && !world->state.brokers->rules->local_fallback)
         return;
     client->refresh.listed = digest;
-    client->refresh.unread = true;
+    client->refresh.unprocessed = true;
     for (uint32_t i = 0; i < client->topic->count; i++)
         client->listed[i] = leader_reported_by(world, broker, client->topic->first + i);
 }
@@ -214,7 +218,7 @@ static void serve_metadata(struct world *world, struct network_client *client, s
     link_mark_ready(client, event->node);
     world_emit(world, metadata_trace_record(RECORD_DELIVERED, client, ANSWER_REQUEST));
     world->state.events++;
-    copy_leaders_into_reply(world, client, event->node);
+    copy_leaders_to_client(world, client, event->node);
     send_metadata_message(world, client, ANSWER_ACKED);
 }
 
@@ -231,7 +235,8 @@ void link_count_answer(struct world *world, struct network_client *client, uint3
 
 /* Sends the client a connection reset if the client's metadata request is at this stopped
  * broker. */
-void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker)
+void send_reset_for_metadata_request(struct world *world, struct network_client *client,
+                                     uint32_t broker)
 {
     if (client->refresh.to == broker)
         send_metadata_message(world, client, ANSWER_NOTHING);
@@ -251,8 +256,8 @@ static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
-/* Returns the least loaded broker, or 0 if none can be asked. Ties go to the next broker after
- * `first`. */
+/* Returns the least loaded broker, or 0 if none can be asked. The search skips `first` nodes, so it
+ * begins at node id `first` + 1, and wraps around. Ties go to the broker found first. */
 uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
                                   uint32_t first)
 {
@@ -315,9 +320,9 @@ static void send_metadata_request(struct world *world, struct network_client *cl
     send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
-/* Sends a waiting metadata request if the least loaded connection is ready. A request that is
- * waiting for another connection to open also moves to the ready one, as in Kafka's
- * DefaultMetadataUpdater. */
+/* If the least loaded connection is ready, sends a metadata request that is due but unsent. A
+ * request that was assigned to a connection that is still opening is sent on the ready connection
+ * instead, as in Kafka's DefaultMetadataUpdater. */
 void send_waiting_metadata_request(struct world *world, struct network_client *client)
 {
     const struct refresh *refresh = &client->refresh;

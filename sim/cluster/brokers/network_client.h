@@ -12,8 +12,8 @@
 
 enum { REQUESTS_MAX = 5 }; /* max.in.flight.requests.per.connection */
 
-/* The leader of a partition according to one broker. The epoch is 0 for Chronik, which has no
- * leader epochs. */
+/* The leader of a partition according to one broker. The epoch is 0 when raftsim simulates Chronik,
+ * a Kafka-compatible server that has no leader epochs. */
 struct leader_and_epoch {
     uint32_t leader, epoch;
 };
@@ -22,12 +22,14 @@ struct leader_and_epoch {
 struct broker_link {
     bool connected; /* a request has reached the broker since the last disconnect */
     bool greeted;   /* the broker's process has read a request, so it has answered ApiVersions */
-    uint32_t sent, answered; /* requests sent and answered, to order metadata requests */
-    uint32_t requests;       /* number of requests in flight, for all partitions */
-    uint32_t failures;       /* disconnects since the last successful connection */
-    uint64_t closed_ns;      /* time of the last disconnect */
-    uint64_t retry_ns;       /* earliest time for the next dial */
-    uint64_t arrives_ns[2];  /* arrival of the latest request and answer; keeps messages in order */
+    /* The numbers of produce or fetch requests sent and answered. A broker answers in order, so it
+     * serves a metadata request only once `answered` covers all requests that were sent earlier. */
+    uint32_t sent, answered;
+    uint32_t requests;      /* number of requests in flight, for all partitions */
+    uint32_t failures;      /* disconnects since the last successful connection */
+    uint64_t closed_ns;     /* time of the last disconnect */
+    uint64_t retry_ns;      /* earliest time for the next dial */
+    uint64_t arrives_ns[2]; /* arrival of the latest request and answer; keeps messages in order */
 };
 
 /* A client's requests for metadata: one is in flight at a time. */
@@ -41,9 +43,9 @@ struct refresh {
     /* `failures` counts consecutive failed requests. `repeats` counts consecutive answers that
      * changed no leader. */
     uint32_t failures, repeats;
-    uint32_t losses; /* how often the latest request or its answer was lost */
-    uint64_t listed; /* digest of the metadata in client.listed, or 0 */
-    bool unread;     /* the client has not processed client.listed yet */
+    uint32_t losses;  /* how often the latest request or its answer was lost */
+    uint64_t listed;  /* digest of the metadata in client.listed, or 0 */
+    bool unprocessed; /* the client has not processed client.listed yet */
     uint64_t sent_ns;
     uint64_t retry_ns; /* end of the back-off */
     uint64_t stale_ns; /* when the metadata is refreshed even if nothing fails */
@@ -64,8 +66,9 @@ struct network_client {
     const struct metadata_topic *topic;
     uint32_t number; /* the client's number, from 1 */
     uint64_t key, draws;
-    struct broker_link *links;       /* indexed by broker */
-    struct leader_and_epoch *listed; /* leaders in the latest answer, by partition - topic->first */
+    struct broker_link *links; /* indexed by broker */
+    /* The leaders in the latest metadata answer. Element i is for the topic's partition i. */
+    struct leader_and_epoch *listed;
     struct refresh refresh;
 };
 
@@ -84,7 +87,8 @@ uint64_t client_draw(struct network_client *client);
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker);
 /* Returns the least loaded broker, for a request that any broker can answer, or 0 if none can be
- * asked now. Ties go to the next broker after `first`. */
+ * asked now. The search begins at node id `first` + 1 and wraps around. Ties go to the broker found
+ * first. */
 uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
                                   uint32_t first);
 /* Returns the back-off after this many failures. It starts at `first_ns` and doubles with each
@@ -93,8 +97,9 @@ uint32_t least_loaded_broker_from(const struct world *world, const struct networ
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures);
 /* Schedules the event for `at_ns` and updates *timer_ns, unless the timer already fires by then. */
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event);
-/* Sends a message between a client and a broker. If the message is lost and TCP is not simulated,
- * an ANSWER_LOST event for the request (message->fails) fires when TCP would retransmit. */
+/* Sends a message between a client and a broker. `bits` is a random number that decides its
+ * latency. If the message is lost and TCP is not simulated, the request gets an ANSWER_LOST event
+ * when TCP would retransmit. `losses` counts earlier losses, each of which doubles that wait. */
 void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses);
 /* Returns when a request that was sent at `sent_ns` times out. */
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns);
@@ -105,7 +110,8 @@ void link_mark_ready(struct network_client *client, uint32_t broker);
 /* Counts one more answered request on the connection. If a metadata request was queued behind that
  * request, the broker now serves it. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker);
-/* Closes the connection after a failure or timeout, fails its requests, and starts the back-off. */
+/* Closes the connection after a failure or timeout, fails that connection's requests, and starts
+ * the back-off. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker);
 /* Returns the partition's leader and epoch as this broker reports them to clients. */
 struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t broker,
@@ -117,8 +123,9 @@ void request_metadata_refresh(struct world *world, struct network_client *client
 void send_waiting_metadata_request(struct world *world, struct network_client *client);
 /* Call it when a broker stops. If the client's metadata request is at that broker, the client gets
  * a connection reset. */
-void reset_metadata_request(struct world *world, struct network_client *client, uint32_t broker);
-/* Handles EVENT_METADATA. */
+void send_reset_for_metadata_request(struct world *world, struct network_client *client,
+                                     uint32_t broker);
+/* Handles EVENT_METADATA: a timer, request or answer of a client's metadata refresh. */
 void refresh_event(struct world *world, struct event *event);
 
 #endif

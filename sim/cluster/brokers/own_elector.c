@@ -13,7 +13,8 @@ struct own_elector *own_elector_new(uint32_t node_count)
     return own;
 }
 
-/* Clears the elector calls and reasons that the previous run stored. */
+/* Clears what the previous run stored about each command: the call to the elector that produced the
+ * command, which failure reports quote, and the inferred reasons for its partition changes. */
 void own_elector_forget_run(struct own_elector *own)
 {
     own->origin_count = own->reason_count = 0;
@@ -31,12 +32,12 @@ void own_elector_free(struct own_elector *own)
     free(own);
 }
 
-/* ---- blame ---- */
+/* ---- quoting the elector in failure reports ---- */
 
 /* If the first violation has just occurred, saves this elector call and answer for the failure
  * report. */
-static void blame_if_newly_broken(const struct world *world, bool was_broken,
-                                  const struct exchange_source *source)
+static void save_call_if_first_violation(const struct world *world, bool was_broken,
+                                         const struct exchange_source *source)
 {
     if (!was_broken && world->state.stream->judge.broken)
         world->state.stream->blamed = exchange_describe(&world->state, source);
@@ -50,22 +51,24 @@ void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, 
     const struct command_origin *origin = &brokers->own->origins[id - COMMAND_FIRST];
     if (partition == ELECTOR_ALL && origin->void_change.exists)
         partition = origin->void_change.partition;
-    blame_if_newly_broken(world, was_broken,
-                          &(struct exchange_source){
-                              origin->at_ns, origin->node, brokers->own->calls.data + origin->call,
-                              .command = &brokers->commands[id - COMMAND_FIRST],
-                              .partition = partition, .void_change = origin->void_change});
+    save_call_if_first_violation(
+        world, was_broken,
+        &(struct exchange_source){origin->at_ns, origin->node,
+                                  brokers->own->calls.data + origin->call,
+                                  .command = &brokers->commands[id - COMMAND_FIRST],
+                                  .partition = partition, .void_change = origin->void_change});
 }
 
-/* Emits the trace event so that the rules check it. If a rule breaks, the failure report quotes the
- * current elector call, unless a rule about deadlines has already picked an earlier call. */
+/* Emits the trace event so that the safety rules check it. If that causes the run's first
+ * violation, the failure report quotes the call that the elector has just answered. A rule that
+ * reports a missed deadline may instead have chosen the call at which that deadline began. */
 static void emit_to_rules(struct world *world, struct record record)
 {
     const struct exchange_source *source = &world->state.brokers->own->source;
     bool was_broken = world->state.stream->judge.broken;
     record.node = source->node;
     world_emit(world, record);
-    blame_if_newly_broken(world, was_broken || world->state.stream->blamed.node, source);
+    save_call_if_first_violation(world, was_broken || world->state.stream->blamed.node, source);
 }
 
 /* ---- reasons: inferred here, so that an elector cannot justify its own commands ---- */
@@ -80,8 +83,8 @@ static enum metadata_reason infer_command_reason(const struct controller_view *v
                                                : METADATA_ISR_KEPT;
 }
 
-/* Infers why the elector changes this partition. Call it after applying the command's broker part
- * to the view, and before applying this change. */
+/* Infers why the elector changes this partition. The metadata in `view` must already include the
+ * command's fencing, unfencing or registration of a broker, but not yet `change`. */
 static enum metadata_reason infer_change_reason(const struct controller_view *view,
                                                 const struct metadata_command *command,
                                                 const struct metadata_change *change)
@@ -115,7 +118,8 @@ static enum metadata_reason infer_change_reason(const struct controller_view *vi
     return view->options->rebalance_ns ? METADATA_PREFERRED : METADATA_TIMEOUT;
 }
 
-/* Returns the inferred reason for the partition change at `position` in command `id`. */
+/* Returns why a user's elector made a partition change, as inferred by infer_change_reason. The
+ * change is element `position` of the changes in command `id`. */
 enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
                                         uint32_t position)
 {
@@ -124,7 +128,7 @@ enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t 
 
 /* ---- an answer ---- */
 
-/* Stores the reason for one partition change, and has the rules check the change. Reports an
+/* Stores the reason for one partition change, and passes the change to the safety rules. Reports an
  * election if the leader changes or the partition is first assigned. A new epoch alone is not an
  * election. */
 static void record_and_check_change(struct world *world, const struct metadata_command *command,
@@ -172,7 +176,7 @@ static void record_and_check_command(struct world *world, struct metadata_comman
                                              .value = own->origin_count});
     if (view->active) {
         view->in_flight = COMMAND_FIRST + own->origin_count - 1;
-        view_apply_broker(view, command);
+        view_apply_broker_state(view, command);
     }
     for (uint32_t i = 0; i < command->change_count; i++)
         record_and_check_change(world, command, &command->changes[i]);
@@ -180,8 +184,8 @@ static void record_and_check_command(struct world *world, struct metadata_comman
         command->reason = own->reasons[reasons];
 }
 
-/* Records how a user's elector answered `input`, and has the safety rules check the commands in
- * that answer. */
+/* Records how a user's elector answered `input`, and passes the commands in that answer to the
+ * safety rules. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output)
 {
@@ -191,7 +195,7 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
     size_t call = own->calls.count;
     must(own->origin_count == brokers->command_count);
     if (input->kind == ELECTOR_START)
-        view_open(view, &brokers->items[node->state.id].metadata, &brokers->options);
+        view_reset(view, &brokers->items[node->state.id].metadata, &brokers->options);
     if (!output->answer) /* the elector's program has failed */
         return;
     view_receive(view, input);

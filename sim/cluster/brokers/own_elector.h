@@ -1,6 +1,8 @@
-/* Checks a user's elector that tracks brokers by heartbeats. This module keeps each node's
- * controller_view, passes every call, command and partition change to the rules for electors, and
- * remembers which call produced each command. */
+/* Checks an "own" elector, which is one that a user supplies, if it tracks brokers by heartbeats.
+ *
+ * raftsim calls the elector with one input at a time, and the elector answers with commands. This
+ * module passes each answer, command and partition change to the safety rules. It also keeps what
+ * each node's elector has been told (controller_view), and which call produced each command. */
 #ifndef SIM_CLUSTER_BROKERS_OWN_ELECTOR_H
 #define SIM_CLUSTER_BROKERS_OWN_ELECTOR_H
 
@@ -8,11 +10,13 @@
 #include "sim/cluster/brokers/controller_view.h"
 #include "sim/cluster/exchange.h"
 
+/* Records which call to the elector produced a command. */
 struct command_origin {
     uint64_t at_ns;
     uint32_t node;
-    size_t call;    /* offset of the call's text in own_elector.calls */
-    size_t reasons; /* offset of the first change's reason in own_elector.reasons */
+    size_t call; /* offset of the call's text in own_elector.calls */
+    /* Where the reasons for this command's partition changes begin in own_elector.reasons. */
+    size_t reasons;
     struct void_change void_change;
 };
 
@@ -43,12 +47,14 @@ void own_elector_free(struct own_elector *own);
  * it before the commands are added to brokers.commands. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output);
-/* Returns the reason for this command's change at `position`. */
+/* Returns the inferred reason for a partition change: element `position` of the changes in command
+ * `id`. */
 enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
                                         uint32_t position);
-/* Makes the failure report quote command `id` if checking it has just caused the run's first
- * violation. `was_broken` tells whether a rule was already broken before that check. Only the
- * command's change to `partition` is quoted, unless that is ELECTOR_ALL. */
+/* Call it after the safety rules have checked command `id`. If that check found the run's first
+ * violation, the failure report will show the command. `was_broken` tells whether a rule was
+ * already violated before the check. Only the command's change to `partition` is shown, unless that
+ * is ELECTOR_ALL. */
 void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition);
 
 #endif

@@ -24,7 +24,8 @@ static inline void prefetch_bytes(const void *bytes, size_t size)
         prefetch((const char *)bytes + at);
 }
 
-/* Returns the partition that gets a record `turns` records from now, or 0 past the last one. */
+/* Returns the partition that is `turns` places after `partition` in round-robin order. Returns
+ * partition 0 if that would be beyond the last partition. */
 static uint32_t upcoming_partition(const struct metadata_layout *layout, uint32_t partition,
                                    uint32_t turns)
 {
@@ -80,7 +81,7 @@ static void prefetch_waiter_and_fetch_lists(const struct brokers *brokers, uint3
         if (replica->leads) {
             prefetch(replica->leadership->waiting);
         } else if (replica->source) {
-            prefetch(brokers->items[id].fetchers[replica->source].mention.items);
+            prefetch(brokers->items[id].fetchers[replica->source].to_report.items);
             prefetch(brokers->items[replica->source].sessions[id].news);
         }
     }

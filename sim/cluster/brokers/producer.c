@@ -36,11 +36,11 @@ static void producer_open(struct world *world, uint32_t number)
         producer->backlogs[i] = (struct record_queue){.timer_ns = NS_MAX};
 }
 
-/* Returns the record size in bytes if all records have the same size. Returns UINT64_MAX if sizes
- * differ, such as when Chronik adds empty records. Returns 0 if sizes do not matter, because
- * neither TCP nor bandwidth is simulated. */
+/* Returns the record size in bytes if all records have the same size, or UINT64_MAX if sizes
+ * differ. Returns 0 if sizes do not matter, because neither TCP nor bandwidth is simulated. */
 static uint64_t uniform_record_bytes(const struct scenario *scenario)
 {
+    /* A server without leader epochs may add empty records to its logs, so `least` starts at 0. */
     uint64_t least = scenario->elector->epochs ? UINT64_MAX : 0, most = 0;
     if (!scenario->tcp && !scenario->any_bandwidth)
         return 0;
@@ -81,7 +81,8 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     if (each <= BYTES_MAX && *count * each <= BYTES_MAX)
         return *count * each;
     for (uint64_t i = 0; i < *count; i++) {
-        /* A follower of Chronik fills a gap in its log with empty records, and may lead later. */
+        /* Record 0 is an empty record. A follower in Chronik, a Kafka-compatible server, fills gaps
+         * in its log with such records, and may become the leader later. */
         uint32_t record = replica_record_at(replica, offset + i)->record;
         uint64_t size =
             record ? producer_of(world, record_of(world, record)->client)->client.plan->bytes : 0;
@@ -93,9 +94,10 @@ uint64_t records_bytes(const struct world *world, const struct replica *replica,
     return bytes;
 }
 
-/* Returns a producer timer event. If `broker` is not 0, the timer is for the requests to that
- * broker. Otherwise `backlog` is a partition's index, or BLOCKED_TIMER for the records that wait
- * for buffer space. */
+/* Returns a producer timer event. If `broker` is not 0, the timer is for the request timeout or
+ * reconnect back-off of that broker. Otherwise `backlog` is a partition's index, and the timer is
+ * for the expiry or retry of that partition's records. If `backlog` is BLOCKED_TIMER, the timer is
+ * for the records that wait for buffer space. */
 static struct event timer_event(const struct producer *producer, uint32_t broker, uint64_t backlog)
 {
     return (struct event){.kind = EVENT_PRODUCE,
@@ -427,10 +429,11 @@ static void queue_record_for_retry(struct world *world, struct producer *produce
     request_metadata_refresh(world, &producer->client);
 }
 
-/* Handles the answer for one record. An acknowledgement also completes the partition's earlier
+/* Handles the end of one attempt to send a record. After a refusal or a lost connection, the record
+ * is queued for a retry. An acknowledgement completes the record and the partition's earlier
  * records, because a broker stores records in order. */
-static void complete_record(struct world *world, struct producer *producer, uint32_t record,
-                            enum produce_answer answer)
+static void finish_send_attempt(struct world *world, struct producer *producer, uint32_t record,
+                                enum produce_answer answer)
 {
     struct produced *produced = record_of(world, record);
     struct record_queue *backlog = backlog_of(producer, produced->partition);
@@ -455,7 +458,8 @@ static void complete_record(struct world *world, struct producer *producer, uint
     reschedule_backlog(world, producer, backlog);
 }
 
-/* Removes the oldest request from the pipeline. Unless it was `answered`, its records fail. */
+/* Removes the oldest request in flight to the broker. Unless the request was `answered`, its
+ * pending records are queued for a retry. */
 static void complete_request(struct world *world, struct producer *producer, uint32_t broker,
                              bool answered)
 {
@@ -463,7 +467,7 @@ static void complete_request(struct world *world, struct producer *producer, uin
     for (uint32_t record = requests[0].first, next; record; record = next) {
         const struct produced *produced = record_of(world, record);
         next = produced->with;
-        complete_record(world, producer, record, answered ? produced->answer : ANSWER_NOTHING);
+        finish_send_attempt(world, producer, record, answered ? produced->answer : ANSWER_NOTHING);
     }
     uint32_t count = --producer->client.links[broker].requests;
     memmove(requests, requests + 1, count * sizeof *requests);
@@ -485,13 +489,14 @@ static void on_broker_disconnected(struct world *world, uint32_t number, uint32_
 {
     struct producer *producer = producer_of(world, number);
     if (oldest_request_deadline_ns(producer, broker) <= world->state.now_ns)
-        pipeline_time_out(world, producer, broker);
+        pipeline_serve_next_on_timeout(world, producer, broker);
     fail_all_requests(world, producer, broker);
     run_sender(world, producer);
 }
 
-/* Requeues the requests that wait for a connection to the partition's old leader. A real producer
- * would not have sent them yet, so they can still go to the new leader. */
+/* If the connection to the partition's old leader is not ready yet, fails the requests on it, which
+ * queues their records again. A real producer would not have sent those records yet, so they can
+ * still go to the new leader. */
 static void requeue_if_dialing_old_leader(struct world *world, struct producer *producer,
                                           const struct record_queue *backlog)
 {
@@ -500,17 +505,19 @@ static void requeue_if_dialing_old_leader(struct world *world, struct producer *
         fail_all_requests(world, producer, broker);
 }
 
+/* Applies a metadata reply to the producer's partitions, and sends what can now be sent. Returns
+ * true if a known leader changed. */
 static bool apply_new_metadata(struct world *world, uint32_t number)
 {
     struct producer *producer = producer_of(world, number);
     struct refresh *refresh = &producer->client.refresh;
-    bool news = false, unread = refresh->unread;
-    refresh->unread = false;
+    bool news = false, unprocessed = refresh->unprocessed;
+    refresh->unprocessed = false;
     raft_set_add(&producer->changed, refresh->to);
     refresh->to = RAFT_NONE;
     for (uint32_t i = 0, count = producer->client.topic->count; i < count; i++) {
         struct record_queue *backlog = &producer->backlogs[i];
-        if (unread && update_leader(producer, backlog, producer->client.listed[i])) {
+        if (unprocessed && update_leader(producer, backlog, producer->client.listed[i])) {
             news = true;
             requeue_if_dialing_old_leader(world, producer, backlog);
         }
@@ -584,7 +591,7 @@ static void on_answer(struct world *world, struct producer *producer, const stru
 {
     uint32_t broker = event->node;
     const struct broker_link *link = &producer->client.links[broker];
-    struct request *request = pipeline_find(producer, event);
+    struct request *request = pipeline_find_request(producer, event);
     if (event->input == ANSWER_NOTHING) {
         if (request ||
             (producer->client.plan->acks == ACKS_NONE && link->retry_ns <= world->state.now_ns))

@@ -63,9 +63,11 @@ struct producer {
     struct network_client client;
     uint32_t sequence;             /* number of records produced so far */
     uint32_t free_batches;         /* how many more batches fit in the buffer */
-    struct record_queue *backlogs; /* indexed by partition - topic->first */
+    struct record_queue *backlogs; /* element i is for the topic's partition i */
     struct pipeline *pipelines;    /* indexed by broker */
-    struct raft_set changed;       /* brokers whose pipelines have changed since run_sender */
+    /* The brokers whose requests in flight or ready partitions have changed since run_sender last
+     * ran. */
+    struct raft_set changed;
     struct blocked_records blocked;
 };
 
@@ -97,16 +99,19 @@ struct blockage producer_blockage(const struct world *world, uint32_t record);
 
 /* ---- producer_requests.c ---- */
 
-/* Sends the request (ANSWER_REQUEST), its answer (ANSWER_ACKED) or a reset (ANSWER_NOTHING). */
+/* Sends one message of this request's exchange. `what` selects the message. ANSWER_REQUEST sends
+ * the request to the broker. ANSWER_ACKED sends the broker's answer to the producer. ANSWER_NOTHING
+ * sends the producer a connection reset in place of an answer. */
 void pipeline_transmit(struct world *world, const struct request *request, uint32_t broker,
                        enum produce_answer what);
 /* Returns the request that the event refers to, or NULL if it is no longer in flight. */
-struct request *pipeline_find(const struct producer *producer, const struct event *event);
+struct request *pipeline_find_request(const struct producer *producer, const struct event *event);
 /* Handles a request's arrival at its broker (ANSWER_REQUEST). */
 void pipeline_on_request_arrival(struct world *world, struct producer *producer,
                                  struct event *event);
 /* Simulates the broker's side when the oldest request times out and the producer disconnects. */
-void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker);
+void pipeline_serve_next_on_timeout(struct world *world, const struct producer *producer,
+                                    uint32_t broker);
 /* Resends a lost request or answer (ANSWER_LOST). The request's timeout keeps running. */
 void pipeline_retransmit(struct world *world, const struct producer *producer,
                          struct request *request, uint32_t broker);

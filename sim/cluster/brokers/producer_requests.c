@@ -1,10 +1,11 @@
-/* Produce requests on the network and at the broker. A broker does not read from a connection until
- * it has answered the previous request (SocketServer mutes the channel), and it answers when all
- * partitions of the request are done (DelayedProduce). Chronik's brokers handle requests
- * concurrently, and only answer in order (integrated_server.rs).
+/* Produce requests on the network and at the broker. A Kafka broker does not read from a connection
+ * until it has answered the previous request (SocketServer mutes the channel). It answers when all
+ * partitions of the request are done (DelayedProduce). Chronik, a Kafka-compatible server, handles
+ * requests concurrently, but still sends the answers in order (Chronik's integrated_server.rs).
  *
- * A request is one message on the network, but the trace lists each of its records. Over TCP,
- * only the action `drop` can leave a gap among requests or answers, which ends the connection. */
+ * A request is one message on the network, but the trace lists each of its records. Over TCP, a
+ * request or answer can go missing from a connection only through the action `drop`. The connection
+ * is closed when the next request or answer arrives. */
 #include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/producer.h"
 #include "sim/cluster/world/node.h"
@@ -25,7 +26,7 @@ static const struct request *requests_end(const struct producer *producer, uint3
 }
 
 /* Returns the produce request that the event refers to, or NULL if it is no longer in flight. */
-struct request *pipeline_find(const struct producer *producer, const struct event *event)
+struct request *pipeline_find_request(const struct producer *producer, const struct event *event)
 {
     struct request *requests = producer->pipelines[event->node].requests;
     for (uint32_t i = 0; i < producer->client.links[event->node].requests; i++)
@@ -45,8 +46,8 @@ static void emit_for_each_record(struct world *world, uint32_t first, struct rec
     }
 }
 
-/* Sends a produce request (ANSWER_REQUEST), its answer (ANSWER_ACKED) or a connection reset
- * (ANSWER_NOTHING). */
+/* Sends the message that `what` selects: the produce request (ANSWER_REQUEST), the broker's answer
+ * (ANSWER_ACKED), or a connection reset in place of an answer (ANSWER_NOTHING). */
 void pipeline_transmit(struct world *world, const struct request *request, uint32_t broker,
                        enum produce_answer what)
 {
@@ -119,7 +120,7 @@ static void handle_produce_request(struct world *world, struct node *node, uint3
                                           .index = produced->partition,
                                           .value = record});
         world->state.events++;
-        if (!data_disk_defers_write(world, node, record, NULL))
+        if (!data_disk_try_defer_write(world, node, record, NULL))
             replica_produce(world, node, record);
     }
     fetch_wake(world, node);
@@ -134,7 +135,7 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     const struct pipeline *pipeline = &producer->pipelines[event->node];
     struct request unkept = {.first = (uint32_t)event->number, .tries = 1};
     struct request *request =
-        producer->client.plan->acks == ACKS_NONE ? &unkept : pipeline_find(producer, event);
+        producer->client.plan->acks == ACKS_NONE ? &unkept : pipeline_find_request(producer, event);
     if (!request)
         return;
     if (!node->state.running || pipeline->broken) {
@@ -161,10 +162,11 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     handle_produce_request(world, node, request->first);
 }
 
-/* When the oldest produce request times out, lets the broker handle the next queued request. A real
- * broker does the same: it gives up on the oldest request at about that time (DelayedProduce), and
- * notices the closed connection only when it answers. */
-void pipeline_time_out(struct world *world, const struct producer *producer, uint32_t broker)
+/* Lets the broker handle the next queued request when the producer times out its oldest request and
+ * disconnects. A real broker does the same. Its own timeout for the oldest request (DelayedProduce)
+ * ends at about that time. It notices the closed connection only when it sends an answer. */
+void pipeline_serve_next_on_timeout(struct world *world, const struct producer *producer,
+                                    uint32_t broker)
 {
     const struct pipeline *pipeline = &producer->pipelines[broker];
     const struct request *next = &pipeline->requests[1];
@@ -227,7 +229,7 @@ void producers_reset(struct world *world, uint32_t broker)
         struct producer *producer = producer_of(world, number);
         if (!producer->client.links || !producer->client.links[broker].connected)
             continue;
-        reset_metadata_request(world, &producer->client, broker);
+        send_reset_for_metadata_request(world, &producer->client, broker);
         struct pipeline *pipeline = &producer->pipelines[broker];
         uint32_t count = producer->client.links[broker].requests;
         if (count == 0)

@@ -1,8 +1,8 @@
 #include "sim/cluster/brokers/state.h"
 
-/* Erases a page's chain hashes before the page is packed. They can be recomputed from the page's
- * first hash. */
-static void erase_chain_hashes(void *rows)
+/* Prepares PACKED_PAGE old log records for compression, by overwriting every hash (`chain`) with
+ * the first record's hash. Each hash follows from the one before, so all can be recomputed. */
+static void overwrite_hashes_with_first(void *rows)
 {
     struct replica_record *records = rows;
     for (size_t i = 1; i < PACKED_PAGE; i++)
@@ -16,11 +16,11 @@ static void recompute_chain_hashes(void *rows)
         records[i].chain = chain_extend(records[i - 1].chain, records[i].record);
 }
 
-const struct row_type replica_record_type = {sizeof(struct replica_record), erase_chain_hashes,
-                                             recompute_chain_hashes};
+const struct row_type replica_record_type = {sizeof(struct replica_record),
+                                             overwrite_hashes_with_first, recompute_chain_hashes};
 
-/* Clears the fields that finished records no longer need, so that a page packs better. A late
- * request or answer may still read the other fields. */
+/* Prepares PACKED_PAGE old produced records for compression, by clearing the fields that finished
+ * records no longer need. A late request or answer may still read the other fields. */
 static void clear_finished_record_fields(void *rows)
 {
     struct produced *records = rows;

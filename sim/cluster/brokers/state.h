@@ -9,8 +9,9 @@
 #include "sim/cluster/state.h"
 #include "sim/cluster/world/queue.h"
 
-/* Chronik acknowledges a write once this many followers have it, regardless of the topic's settings
- * (produce_handler.rs). */
+/* raftsim can also simulate Chronik, a Kafka-compatible server. Chronik acknowledges a write once
+ * this many followers have it, regardless of the topic's settings (Chronik's
+ * produce_handler.rs). */
 enum { CHRONIK_QUORUM = 2 };
 
 /* One record of a partition, as a replica holds it. */
@@ -24,14 +25,16 @@ struct replica_record {
 
 /* What a leader knows of one of its partition's replicas. */
 struct follower {
-    uint64_t end;          /* log end offset, as of its latest fetch */
-    uint64_t sent;         /* for Chronik, the offset up to which records were pushed */
-    uint64_t fetched_ns;   /* time of the follower's latest fetch */
-    uint64_t fetched_end;  /* the leader's log end offset at that fetch */
-    uint64_t caught_up_ns; /* when the follower last had the whole log; 0 if not in this epoch */
-    bool known;            /* the follower has fetched in this leader epoch */
-    bool news;             /* the next fetch reply to the follower includes this partition */
-    uint8_t position;      /* position in the partition's replica list */
+    uint64_t end;        /* log end offset, as of its latest fetch */
+    uint64_t sent;       /* the offset up to which records were pushed, if followers do not fetch */
+    uint64_t fetched_ns; /* time of the follower's latest fetch */
+    uint64_t fetched_end; /* the leader's log end offset at that fetch */
+    /* When the follower last had the whole log. At the start of a leader epoch, it is set to the
+     * current time for members of the ISR, and to 0 for other replicas. */
+    uint64_t caught_up_ns;
+    bool known;       /* the follower has fetched in this leader epoch */
+    bool news;        /* the next fetch reply to the follower includes this partition */
+    uint8_t position; /* position in the partition's replica list */
 };
 
 struct replica_list {
@@ -43,10 +46,10 @@ struct replica_list {
 struct fetcher {
     uint64_t number; /* number of the latest fetch, to detect late replies */
     uint64_t sent_ns;
-    uint32_t following;           /* number of partitions fetched from that broker */
-    bool waiting;                 /* the latest fetch is unanswered */
-    struct replica_list mention;  /* replicas whose offsets the next fetch reports */
-    struct replica_list followed; /* replicas fetched from that broker; may be stale */
+    uint32_t following;            /* number of partitions fetched from that broker */
+    bool waiting;                  /* the latest fetch is unanswered */
+    struct replica_list to_report; /* replicas whose offsets the next fetch reports */
+    struct replica_list followed;  /* replicas fetched from that broker; may be stale */
 };
 
 /* A partition to include in the leader's next fetch reply to one follower. */
@@ -59,7 +62,7 @@ struct news {
 struct fetch_session {
     uint64_t number, received_ns;
     uint64_t incarnation; /* incarnation of the follower that sent the fetch */
-    bool parked;          /* the fetch waits for records */
+    bool parked;          /* the leader holds the fetch until it has records */
     bool due;             /* a partition in `news` has records to send */
     struct news *news;
     size_t news_count, news_room;
@@ -71,10 +74,10 @@ struct parked_fetch {
     uint16_t leader, follower;
 };
 
-/* The parked fetches of all brokers. All have the same maximum wait, so they expire in arrival
- * order, and only the first needs a timer event. Do not cancel that event when the fetch is
- * answered early. A slow broker spends one step on the event, so cancelling it would change the
- * trace hash. */
+/* The fetches that wait for records at any leader. All have the same maximum wait, so they expire
+ * in arrival order, and only the first needs a timer event. Do not cancel that event when the fetch
+ * is answered early: a slow broker spends processing time even on a useless event, so cancelling it
+ * would change the results of existing scenarios. */
 struct parked_fetches {
     struct parked_fetch *items; /* a ring: [number % room], from `first` up to `end` */
     size_t first, end, room;    /* room is a power of two */
@@ -83,9 +86,11 @@ struct parked_fetches {
 
 /* A produced record that waits for its acknowledgement. */
 struct waiting {
-    uint64_t end; /* offset that the high watermark (Chronik: enough followers) must reach */
+    /* The offset that the high watermark must reach. For Chronik, a Kafka-compatible server, enough
+     * followers must reach it instead. */
+    uint64_t end;
     uint32_t record;
-    uint64_t expires_ns; /* when Chronik acknowledges the record anyway, or NS_MAX */
+    uint64_t expires_ns; /* when Chronik acknowledges the record even without them, or NS_MAX */
 };
 
 /* The state that only a leader has. */
@@ -104,7 +109,7 @@ struct leadership {
 /* Tracks how much of a log has been written from the page cache to the disk. */
 struct page_cache {
     uint64_t synced; /* the disk holds the log up to this offset */
-    uint64_t aged;   /* log end offset at aged_ns; synced up to here 30 s later */
+    uint64_t aged;   /* the log end offset at aged_ns; `synced` moves up to it 30 s after aged_ns */
     uint64_t aged_ns;
     uint64_t stored_ns; /* when the latest record was appended */
 };
@@ -121,8 +126,10 @@ struct replica {
     uint16_t source;  /* the broker that it fetches from; 0: none */
     uint8_t position; /* position in the partition's replica list */
     bool leads;
-    bool stray;        /* a reassignment took the partition from this broker */
-    bool mention;      /* the next fetch from `source` must report this replica's offset */
+    bool stray; /* a reassignment took the partition from this broker */
+    /* The next fetch from `source` must include this replica's offset. Fetches are incremental:
+     * they omit a partition unless the leader needs an update about it. */
+    bool to_report;
     uint64_t retry_ns; /* earliest time to fetch this partition again after an error */
     struct page_cache cache;
     struct leadership *leadership; /* allocated when the replica first leads, then kept */
@@ -138,9 +145,9 @@ struct held_write {
 struct data_disk {
     struct held_write *items; /* oldest first */
     size_t count, room;
-    size_t batch;    /* how many items the current write covers; 0 if idle */
+    size_t batch;    /* how many of `items` the current write covers; 0 if idle */
     uint64_t writes; /* number of the latest write */
-    bool overdue;    /* the write in progress would be done, but the disk hangs */
+    bool overdue;    /* the current write should have finished by now, but the disk hangs */
 };
 
 struct broker {
@@ -154,7 +161,9 @@ struct broker {
     bool sweeping;               /* a retry is scheduled */
     struct replica_list touched; /* replicas changed by the metadata being applied */
     bool knows_any;              /* has applied metadata for one of its own partitions */
-    uint32_t *busy;              /* partitions that this broker leads and has work left for */
+    /* The partitions that this broker leads and must check again on a timer, because an ISR change
+     * is pending, a follower may join the ISR, or a write may time out. */
+    uint32_t *busy;
     size_t busy_count, busy_room;
     bool fetches_more;        /* the broker follows new partitions that no fetch has included yet */
     struct fetcher *fetchers; /* indexed by the broker fetched from */
@@ -162,21 +171,23 @@ struct broker {
     struct data_disk disk;
     uint64_t *decided; /* the elector's commands not yet proposed to Raft, oldest first */
     size_t decided_count, decided_room;
-    /* If not 0, a user's elector is told that its command was dropped only after the node has
-     * applied this log index. */
+    /* If not 0, Raft has dropped a command of a user's elector. The elector is told only after the
+     * node has applied this log index. The elector then discards its pending proposals, so its
+     * earlier commands must be applied first. */
     uint64_t dropped_index;
     uint64_t proposes_ns; /* the elector's commands are not proposed before this time */
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
     bool stops;           /* the broker is shutting down, so its heartbeats ask to be fenced */
     uint64_t leaves_ns;   /* earliest time at which a stopping broker may exit */
-    bool closes;          /* no fencing is left to wait for: it closes its logs and exits */
-    bool clean;           /* the broker's previous process shut down cleanly */
-    bool role_leads;      /* this field and the next two hold the role last given to the elector */
+    bool closes; /* the stopping broker need not wait to be fenced: it closes its logs and exits */
+    bool clean;  /* the broker's previous process shut down cleanly */
+    bool role_leads; /* this field and the next two hold the role last given to the elector */
     uint32_t role_leader;
     uint64_t role_term;
 };
 
-/* The outcome of a produced record, as seen by its client. PRODUCE_UNKNOWN is final. */
+/* The outcome of a produced record, as seen by its client. PRODUCE_UNKNOWN means that the producer
+ * gave up for good, and cannot tell whether a broker stored the record. */
 enum produce_outcome { PRODUCE_PENDING, PRODUCE_ACKED, PRODUCE_UNKNOWN };
 
 /* A record that a client has handed to its producer. */
@@ -184,8 +195,11 @@ struct produced {
     uint32_t partition, client; /* clients are numbered from 1 */
     uint32_t sequence;          /* position among the client's records, from 0 */
     uint32_t tries;
-    uint32_t next;       /* its client's next record for this partition; 0: none yet */
-    uint32_t after;      /* the previous record, if it was pending at the last send; else 0 */
+    uint32_t next; /* its client's next record for this partition; 0: none yet */
+    /* The client's previous record for this partition, if that was still pending when this record
+     * was last sent; else 0. To keep the order, a broker that lacks that record refuses this
+     * one. */
+    uint32_t after;
     uint32_t with;       /* the next record of the same request; 0: none */
     uint32_t blocked_ms; /* how long it waited for room in the producer's buffer */
     uint16_t broker;     /* the broker that the record is in flight to, or 0 */
@@ -225,15 +239,16 @@ struct brokers {
     bool flushes;          /* some topic flushes every write, so log writes take disk.fsync */
     uint64_t applied;      /* the highest index that any node has applied, in this run */
     struct elector_output output;
-    struct own_elector *own; /* NULL unless the elector is a user's, with broker sessions */
-    uint32_t *stopped;       /* per partition, the number of active faults that stop producing */
+    /* Set only if the user supplies the elector, and that elector tracks brokers by heartbeats. */
+    struct own_elector *own;
+    uint32_t *stopped; /* per partition, the number of active faults that stop producing */
     size_t stopped_room;
     uint16_t woken[RAFT_NODES_MAX]; /* followers whose parked fetches fetch_wake will answer */
     uint32_t woken_count;
 };
 
-/* Returns true if the Raft entry carries metadata, not a client's command or a backend's own
- * entry. */
+/* Returns true if the Raft entry with this id carries a controller's metadata command. Lower ids
+ * are clients' commands. Higher ids are Raft's internal entries, such as membership changes. */
 static inline bool is_metadata_command(uint64_t id)
 {
     return id >= COMMAND_FIRST && id < RAFT_OWN;
@@ -292,9 +307,9 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
     return cluster->brokers->items[broker].positions[partition] - 1u;
 }
 
-/* Returns how many of the newest elements to leave uncompressed, in an array with one element per
- * produced record. The result grows with the partition count: the more partitions a failover
- * stalls, the older the records that are still in use. */
+/* Arrays with one element per produced record compress their old elements to save memory. Returns
+ * how many of the newest elements to keep uncompressed: one per partition. The more partitions a
+ * failover stalls, the older the records that are still in use. */
 static inline uint32_t unpacked_record_count(const struct metadata_layout *layout)
 {
     return layout->partition_count;

@@ -47,6 +47,9 @@ static void mark_for_removal(struct world *world, uint32_t id, enum departure wh
     seat->stable = false;
 }
 
+/* Updates when the leader last heard of each node, and when it last found the node unhealthy. A
+ * newly `elected` leader restarts both times. Also cancels the pending removal of a node that is
+ * reachable again and is not being stopped. */
 static void update_member_health(struct world *world, uint32_t leader, bool elected)
 {
     const struct cluster_state *cluster = &world->state;
@@ -63,9 +66,10 @@ static void update_member_health(struct world *world, uint32_t leader, bool elec
     }
 }
 
-/* Marks members for removal if they have been unreachable for dead_after_ns. One round marks fewer
- * than half of the voters. It also leaves at least min_voters voters (raft-autopilot,
- * adjudicateRemoval). */
+/* Marks members for removal if they have been unreachable for dead_after_ns. One call marks fewer
+ * than half of the voters, and leaves at least min_voters voters (raft-autopilot,
+ * adjudicateRemoval). Also updates which nodes have been healthy for long enough to be promoted
+ * (`stable`). */
 static void mark_dead_members(struct world *world, const struct host_options *host)
 {
     const struct cluster_state *cluster = &world->state;
@@ -139,6 +143,7 @@ static void run_autopilot(struct world *world, const struct node *leader)
                (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
 }
 
+/* Schedules the leader's next membership check, unless one is already scheduled. */
 void autopilot_start(struct world *world)
 {
     if (!world->autopilot.scheduled)

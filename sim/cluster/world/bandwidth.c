@@ -5,6 +5,7 @@
 
 static const struct row_type size_type = {.size = sizeof(uint32_t)};
 
+/* Clears the command sizes and the links' queues for a new run. */
 void bandwidth_open(struct world *world)
 {
     struct bandwidth *bandwidth = &world->bandwidth;

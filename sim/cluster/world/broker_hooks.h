@@ -1,6 +1,6 @@
-/* The callbacks through which the world drives Kafka's brokers. sim/cluster/brokers/ fills the
- * table, so that the world does not depend on that folder. All hooks except `open` and `close` are
- * called only in scenarios with topics. */
+/* The callbacks through which the simulator's core (struct world) drives Kafka's brokers.
+ * sim/cluster/brokers/ fills in struct broker_hooks, so that the core does not depend on that
+ * folder. All hooks except `open` and `close` are called only in scenarios with topics. */
 #ifndef SIM_CLUSTER_WORLD_BROKER_HOOKS_H
 #define SIM_CLUSTER_WORLD_BROKER_HOOKS_H
 
@@ -15,8 +15,9 @@ struct broker_hooks {
     void (*start)(struct world *world, struct node *node);
     void (*stop)(struct world *world, struct node *node);
     void (*wipe)(struct world *world, uint32_t id);
-    /* Called when Raft has applied the entries in (from, to]. `discarded` means that the host's
-     * loop threw them away. */
+    /* Called when the node's applied index has moved from `from` to `to`. If `discarded` is set, a
+     * simulated bug (discard_light_ready) has marked those entries as applied without executing
+     * them. */
     void (*apply)(struct world *world, struct node *node, uint64_t from, uint64_t to,
                   bool discarded);
     /* Called when the node's Raft role, leader or term has changed. */

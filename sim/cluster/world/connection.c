@@ -6,8 +6,8 @@
 
 /* ---- messages ---- */
 
-/* Returns the size of the message's body. An append's entries count even if the body only refers to
- * them in the cluster-wide store of committed entries. */
+/* Returns the size of the message's body. To save memory, a simulated append may refer to its
+ * entries instead of containing them. The result includes those entries too. */
 static uint64_t body_bytes(const struct raft_message *label)
 {
     uint64_t entries = label->kind == RAFT_MSG_APPEND ? label->entry_count : 0;
@@ -123,7 +123,7 @@ static bool awaits_only_ack(const struct connection_end *end, const struct conne
 }
 
 /* Marks the messages in or after a lost packet as stalled. Earlier messages are not delayed. */
-static void mark_stalled_after_gap(struct connection_end *end, struct tcp_range data)
+static void stall_messages_from_lost_packet(struct connection_end *end, struct tcp_range data)
 {
     for (struct packet *message = end->messages.first; message; message = message->next)
         if (message->stream_end > data.from && message->stall.reason == STALL_NONE)
@@ -142,7 +142,7 @@ static void record_packet_loss(struct connection *connection, const struct wire 
                                         ? STALL_ACK
                                         : STALL_PACKET);
     else if (data.to > 0 && from->stall.reason == STALL_NONE)
-        mark_stalled_after_gap(from, data);
+        stall_messages_from_lost_packet(from, data);
     if (wire->tcp.kind == TCP_DATA && awaits_only_ack(to, from))
         mark_messages_stalled(to, STALL_ACK);
 }

@@ -35,8 +35,10 @@ struct connection_end {
 };
 
 struct connection {
-    uint64_t id;                 /* unique in the run, and not 0 */
-    const struct raft_set *near; /* if one end is a client, the nodes that it is close to */
+    uint64_t id; /* unique in the run, and not 0 */
+    /* If one end is a client, the nodes at the client's location; else NULL. The client's packets
+     * use the network links of one of these nodes. */
+    const struct raft_set *near;
     struct connection_end ends[2];
     enum end_name dialer;
     enum disconnect failure; /* why the connection failed, as seen by the end that closed first */

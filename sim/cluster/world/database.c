@@ -44,9 +44,10 @@ static bool entries_change_database(const struct node *node, uint64_t to)
     return false;
 }
 
-/* Draws the duration of a database sync from the plain fsync distribution. The bias toward slow
- * syncs, used to find rare elections, is left out: a database sync delays no heartbeat, so it
- * causes no election. */
+/* Draws the duration of a database sync from the scenario's fsync distribution. To find rare
+ * elections, an analysis may bias that distribution toward slow syncs (importance sampling,
+ * fsync->hook). The bias is left out here: a database sync delays no heartbeat, so it causes no
+ * election. */
 static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint32_t sync)
 {
     const struct distribution *fsync = &world->state.scenario->fsync;
@@ -78,7 +79,8 @@ static void begin_database_commit(struct world *world, struct node *node)
 static bool is_leader_loop_writing(const struct world *world, const struct node *node)
 {
     const struct disk *disk = &node->state.disk;
-    /* The time that a fast write may take for the syncs that it has begun so far. */
+    /* A write of several syncs is fast if it takes at most FAST_COMMIT_NS in all. While more syncs
+     * are to follow, the write may have used only a fraction of that time. */
     uint64_t fast_ns = FAST_COMMIT_NS / (disk->syncs_left + 1U);
     if (!node->state.host.applies_between_writes || node->state.role != RAFT_LEADER ||
         disk->batch == 0 || (disk->stalls == 0 && disk->due_ns - disk->began_ns <= fast_ns))
@@ -87,8 +89,8 @@ static bool is_leader_loop_writing(const struct world *world, const struct node 
     return disk->began_ns < world->state.now_ns || chance_draw(key, SELECT_DRAWS + disk->sync) & 1;
 }
 
-/* Commits the entries up to `index` to the database before they are applied. Returns the last index
- * that may be applied now, or 0 while the commit is in progress. */
+/* Stores the entries up to `index` in a database transaction before they are applied. Returns the
+ * last index that may be applied now, or 0 while the transaction is still being synced. */
 static uint64_t commit_before_apply(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
@@ -100,8 +102,9 @@ static uint64_t commit_before_apply(struct world *world, struct node *node, uint
     return database_is_committing(node) ? 0 : index;
 }
 
-/* Hands the committed entries up to `index` to the database. Returns the last index that may be
- * applied now, or 0. */
+/* Offers the database the entries that Raft has committed, up to `index`. Returns the last index
+ * that may be applied now. Returns 0 if no further entry may be applied yet, such as during a
+ * database commit. */
 uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;

@@ -10,51 +10,59 @@
 /* The size of a write that is not a Raft message: a stream request, keep-alive or empty answer. */
 enum { CONTROL_BYTES = 40 };
 
-/* If packet loss has shrunk the congestion window, the route stays off the fast path for this long
- * after the last retransmission. The window can grow back only while packets are simulated. */
+/* If packet loss has shrunk the congestion window, packets are still simulated for this long after
+ * the last retransmission. The window could not grow back on the fast path, which delivers messages
+ * without simulating packets. */
 #define REGROW_NS NS_PER_S
 #define SEGMENT_LIFETIME_NS (120 * NS_PER_S) /* maximum segment lifetime, RFC 9293 */
 
-/* A connection, and what the program uses it for. */
+/* A TCP connection, and what the simulated server or client uses it for. A "call" is an RPC. */
 struct socket {
     struct socket *next;
     struct connection connection;
     uint32_t channel;
-    bool opened;         /* the dial has succeeded */
-    bool retired;        /* the dialer has abandoned the socket; the other end may not know */
-    bool attached;       /* for a stream, the sender has received the request to open it */
+    bool opened;  /* the dial has succeeded */
+    bool retired; /* the dialer has abandoned the socket; the other end may not know */
+    /* A stream is dialed by the node that will read from it, as in etcd. This is set once the
+     * writing node has received that node's request for the stream. */
+    bool attached;
     bool pipelines;      /* used as a leader's pipeline; closed when the leader is deposed */
     bool calling;        /* a call is in flight */
     uint64_t term;       /* the term in which the call was made */
     bool followed;       /* a second call is pipelined behind the first; one answer ends both */
     bool owes_answer;    /* the receiver has handled the call but not answered it */
     uint64_t answer_end; /* stream offset at which the answer ends, or 0 if unanswered */
-    /* The time at which the route left the fast path with a call still unanswered. A new call made
-     * at that same time is pipelined behind the unanswered one. */
+    /* The time at which packet simulation began while a call was still unanswered. That call was
+     * sent without packets, so `calling` does not cover it. A call made at this same instant counts
+     * as pipelined behind the unanswered call. */
     uint64_t behind_ns;
     uint64_t since_ns; /* earliest time from which the socket's timeout counts */
     uint64_t extra_ns; /* extra timeout for a call that carries a snapshot */
 };
 
 struct channel {
-    struct message_list waiting; /* messages that wait for a call or the back-off to end */
-    struct socket *writing;      /* for a stream, the socket that the sender writes to */
-    struct socket *answering;    /* the socket of the last request, on which replies are sent */
-    uint64_t term;               /* the term in which a leader uses this channel */
-    uint32_t failures;           /* number of consecutive failures */
-    enum disconnect failure;     /* the last failure recorded; cleared when a dial succeeds */
-    uint64_t retry_ns;           /* earliest time for the next dial or call */
-    uint64_t beat_ns;            /* time of the next keep-alive or heartbeat, or 0 */
+    /* Unsent messages. They wait until the call in flight is answered, or until the back-off
+     * ends. */
+    struct message_list waiting;
+    struct socket *writing;   /* for a stream, the socket that the sender writes to */
+    struct socket *answering; /* the socket of the last request, on which replies are sent */
+    uint64_t term;            /* the term in which a leader uses this channel */
+    uint32_t failures;        /* number of consecutive failures */
+    enum disconnect failure;  /* the last failure recorded; cleared when a dial succeeds */
+    uint64_t retry_ns;        /* earliest time for the next dial or call */
+    uint64_t beat_ns;         /* time of the next keep-alive or heartbeat, or 0 */
 };
 
-struct awake {
+/* The state that a route, which is one sender's connections to one node, needs to simulate TCP
+ * packets. */
+struct packet_state {
     uint32_t nodes[2];                /* indexed by enum end_name; RAFT_NONE for a client */
     const struct client_plan *client; /* the sending client, or NULL if the sender is a node */
     struct socket *sockets;           /* most recently used first */
     struct socket *handling;          /* the socket whose request the receiver is handling now */
     uint64_t timer_ns;                /* time of the pending EVENT_ROUTE, or NS_MAX */
     uint64_t uptime_ns[2];            /* uptime of the two machines at time 0 */
-    uint64_t calmed_ns;               /* when the route last entered the fast path */
+    uint64_t fast_path_since_ns;      /* when packet simulation last stopped */
     struct channel channels[CHANNELS_MAX];
 };
 
@@ -68,7 +76,9 @@ static enum end_name dialer_of(const struct world *world, uint32_t channel)
     return channel_rule_of(world, channel)->receiver_dials ? RECEIVER : SENDER;
 }
 
-static const struct client_plan *client_of(const struct world *world, const struct route *route)
+/* Returns the client that sends requests on this route, or NULL if the sender is a node. */
+static const struct client_plan *sending_client_of(const struct world *world,
+                                                   const struct route *route)
 {
     uint32_t row = route->number / world->state.stride;
     return row < world->state.stride ? NULL
@@ -84,14 +94,15 @@ static uint64_t random_bits_for_channel(const struct world *world, const struct 
 
 static void arm_timer(struct world *world, struct route *route, uint64_t at_ns)
 {
-    if (at_ns >= route->awake->timer_ns)
+    if (at_ns >= route->packet_state->timer_ns)
         return;
-    route->awake->timer_ns = at_ns;
+    route->packet_state->timer_ns = at_ns;
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_ROUTE, .number = route->number});
 }
 
-/* Schedules the route's sending and timeout checks for this instant. */
-void route_schedule_service(struct world *world, struct route *route)
+/* Schedules the sending and the timeout checks of this route's connections. They run at the current
+ * simulated time, after the events that are already due. */
+void route_schedule_due_work(struct world *world, struct route *route)
 {
     arm_timer(world, route, world->state.now_ns);
 }
@@ -105,22 +116,22 @@ static struct tcp *tcp_of(struct socket *socket, enum end_name name)
 
 static struct socket *socket_new(struct world *world, struct route *route, uint32_t channel)
 {
-    struct awake *awake = route->awake;
+    struct packet_state *packet_state = route->packet_state;
     struct socket *socket = world->spare_sockets;
     if (socket)
         world->spare_sockets = socket->next;
     socket = socket ? memset(socket, 0, sizeof *socket) : allocate(1, sizeof *socket);
     socket->connection.id = (uint64_t)route->number << 32 | ++route->dials;
-    socket->connection.near = awake->client ? &awake->client->near : NULL;
+    socket->connection.near = packet_state->client ? &packet_state->client->near : NULL;
     socket->connection.dialer = dialer_of(world, channel);
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
-        socket->connection.ends[name].node = awake->nodes[name];
-        tcp_of(socket, name)->uptime_ns = awake->uptime_ns[name];
+        socket->connection.ends[name].node = packet_state->nodes[name];
+        tcp_of(socket, name)->uptime_ns = packet_state->uptime_ns[name];
     }
     socket->channel = channel;
     socket->since_ns = world->state.now_ns;
-    socket->next = awake->sockets;
-    awake->sockets = socket;
+    socket->next = packet_state->sockets;
+    packet_state->sockets = socket;
     return socket;
 }
 
@@ -133,7 +144,7 @@ static uint64_t negotiation_ns(const struct world *world, const struct route *ro
     const struct scenario *scenario = world->state.scenario;
     const struct distribution *step =
         scenario->has_election_step ? &scenario->election_step : &scenario->step_time;
-    const uint32_t *nodes = route->awake->nodes;
+    const uint32_t *nodes = route->packet_state->nodes;
     uint64_t key = random_bits_for_channel(world, route, channel, world->state.now_ns);
     return round_trip_ns(scenario, nodes[SENDER], nodes[RECEIVER]) * 3 / 2 +
            distribution_sample(step, chance_draw(key, 0)) +
@@ -151,17 +162,17 @@ static struct socket *dial_new_socket(struct world *world, struct route *route, 
     return socket;
 }
 
-static struct socket *socket_find(const struct awake *awake, uint64_t id)
+static struct socket *socket_find(const struct packet_state *packet_state, uint64_t id)
 {
-    struct socket *socket = awake->sockets;
+    struct socket *socket = packet_state->sockets;
     while (socket && socket->connection.id != id)
         socket = socket->next;
     return socket;
 }
 
-static void unlink_socket(struct awake *awake, const struct socket *socket)
+static void unlink_socket(struct packet_state *packet_state, const struct socket *socket)
 {
-    struct socket **at = &awake->sockets;
+    struct socket **at = &packet_state->sockets;
     while (*at != socket)
         at = &(*at)->next;
     *at = socket->next;
@@ -179,16 +190,17 @@ static void free_all_messages(struct world *world, struct message_list *list)
         packet_free(world, messages_pop(list));
 }
 
-static void socket_free(struct world *world, struct awake *awake, struct socket *socket)
+static void socket_free(struct world *world, struct packet_state *packet_state,
+                        struct socket *socket)
 {
-    unlink_socket(awake, socket);
+    unlink_socket(packet_state, socket);
     for (enum end_name name = SENDER; name <= RECEIVER; name++) {
         free_all_messages(world, &socket->connection.ends[name].messages);
         tcp_close(tcp_of(socket, name));
     }
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        if (awake->channels[i].answering == socket)
-            awake->channels[i].answering = NULL;
+        if (packet_state->channels[i].answering == socket)
+            packet_state->channels[i].answering = NULL;
     socket->next = world->spare_sockets;
     world->spare_sockets = socket;
 }
@@ -239,42 +251,45 @@ static void write_message(struct world *world, struct socket *socket, enum end_n
 
 /* ---- the life of a socket ---- */
 
-/* Emits a trace event when the channel disconnects or reconnects, unless its state is unchanged. */
-static void emit_connection_change(struct world *world, struct awake *awake, uint32_t index,
-                                   enum disconnect failure)
+/* Emits a trace event that the channel has disconnected, or has reconnected (DISCONNECT_NONE).
+ * Emits nothing if `failure` repeats the last report, if the sender is a client, or if the dialing
+ * node is down. */
+static void emit_connection_change(struct world *world, struct packet_state *packet_state,
+                                   uint32_t index, enum disconnect failure)
 {
-    struct channel *channel = &awake->channels[index];
+    struct channel *channel = &packet_state->channels[index];
     enum end_name end = dialer_of(world, index);
-    uint32_t dialer = awake->nodes[end];
-    if (channel->failure == failure || awake->client || !world->nodes[dialer].state.running)
+    uint32_t dialer = packet_state->nodes[end];
+    if (channel->failure == failure || packet_state->client || !world->nodes[dialer].state.running)
         return;
     channel->failure = failure;
     world_emit(world, (struct record){.kind = failure ? RECORD_DISCONNECTED : RECORD_CONNECTED,
                                       .node = dialer,
-                                      .peer = awake->nodes[!end],
+                                      .peer = packet_state->nodes[!end],
                                       .index = index,
                                       .detail = (uint8_t)failure});
 }
 
-static bool sender_leads_in_term(const struct world *world, const struct awake *awake,
+static bool sender_leads_in_term(const struct world *world, const struct packet_state *packet_state,
                                  uint64_t term)
 {
-    const struct node *node = &world->nodes[awake->nodes[SENDER]];
+    const struct node *node = &world->nodes[packet_state->nodes[SENDER]];
     return node->state.role == RAFT_LEADER && node->state.term == term;
 }
 
 /* Returns true if the socket has a call of the channel's current term in flight. Calls of earlier
  * terms do not count against the channel's limit. */
-static bool is_current_call(const struct awake *awake, const struct socket *socket)
+static bool is_current_call(const struct packet_state *packet_state, const struct socket *socket)
 {
-    return socket->calling && socket->term == awake->channels[socket->channel].term;
+    return socket->calling && socket->term == packet_state->channels[socket->channel].term;
 }
 
-static void abandon_failed_socket(struct world *world, struct awake *awake, struct socket *socket)
+static void abandon_failed_socket(struct world *world, struct packet_state *packet_state,
+                                  struct socket *socket)
 {
     const struct channel_rule *rule = channel_rule_of(world, socket->channel);
-    struct channel *channel = &awake->channels[socket->channel];
-    if (rule->mode == CHANNEL_PLAIN || is_current_call(awake, socket)) {
+    struct channel *channel = &packet_state->channels[socket->channel];
+    if (rule->mode == CHANNEL_PLAIN || is_current_call(packet_state, socket)) {
         uint64_t wait_ns = rule->retry_min_ns;
         for (uint32_t i = 0; i < channel->failures && wait_ns < rule->retry_max_ns; i++)
             wait_ns *= 2;
@@ -283,25 +298,27 @@ static void abandon_failed_socket(struct world *world, struct awake *awake, stru
     }
     socket->retired = true;
     socket->calling = false;
-    emit_connection_change(world, awake, socket->channel, socket->connection.failure);
+    emit_connection_change(world, packet_state, socket->channel, socket->connection.failure);
     if (socket->channel >= COMMON_CHANNELS)
-        node_disconnected(world, awake->nodes[SENDER], awake->nodes[RECEIVER]);
+        node_disconnected(world, packet_state->nodes[SENDER], packet_state->nodes[RECEIVER]);
 }
 
 /* Returns the time at which the dialer gives up on the socket, or NS_MAX if the dialer is not
  * waiting for anything. */
 __attribute__((always_inline)) static inline uint64_t
-socket_timeout_ns(const struct world *world, const struct awake *awake, const struct socket *socket)
+socket_timeout_ns(const struct world *world, const struct packet_state *packet_state,
+                  const struct socket *socket)
 {
     const struct channel_rule *rule = channel_rule_of(world, socket->channel);
     const struct connection_end *ends = socket->connection.ends;
-    uint64_t timeout_ns = awake->client ? awake->client->timeout_ns : rule->timeout_ns;
+    uint64_t timeout_ns =
+        packet_state->client ? packet_state->client->timeout_ns : rule->timeout_ns;
     uint64_t read_ns = max_u64(socket->since_ns, ends[RECEIVER].read_ns);
     if (socket->retired)
         return NS_MAX;
     if (!socket->opened)
         return socket->since_ns +
-               (awake->client ? min_u64(timeout_ns, rule->dial_ns) : rule->dial_ns);
+               (packet_state->client ? min_u64(timeout_ns, rule->dial_ns) : rule->dial_ns);
     if (rule->mode == CHANNEL_STREAM)
         return read_ns + timeout_ns;
     if (rule->mode == CHANNEL_CALLS)
@@ -319,11 +336,11 @@ static bool is_socket_free_for(const struct world *world, const struct socket *s
              channel_rule_of(world, socket->channel)->pooled));
 }
 
-static struct socket *find_idle_socket(const struct world *world, const struct awake *awake,
-                                       uint32_t channel)
+static struct socket *find_idle_socket(const struct world *world,
+                                       const struct packet_state *packet_state, uint32_t channel)
 {
     struct socket *found = NULL;
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next)
         if (is_socket_free_for(world, socket, channel) && (!found || socket->pipelines))
             found = socket;
     return found;
@@ -339,27 +356,30 @@ static void discard_socket(struct world *world, struct socket *socket)
 
 /* Marks the socket's call as answered. Closes the socket if the pool already has enough idle
  * ones. */
-static void finish_rpc_call(struct world *world, struct awake *awake, struct socket *socket)
+static void finish_rpc_call(struct world *world, struct packet_state *packet_state,
+                            struct socket *socket)
 {
     uint32_t idle = 0;
-    for (const struct socket *other = awake->sockets; other; other = other->next)
+    for (const struct socket *other = packet_state->sockets; other; other = other->next)
         idle += is_socket_free_for(world, other, socket->channel);
     socket->pipelines |=
-        channel_rule_of(world, socket->channel)->pipelined && is_current_call(awake, socket);
+        channel_rule_of(world, socket->channel)->pipelined && is_current_call(packet_state, socket);
     socket->calling = false;
-    awake->channels[socket->channel].failures = 0;
-    emit_connection_change(world, awake, socket->channel, DISCONNECT_NONE);
+    packet_state->channels[socket->channel].failures = 0;
+    emit_connection_change(world, packet_state, socket->channel, DISCONNECT_NONE);
     if (idle >= POOL_MAX && !socket->pipelines)
         discard_socket(world, socket);
 }
 
 /* Closes a deposed leader's append pipeline, as hashicorp/raft does (replication.go,
- * pipelineReplicate). A full pipeline stays open until an answer comes. If new entries are waiting
- * by then, Go's select picks at random: half of the time one more append is sent, which the
- * follower treats as leader contact. */
-static void end_pipeline(struct world *world, struct awake *awake, struct socket *socket)
+ * pipelineReplicate). A pipeline with two unanswered appends is full, and stays open until an
+ * answer comes. If new entries are waiting at that time, Go's select picks at random between
+ * closing and sending. So half of the time one more append is sent, which the follower treats as
+ * leader contact. */
+static void end_pipeline(struct world *world, struct packet_state *packet_state,
+                         struct socket *socket)
 {
-    struct channel *channel = &awake->channels[socket->channel];
+    struct channel *channel = &packet_state->channels[socket->channel];
     bool was_full = socket->followed && !socket->retired && socket->term == channel->term;
     if (was_full && socket->calling)
         return;
@@ -390,13 +410,13 @@ static void attach_stream(struct world *world, struct channel *channel, struct s
     tcp_write(tcp_of(socket, SENDER), CONTROL_BYTES);
 }
 
-/* Reacts to the socket's TCP state and timeouts: marks it as open, ends its answered call, or
- * abandons it after a failure. */
+/* Reacts to the socket's TCP state and timeouts: marks the socket as open, finishes its RPC once
+ * the answer has arrived, or abandons the socket after a failure. */
 __attribute__((always_inline)) static inline void
-update_socket(struct world *world, struct awake *awake, struct socket *socket)
+update_socket(struct world *world, struct packet_state *packet_state, struct socket *socket)
 {
     const struct channel_rule *rule = channel_rule_of(world, socket->channel);
-    struct channel *channel = &awake->channels[socket->channel];
+    struct channel *channel = &packet_state->channels[socket->channel];
     struct connection *connection = &socket->connection;
     const struct tcp *sender = tcp_of(socket, SENDER);
     if (!socket->opened && tcp_of(socket, connection->dialer)->state == TCP_OPEN) {
@@ -404,15 +424,15 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
         socket->since_ns = world->state.now_ns;
         if (rule->mode == CHANNEL_PLAIN)
             channel->failures = 0;
-        emit_connection_change(world, awake, socket->channel, DISCONNECT_NONE);
+        emit_connection_change(world, packet_state, socket->channel, DISCONNECT_NONE);
     }
     if (rule->mode == CHANNEL_STREAM && !socket->attached && sender->received > 0)
         attach_stream(world, channel, socket);
     if (socket->calling && socket->answer_end && sender->received >= socket->answer_end)
-        finish_rpc_call(world, awake, socket);
-    if (socket->pipelines && !sender_leads_in_term(world, awake, socket->term))
-        end_pipeline(world, awake, socket);
-    if (socket_timeout_ns(world, awake, socket) <= world->state.now_ns)
+        finish_rpc_call(world, packet_state, socket);
+    if (socket->pipelines && !sender_leads_in_term(world, packet_state, socket->term))
+        end_pipeline(world, packet_state, socket);
+    if (socket_timeout_ns(world, packet_state, socket) <= world->state.now_ns)
         connection_close(world, connection, connection->dialer,
                          socket->opened ? DISCONNECT_TIMEOUT : DISCONNECT_DIAL_TIMEOUT);
     if (channel->writing == socket && sender->state == TCP_CLOSED)
@@ -422,15 +442,16 @@ update_socket(struct world *world, struct awake *awake, struct socket *socket)
     /* Nobody reads an idle pooled connection. A reset therefore goes unnoticed until the next call,
      * which then fails. */
     if (closed && !socket->retired && (socket->calling || !rule->pooled))
-        abandon_failed_socket(world, awake, socket);
+        abandon_failed_socket(world, packet_state, socket);
 }
 
 /* Returns when the socket may be freed, or NS_MAX while it is in use. An abandoned socket is kept
  * until its dialer's last packet has arrived. A socket whose dial failed is kept for at most
  * SEGMENT_LIFETIME_NS, or thousands would pile up on a link with an hour of latency. */
-static uint64_t socket_release_ns(const struct awake *awake, const struct socket *socket)
+static uint64_t socket_release_ns(const struct packet_state *packet_state,
+                                  const struct socket *socket)
 {
-    if (!socket->retired || awake->channels[socket->channel].writing == socket)
+    if (!socket->retired || packet_state->channels[socket->channel].writing == socket)
         return NS_MAX;
     uint64_t ns = socket->connection.ends[socket->connection.dialer].arrives_ns + 1;
     return socket->opened ? ns : min_u64(ns, socket->since_ns + SEGMENT_LIFETIME_NS);
@@ -438,8 +459,8 @@ static uint64_t socket_release_ns(const struct awake *awake, const struct socket
 
 /* ---- channels: these functions return when the channel next has work, or NS_MAX ---- */
 
-/* Returns the time of the next keep-alive. Keep-alives fall on fixed multiples of their period, so
- * skipping some on the fast path does not shift the later ones. */
+/* Returns the time of the next keep-alive. Keep-alives follow a fixed period, with a random phase
+ * per channel. So omitting some while no packets are simulated does not shift the later ones. */
 static uint64_t next_keepalive_ns(const struct world *world, const struct route *route,
                                   uint32_t channel)
 {
@@ -448,17 +469,19 @@ static uint64_t next_keepalive_ns(const struct world *world, const struct route 
     return world->state.now_ns + period_ns - (world->state.now_ns + phase_ns) % period_ns;
 }
 
+/* Writes a keep-alive to the channel's stream if one is due, and redials the stream if it is down.
+ * Returns when to call this function again, or NS_MAX. */
 static uint64_t keep_alive_or_redial(struct world *world, struct route *route, uint32_t index)
 {
-    struct awake *awake = route->awake;
-    struct channel *channel = &awake->channels[index];
+    struct packet_state *packet_state = route->packet_state;
+    struct channel *channel = &packet_state->channels[index];
     if (channel->writing && channel->beat_ns <= world->state.now_ns) {
         tcp_write(tcp_of(channel->writing, SENDER), CONTROL_BYTES);
         channel->beat_ns = next_keepalive_ns(world, route, index);
     }
     uint64_t next_ns = channel->writing ? channel->beat_ns : NS_MAX;
-    if (find_idle_socket(world, awake, index) ||
-        !world->nodes[awake->nodes[RECEIVER]].state.running)
+    if (find_idle_socket(world, packet_state, index) ||
+        !world->nodes[packet_state->nodes[RECEIVER]].state.running)
         return next_ns;
     if (world->state.now_ns < channel->retry_ns)
         return min_u64(next_ns, channel->retry_ns);
@@ -467,36 +490,38 @@ static uint64_t keep_alive_or_redial(struct world *world, struct route *route, u
     return next_ns;
 }
 
-static bool is_below_call_limit(const struct world *world, const struct awake *awake,
-                                uint32_t channel)
+/* Returns true if the channel may start another RPC, given its limit on RPCs in flight. */
+static bool is_below_rpc_limit(const struct world *world, const struct packet_state *packet_state,
+                               uint32_t channel)
 {
     uint32_t calls = 0, limit = channel_rule_of(world, channel)->calls;
-    for (const struct socket *socket = awake->sockets; socket; socket = socket->next)
-        calls += socket->channel == channel && is_current_call(awake, socket);
+    for (const struct socket *socket = packet_state->sockets; socket; socket = socket->next)
+        calls += socket->channel == channel && is_current_call(packet_state, socket);
     return limit == 0 || calls < limit;
 }
 
-static void begin_rpc_call(const struct world *world, struct awake *awake, struct socket *socket,
-                           uint32_t channel)
+static void begin_rpc_call(const struct world *world, struct packet_state *packet_state,
+                           struct socket *socket, uint32_t channel)
 {
-    unlink_socket(awake, socket);
-    socket->next = awake->sockets;
-    awake->sockets = socket;
+    unlink_socket(packet_state, socket);
+    socket->next = packet_state->sockets;
+    packet_state->sockets = socket;
     socket->channel = channel;
     socket->calling = true;
     socket->followed = socket->pipelines && socket->behind_ns == world->state.now_ns;
-    socket->term = awake->channels[channel].term;
+    socket->term = packet_state->channels[channel].term;
     socket->answer_end = socket->extra_ns = 0;
     socket->since_ns = world->state.now_ns;
 }
 
 /* Pipelines the waiting appends, without waiting for the answer to the call in flight. A leader
  * does so only for a follower that has answered in this term. */
-static void send_pipelined_appends(struct world *world, struct awake *awake, uint32_t index)
+static void send_pipelined_appends(struct world *world, struct packet_state *packet_state,
+                                   uint32_t index)
 {
-    struct channel *channel = &awake->channels[index];
-    struct socket *socket = awake->sockets;
-    while (socket && !(socket->channel == index && is_current_call(awake, socket)))
+    struct channel *channel = &packet_state->channels[index];
+    struct socket *socket = packet_state->sockets;
+    while (socket && !(socket->channel == index && is_current_call(packet_state, socket)))
         socket = socket->next;
     if (!socket || socket->followed || !socket->pipelines)
         return;
@@ -507,32 +532,36 @@ static void send_pipelined_appends(struct world *world, struct awake *awake, uin
         write_message(world, socket, SENDER, messages_pop(&channel->waiting));
 }
 
+/* Sends as many waiting messages as the channel allows. Returns the end of the back-off if that
+ * holds them up, or else NS_MAX. */
 static uint64_t send_waiting_messages(struct world *world, struct route *route, uint32_t index)
 {
     const struct channel_rule *rule = channel_rule_of(world, index);
-    struct awake *awake = route->awake;
-    struct channel *channel = &awake->channels[index];
+    struct packet_state *packet_state = route->packet_state;
+    struct channel *channel = &packet_state->channels[index];
     if (rule->pipelined && channel->waiting.count > 0)
-        send_pipelined_appends(world, awake, index);
-    while (channel->waiting.count > 0 && is_below_call_limit(world, awake, index)) {
+        send_pipelined_appends(world, packet_state, index);
+    while (channel->waiting.count > 0 && is_below_rpc_limit(world, packet_state, index)) {
         if (world->state.now_ns < channel->retry_ns)
             return channel->retry_ns;
-        struct socket *socket = find_idle_socket(world, awake, index);
+        struct socket *socket = find_idle_socket(world, packet_state, index);
         /* Drop a deposed leader's waiting messages, unless the newest was queued at this very
          * instant. Those last messages may commit the leader's own removal. */
-        bool deposed = rule->of_leader && !sender_leads_in_term(world, awake, channel->term) &&
+        bool deposed = rule->of_leader &&
+                       !sender_leads_in_term(world, packet_state, channel->term) &&
                        channel->waiting.last->sent_ns < world->state.now_ns;
-        if (deposed || (!socket && !net_listens(world, awake->nodes[dialer_of(world, index)]))) {
+        if (deposed ||
+            (!socket && !net_listens(world, packet_state->nodes[dialer_of(world, index)]))) {
             lose_all_messages(world, &channel->waiting);
             break;
         }
         socket = socket ? socket : dial_new_socket(world, route, index);
         if (rule->mode == CHANNEL_CALLS)
-            begin_rpc_call(world, awake, socket, index);
+            begin_rpc_call(world, packet_state, socket, index);
         do
             write_message(world, socket, SENDER, messages_pop(&channel->waiting));
         while (rule->of_leader && channel->waiting.count > 0);
-        update_socket(world, awake, socket);
+        update_socket(world, packet_state, socket);
     }
     return NS_MAX;
 }
@@ -545,17 +574,21 @@ static uint64_t next_heartbeat_ns(const struct world *world, const struct route 
                                     2 * beat_ns);
 }
 
-/* Sends a heartbeat if one is due. hashicorp/raft sends heartbeats separately from appends. They
- * matter only when appends go unanswered, so the fast path omits them. On the fast path, a silent
- * follower still gets the Raft core's own heartbeats. */
+/* Sends one of hashicorp/raft's separate heartbeats if it is due. Returns when the next one is due,
+ * or NS_MAX if none is scheduled.
+ *
+ * hashicorp/raft sends these heartbeats in addition to appends. They matter only when appends go
+ * unanswered, so they are omitted while no packets are simulated. A silent follower then still gets
+ * the ordinary heartbeats of the simulated Raft core. */
 static uint64_t send_due_heartbeat(struct world *world, struct route *route, uint32_t index)
 {
-    struct awake *awake = route->awake;
-    struct channel *channel = &awake->channels[index];
-    const struct node *node = &world->nodes[awake->nodes[SENDER]];
-    if (!sender_leads_in_term(world, awake, channel->term) || node->state.holds > 0 ||
-        node->state.blocked || !members_have(node->state.view->members, awake->nodes[RECEIVER]) ||
-        channel->waiting.count > 0 || !is_below_call_limit(world, awake, index))
+    struct packet_state *packet_state = route->packet_state;
+    struct channel *channel = &packet_state->channels[index];
+    const struct node *node = &world->nodes[packet_state->nodes[SENDER]];
+    if (!sender_leads_in_term(world, packet_state, channel->term) || node->state.holds > 0 ||
+        node->state.blocked ||
+        !members_have(node->state.view->members, packet_state->nodes[RECEIVER]) ||
+        channel->waiting.count > 0 || !is_below_rpc_limit(world, packet_state, index))
         return NS_MAX;
     if (channel->beat_ns == 0)
         channel->beat_ns =
@@ -566,26 +599,27 @@ static uint64_t send_due_heartbeat(struct world *world, struct route *route, uin
     net_send(world,
              &(struct raft_message){.kind = RAFT_MSG_HEARTBEAT,
                                     .from = node->state.id,
-                                    .to = awake->nodes[RECEIVER],
+                                    .to = packet_state->nodes[RECEIVER],
                                     .bytes = CONTROL_BYTES,
                                     .term = node->state.term},
              "");
     return NS_MAX;
 }
 
-/* Returns true if a separate heartbeat is already scheduled, waiting or in flight on this route. */
+/* Returns true if the route has one of the heartbeats that hashicorp/raft sends separately from
+ * appends, whether scheduled, waiting or in flight. */
 bool route_has_heartbeat(const struct world *world, const struct route *route)
 {
     uint32_t index = world->state.scenario->connections.channel_of[RAFT_MSG_HEARTBEAT];
-    const struct channel *channel = &route->awake->channels[index];
-    bool planned =
-        channel->beat_ns > 0 && world->nodes[route->awake->nodes[SENDER]].state.role == RAFT_LEADER;
+    const struct channel *channel = &route->packet_state->channels[index];
+    bool planned = channel->beat_ns > 0 &&
+                   world->nodes[route->packet_state->nodes[SENDER]].state.role == RAFT_LEADER;
     return channel_rule_of(world, index)->beat_ns > 0 &&
            (planned || channel->waiting.count > 0 ||
-            !is_below_call_limit(world, route->awake, index));
+            !is_below_rpc_limit(world, route->packet_state, index));
 }
 
-/* ---- entering and leaving the fast path ---- */
+/* ---- entering and leaving the fast path, on which no packets are simulated ---- */
 
 /* Returns true if the round trip is so close to a timeout that the route may fail without a
  * fault. */
@@ -601,7 +635,7 @@ static bool is_rtt_near_timeout(const struct world *world, uint32_t from, uint32
 
 static bool is_route_healthy(const struct world *world, const struct route *route)
 {
-    const struct client_plan *client = client_of(world, route);
+    const struct client_plan *client = sending_client_of(world, route);
     uint32_t from = route->number / world->state.stride, to = route->number % world->state.stride;
     if (client)
         return world->nodes[to].unpowered == 0 && net_is_clean_for_client(world, &client->near, to);
@@ -610,7 +644,8 @@ static bool is_route_healthy(const struct world *world, const struct route *rout
            !is_rtt_near_timeout(world, from, to);
 }
 
-/* Creates the open socket for a connection that the fast path only assumed to exist. */
+/* Creates the socket of a connection that is already open. While no packets are simulated, an open
+ * connection may be just a bit in route->assumed. */
 static void create_assumed_socket(struct world *world, struct route *route, uint32_t index,
                                   uint64_t rtt_ns)
 {
@@ -618,36 +653,38 @@ static void create_assumed_socket(struct world *world, struct route *route, uint
     socket->opened = true;
     tcp_establish(tcp_of(socket, SENDER), rtt_ns);
     tcp_establish(tcp_of(socket, RECEIVER), rtt_ns);
-    route->awake->channels[index].answering = socket;
+    route->packet_state->channels[index].answering = socket;
     if (channel_rule_of(world, index)->mode == CHANNEL_STREAM) {
-        route->awake->channels[index].writing = socket;
+        route->packet_state->channels[index].writing = socket;
         socket->attached = true;
     }
 }
 
-/* Returns the latest arrival time of the messages that this end sent on the fast path. */
+/* Returns the latest arrival time of the messages that one end of the route, SENDER or RECEIVER,
+ * sent without packet simulation. */
 static uint64_t last_arrival_ns(const struct world *world, const struct route *route,
                                 enum end_name name)
 {
-    const uint32_t *nodes = route->awake->nodes;
-    return route->awake->client
+    const uint32_t *nodes = route->packet_state->nodes;
+    return route->packet_state->client
                ? route->arrives_ns[name]
                : world->links[(size_t)nodes[name] * world->state.stride + nodes[!name]].last_ns;
 }
 
-/* Updates both ends' TCP state, such as round-trip estimates, as if the messages sent on the fast
- * path had been simulated as packets. */
+/* Updates both ends' TCP state, such as round-trip estimates, to account for the messages that were
+ * sent without packet simulation (the fast path). */
 static void replay_fast_path_traffic(struct world *world, struct route *route, uint32_t index,
                                      uint64_t rtt_ns)
 {
     const struct channel_rule *rule = channel_rule_of(world, index);
-    const struct calm_traffic *sent = route->traffic[index];
-    struct awake *awake = route->awake;
-    struct socket *socket = find_idle_socket(world, awake, index);
+    const struct fast_path_traffic *sent = route->traffic[index];
+    struct packet_state *packet_state = route->packet_state;
+    struct socket *socket = find_idle_socket(world, packet_state, index);
     uint64_t now_ns = world->state.now_ns, way_ns = rtt_ns / 2;
-    uint64_t keepalives = rule->keepalive_ns ? (now_ns - awake->calmed_ns) / rule->keepalive_ns : 0;
+    uint64_t keepalives =
+        rule->keepalive_ns ? (now_ns - packet_state->fast_path_since_ns) / rule->keepalive_ns : 0;
     if (sent[SENDER].count > 0)
-        awake->channels[index].answering = socket;
+        packet_state->channels[index].answering = socket;
     if (route->calling && sent[SENDER].count > 0 && sent[SENDER].last_ns < now_ns &&
         sent[RECEIVER].last_ns <= sent[SENDER].last_ns)
         socket->behind_ns = now_ns;
@@ -656,8 +693,8 @@ static void replay_fast_path_traffic(struct world *world, struct route *route, u
         if (sent[!name].count > 0 && sent[name].count > 0)
             peer->replies = sent[!name].gap_ns < way_ns + TCP_ACK_DELAY_NS;
         bool with_reply = peer->replies && sent[!name].count > 0;
-        tcp_skip_round_trips(tcp, sent[name].count + (name == SENDER ? keepalives : 0),
-                             with_reply ? sent[!name].gap_ns + way_ns : rtt_ns);
+        tcp_add_rtt_samples(tcp, sent[name].count + (name == SENDER ? keepalives : 0),
+                            with_reply ? sent[!name].gap_ns + way_ns : rtt_ns);
     }
     /* Recreate the pending acknowledgement of the last message, so that a fault that begins now can
      * still affect it. */
@@ -675,12 +712,13 @@ static void replay_fast_path_traffic(struct world *world, struct route *route, u
     }
 }
 
-/* Resumes keep-alives and heartbeats as if they had also been sent on the fast path. */
+/* Restarts keep-alives and heartbeats, which were omitted while no packets were simulated. Their
+ * timers are set to where they would be if none had been omitted. */
 static void resume_heartbeats(struct world *world, struct route *route, uint32_t index,
                               uint64_t rtt_ns)
 {
     const struct channel_rule *rule = channel_rule_of(world, index);
-    struct channel *channel = &route->awake->channels[index];
+    struct channel *channel = &route->packet_state->channels[index];
     if (channel->writing) {
         channel->beat_ns = next_keepalive_ns(world, route, index);
         uint64_t before_ns = channel->beat_ns - min_u64(channel->beat_ns, rule->keepalive_ns);
@@ -691,29 +729,32 @@ static void resume_heartbeats(struct world *world, struct route *route, uint32_t
 }
 
 /* Allocates the state that a route needs to simulate TCP packets. */
-static struct awake *new_packet_level_state(const struct world *world, const struct route *route)
+static struct packet_state *new_packet_level_state(const struct world *world,
+                                                   const struct route *route)
 {
-    struct awake *awake = allocate(1, sizeof *awake);
-    awake->client = client_of(world, route);
-    awake->nodes[SENDER] = awake->client ? RAFT_NONE : route->number / world->state.stride;
-    awake->nodes[RECEIVER] = route->number % world->state.stride;
+    struct packet_state *packet_state = allocate(1, sizeof *packet_state);
+    packet_state->client = sending_client_of(world, route);
+    packet_state->nodes[SENDER] =
+        packet_state->client ? RAFT_NONE : route->number / world->state.stride;
+    packet_state->nodes[RECEIVER] = route->number % world->state.stride;
     for (enum end_name name = SENDER; name <= RECEIVER; name++)
-        awake->uptime_ns[name] = rng_key(world->seed, RNG_UPTIME, awake->nodes[name], 0) >> 16;
-    return awake;
+        packet_state->uptime_ns[name] =
+            rng_key(world->seed, RNG_UPTIME, packet_state->nodes[name], 0) >> 16;
+    return packet_state;
 }
 
 void route_start_packet_simulation(struct world *world, struct route *route)
 {
-    if (route->awake)
+    if (route->packet_state)
         return;
     route->number = (uint32_t)(route - world->routes);
-    struct awake *awake = route->awake =
-        route->asleep ? route->asleep : new_packet_level_state(world, route);
-    route->asleep = NULL;
-    route->calm = false;
-    awake->timer_ns = NS_MAX;
-    uint64_t rtt_ns =
-        round_trip_ns(world->state.scenario, awake->nodes[SENDER], awake->nodes[RECEIVER]);
+    struct packet_state *packet_state = route->packet_state =
+        route->saved_state ? route->saved_state : new_packet_level_state(world, route);
+    route->saved_state = NULL;
+    route->on_fast_path = false;
+    packet_state->timer_ns = NS_MAX;
+    uint64_t rtt_ns = round_trip_ns(world->state.scenario, packet_state->nodes[SENDER],
+                                    packet_state->nodes[RECEIVER]);
     for (uint32_t open = route->open; open; open &= open - 1) {
         uint32_t i = (uint32_t)__builtin_ctz(open);
         if (route->assumed >> i & 1)
@@ -722,27 +763,27 @@ void route_start_packet_simulation(struct world *world, struct route *route)
         resume_heartbeats(world, route, i, rtt_ns);
     }
     route->calling = false;
-    /* No packet may overtake a message that was sent on the fast path. */
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+    /* No packet may overtake a message that was sent before packet simulation began. */
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++)
             socket->connection.ends[name].arrives_ns = last_arrival_ns(world, route, name);
-    route_schedule_service(world, route);
+    route_schedule_due_work(world, route);
 }
 
 /* Returns true if the request can skip packet simulation, because the channel would send it at
- * once. On an RPC channel, then marks the call as in flight. */
+ * once. If so, and the request is an RPC, also marks that RPC as in flight. */
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label)
 {
     const struct channel_rule *rule = channel_rule_of(world, channel);
-    const struct awake *asleep = route->asleep;
+    const struct packet_state *saved_state = route->saved_state;
     if (rule->mode == CHANNEL_CALLS && (route->calling || world->state.stepper_count > 0))
         return false;
-    if (rule->of_leader && (!asleep || asleep->channels[channel].term != label->term))
+    if (rule->of_leader && (!saved_state || saved_state->channels[channel].term != label->term))
         return false;
     uint64_t bytes = message_bytes(world, label);
     if (bytes > TCP_PAYLOAD_MAX) {
-        struct socket *socket = asleep ? find_idle_socket(world, asleep, channel) : NULL;
+        struct socket *socket = saved_state ? find_idle_socket(world, saved_state, channel) : NULL;
         uint64_t window = socket ? tcp_of(socket, SENDER)->window : TCP_WINDOW_FIRST;
         if (bytes > window * TCP_PAYLOAD_MAX)
             return false;
@@ -754,37 +795,39 @@ bool route_try_fast_path(const struct world *world, struct route *route, uint32_
 /* Returns true if the route still simulates packets although it is healthy again. */
 bool route_is_recovering(const struct world *world, const struct route *route)
 {
-    return route->awake && is_route_healthy(world, route);
+    return route->packet_state && is_route_healthy(world, route);
 }
 
-/* Puts a healthy route on the fast path, or starts packet simulation on an unhealthy one. Does
- * nothing if packets are already simulated. */
+/* Chooses how to simulate the route's connections. If both ends are up and nothing disturbs their
+ * links (is_route_healthy), messages take the fast path: they are delivered in order, without
+ * packets. Otherwise packet simulation starts. Does nothing if packets are already simulated. */
 void route_choose_mode(struct world *world, struct route *route)
 {
-    if (route->awake)
+    if (route->packet_state)
         return;
     route->number = (uint32_t)(route - world->routes);
     if (!is_route_healthy(world, route)) {
         route_start_packet_simulation(world, route);
-    } else if (!route->calm) {
-        route->calm = true;
+    } else if (!route->on_fast_path) {
+        route->on_fast_path = true;
         memset(route->traffic, 0, sizeof route->traffic);
-        if (!client_of(world, route))
+        if (!sending_client_of(world, route))
             route->open = route->assumed = world->state.scenario->connections.kept_open;
     }
 }
 
 void route_clear(struct world *world, struct route *route)
 {
-    struct awake *awake = route->awake ? route->awake : route->asleep;
-    if (!awake)
+    struct packet_state *packet_state =
+        route->packet_state ? route->packet_state : route->saved_state;
+    if (!packet_state)
         return;
-    while (awake->sockets)
-        socket_free(world, awake, awake->sockets);
+    while (packet_state->sockets)
+        socket_free(world, packet_state, packet_state->sockets);
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        free_all_messages(world, &awake->channels[i].waiting);
-    free(awake);
-    route->awake = route->asleep = NULL;
+        free_all_messages(world, &packet_state->channels[i].waiting);
+    free(packet_state);
+    route->packet_state = route->saved_state = NULL;
 }
 
 /* Returns true if all data written by this end has arrived, and its congestion window has recovered
@@ -798,123 +841,134 @@ static bool is_end_idle(const struct world *world, struct socket *socket, enum e
            tcp->written == tcp_of(socket, !name)->received;
 }
 
-/* Returns true if the channel can use the fast path. Every channel needs an idle connection for
- * that. A channel that is not a stream must also have a failure count of 0. A pipelined channel
- * must already have its pipeline set up. */
-static bool can_channel_use_fast_path(const struct world *world, const struct awake *awake,
-                                      uint32_t index)
+/* Returns true if the channel can do without packet simulation. Every channel needs an idle
+ * connection for that. A channel that is not a stream must also have a failure count of 0. A
+ * pipelined channel must already have its pipeline set up. */
+static bool can_channel_use_fast_path(const struct world *world,
+                                      const struct packet_state *packet_state, uint32_t index)
 {
     const struct channel_rule *rule = channel_rule_of(world, index);
-    const struct socket *socket = find_idle_socket(world, awake, index);
-    return socket && (rule->mode == CHANNEL_STREAM || awake->channels[index].failures == 0) &&
+    const struct socket *socket = find_idle_socket(world, packet_state, index);
+    return socket &&
+           (rule->mode == CHANNEL_STREAM || packet_state->channels[index].failures == 0) &&
            (!rule->pipelined || socket->pipelines);
 }
 
-/* Returns true if the channel's heartbeats must be simulated, which keeps the route off the fast
- * path. Omitting them is safe only if the leader sends appends at least as often, the heartbeats
- * have a ready connection, and handling one takes almost no time. */
-static bool needs_heartbeats(const struct world *world, const struct awake *awake, uint32_t index)
+/* Returns true if this channel carries hashicorp/raft's separate heartbeats, and they cannot be
+ * omitted. Packet simulation must then go on. Omitting them is safe only if the leader sends
+ * appends at least as often, the heartbeats have a ready connection, and handling one takes almost
+ * no time. */
+static bool needs_heartbeats(const struct world *world, const struct packet_state *packet_state,
+                             uint32_t index)
 {
-    const struct raft_options *options = &world->nodes[awake->nodes[SENDER]].state.options;
+    const struct raft_options *options = &world->nodes[packet_state->nodes[SENDER]].state.options;
     uint64_t beat_ns = channel_rule_of(world, index)->beat_ns;
-    if (!beat_ns || awake->client ||
-        !sender_leads_in_term(world, awake, awake->channels[index].term))
+    if (!beat_ns || packet_state->client ||
+        !sender_leads_in_term(world, packet_state, packet_state->channels[index].term))
         return false;
     return options->heartbeat * timer_unit_ns(options) > beat_ns ||
-           !can_channel_use_fast_path(world, awake, index) || world->state.stepper_count > 0 ||
+           !can_channel_use_fast_path(world, packet_state, index) ||
+           world->state.stepper_count > 0 ||
            distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
-static bool are_both_ends_running(const struct world *world, const struct awake *awake)
+static bool are_both_ends_running(const struct world *world,
+                                  const struct packet_state *packet_state)
 {
-    return awake->client || (world->nodes[awake->nodes[SENDER]].state.running &&
-                             world->nodes[awake->nodes[RECEIVER]].state.running);
+    return packet_state->client || (world->nodes[packet_state->nodes[SENDER]].state.running &&
+                                    world->nodes[packet_state->nodes[RECEIVER]].state.running);
 }
 
+/* Returns true if packet simulation may stop, because the route is healthy and its connections are
+ * idle. */
 static bool can_enter_fast_path(const struct world *world, const struct route *route)
 {
-    const struct awake *awake = route->awake;
-    if (!are_both_ends_running(world, awake))
+    const struct packet_state *packet_state = route->packet_state;
+    if (!are_both_ends_running(world, packet_state))
         return false;
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next)
         if (socket->calling || !is_end_idle(world, socket, SENDER) ||
             !is_end_idle(world, socket, RECEIVER))
             return false;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
-        const struct channel *channel = &awake->channels[i];
-        bool streams = !awake->client && channel_rule_of(world, i)->mode == CHANNEL_STREAM;
-        if (channel->waiting.count > 0 || needs_heartbeats(world, awake, i) ||
+        const struct channel *channel = &packet_state->channels[i];
+        bool streams = !packet_state->client && channel_rule_of(world, i)->mode == CHANNEL_STREAM;
+        if (channel->waiting.count > 0 || needs_heartbeats(world, packet_state, i) ||
             (streams ? !channel->writing : channel->retry_ns > world->state.now_ns))
             return false;
     }
     return is_route_healthy(world, route);
 }
 
+/* Stops simulating packets on the route. Reports its channels as connected, treats all sent data as
+ * acknowledged, and saves the sockets until packet simulation resumes. */
 static void enter_fast_path(struct world *world, struct route *route)
 {
-    struct awake *awake = route->awake;
+    struct packet_state *packet_state = route->packet_state;
     route->open = route->assumed = 0;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
-        emit_connection_change(world, awake, i, DISCONNECT_NONE);
-        route->open |= (uint8_t)(can_channel_use_fast_path(world, awake, i) << i);
-        if (!awake->client && world->state.scenario->connections.dial_ahead &&
+        emit_connection_change(world, packet_state, i, DISCONNECT_NONE);
+        route->open |= (uint8_t)(can_channel_use_fast_path(world, packet_state, i) << i);
+        if (!packet_state->client && world->state.scenario->connections.dial_ahead &&
             world->state.scenario->connections.kept_open >> i & 1 &&
-            !find_idle_socket(world, awake, i))
+            !find_idle_socket(world, packet_state, i))
             route->assumed |= (uint8_t)(1U << i);
     }
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next) {
         tcp_skip_acknowledgements(tcp_of(socket, SENDER));
         tcp_skip_acknowledgements(tcp_of(socket, RECEIVER));
     }
     memset(route->traffic, 0, sizeof route->traffic);
-    awake->calmed_ns = world->state.now_ns;
+    packet_state->fast_path_since_ns = world->state.now_ns;
     route->open |= route->assumed;
-    route->asleep = awake;
-    route->awake = NULL;
-    route->calm = true;
+    route->saved_state = packet_state;
+    route->packet_state = NULL;
+    route->on_fast_path = true;
 }
 
 /* Sends what is due on each channel that has waiting messages or a timer. Returns when a channel
  * next has work. */
-static uint64_t service_channels(struct world *world, struct route *route)
+static uint64_t send_due_on_channels(struct world *world, struct route *route)
 {
     const struct connections *connections = &world->state.scenario->connections;
-    const struct awake *awake = route->awake;
-    uint32_t timed = awake->client ? 0 : connections->streams | connections->beating, busy = timed;
+    const struct packet_state *packet_state = route->packet_state;
+    uint32_t timed = packet_state->client ? 0 : connections->streams | connections->beating,
+             busy = timed;
     uint64_t next_ns = NS_MAX;
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        busy |= (uint32_t)(awake->channels[i].waiting.count > 0) << i;
+        busy |= (uint32_t)(packet_state->channels[i].waiting.count > 0) << i;
     for (; busy; busy &= busy - 1) {
         uint32_t i = (uint32_t)__builtin_ctz(busy);
         if ((timed & connections->streams) >> i & 1)
             next_ns = min_u64(next_ns, keep_alive_or_redial(world, route, i));
         if ((timed & connections->beating) >> i & 1)
             next_ns = min_u64(next_ns, send_due_heartbeat(world, route, i));
-        if (awake->channels[i].waiting.count > 0)
+        if (packet_state->channels[i].waiting.count > 0)
             next_ns = min_u64(next_ns, send_waiting_messages(world, route, i));
     }
     return next_ns;
 }
 
-/* Does all of the route's due work. It depends only on the current state, so it may be called at
- * any time. */
-static void service_route(struct world *world, struct route *route)
+/* Does all that is due on the route's connections: checks timeouts, sends messages and packets, and
+ * frees abandoned sockets. Then stops packet simulation if it can, or else sets the next timer. It
+ * depends only on the current state, so it may be called at any time. */
+static void run_due_work(struct world *world, struct route *route)
 {
-    struct awake *awake = route->awake;
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next)
-        update_socket(world, awake, socket);
-    uint64_t next_ns = service_channels(world, route);
-    for (struct socket *socket = awake->sockets, *next = NULL; socket; socket = next) {
+    struct packet_state *packet_state = route->packet_state;
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next)
+        update_socket(world, packet_state, socket);
+    uint64_t next_ns = send_due_on_channels(world, route);
+    for (struct socket *socket = packet_state->sockets, *next = NULL; socket; socket = next) {
         next = socket->next;
-        if (socket_release_ns(awake, socket) <= world->state.now_ns) {
+        if (socket_release_ns(packet_state, socket) <= world->state.now_ns) {
             lose_all_messages(world, &socket->connection.ends[SENDER].messages);
             lose_all_messages(world, &socket->connection.ends[RECEIVER].messages);
-            socket_free(world, awake, socket);
+            socket_free(world, packet_state, socket);
             continue;
         }
         next_ns = min_u64(next_ns, connection_flush(world, &socket->connection));
-        next_ns = min_u64(next_ns, socket_timeout_ns(world, awake, socket));
-        next_ns = min_u64(next_ns, socket_release_ns(awake, socket));
+        next_ns = min_u64(next_ns, socket_timeout_ns(world, packet_state, socket));
+        next_ns = min_u64(next_ns, socket_release_ns(packet_state, socket));
     }
     if (can_enter_fast_path(world, route))
         enter_fast_path(world, route);
@@ -922,12 +976,14 @@ static void service_route(struct world *world, struct route *route)
         arm_timer(world, route, next_ns);
 }
 
-void route_on_timer(struct world *world, struct route *route)
+/* Checks timeouts and sends what is due on the route's connections, unless this timer event is
+ * outdated. */
+void route_run_due_work_on_timer(struct world *world, struct route *route)
 {
-    if (route->awake->timer_ns != world->state.now_ns)
+    if (route->packet_state->timer_ns != world->state.now_ns)
         return;
-    route->awake->timer_ns = NS_MAX;
-    service_route(world, route);
+    route->packet_state->timer_ns = NS_MAX;
+    run_due_work(world, route);
 }
 
 /* ---- messages ---- */
@@ -939,10 +995,12 @@ static void mark_call_answered(struct socket *socket)
     socket->owes_answer = false;
 }
 
-static void reset_channels_for_term(struct world *world, struct awake *awake, uint64_t term)
+/* Resets the channels that only a leader uses, for a new term. Their waiting messages are lost. */
+static void reset_leader_channels(struct world *world, struct packet_state *packet_state,
+                                  uint64_t term)
 {
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
-        struct channel *channel = &awake->channels[i];
+        struct channel *channel = &packet_state->channels[i];
         if (!channel_rule_of(world, i)->of_leader)
             continue;
         lose_all_messages(world, &channel->waiting);
@@ -971,24 +1029,26 @@ static void drop_superseded_appends(struct world *world, struct message_list *wa
     }
 }
 
-static void send_request(struct world *world, struct awake *awake, struct packet *message)
+static void send_request(struct world *world, struct packet_state *packet_state,
+                         struct packet *message)
 {
     uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
-    while (channel_rule_of(world, index)->mode == CHANNEL_STREAM && !awake->channels[index].writing)
+    while (channel_rule_of(world, index)->mode == CHANNEL_STREAM &&
+           !packet_state->channels[index].writing)
         index++;
     const struct channel_rule *rule = channel_rule_of(world, index);
-    struct channel *channel = &awake->channels[index];
+    struct channel *channel = &packet_state->channels[index];
     if (rule->mode == CHANNEL_STREAM) {
         write_message(world, channel->writing, SENDER, message);
         return;
     }
     if (rule->of_leader && message->label.term != channel->term)
-        reset_channels_for_term(world, awake, message->label.term);
+        reset_leader_channels(world, packet_state, message->label.term);
     if (rule->of_leader)
         drop_superseded_appends(world, &channel->waiting, message);
     if (world->state.now_ns < channel->retry_ns)
         message->stall.reason = STALL_BACKOFF;
-    else if (!is_below_call_limit(world, awake, index))
+    else if (!is_below_rpc_limit(world, packet_state, index))
         message->stall.reason = STALL_CALL;
     if (is_queue_full(rule, &channel->waiting))
         message_lose(world, message, LOSS_QUEUE);
@@ -996,12 +1056,13 @@ static void send_request(struct world *world, struct awake *awake, struct packet
         messages_push(&channel->waiting, message);
 }
 
-static void send_reply(struct world *world, struct awake *awake, struct packet *message)
+static void send_reply(struct world *world, struct packet_state *packet_state,
+                       struct packet *message)
 {
     uint32_t index = world->state.scenario->connections.channel_of[message->label.kind];
-    struct socket *socket = awake->channels[index].answering;
-    if (awake->handling && channel_rule_of(world, index)->pooled)
-        socket = awake->handling;
+    struct socket *socket = packet_state->channels[index].answering;
+    if (packet_state->handling && channel_rule_of(world, index)->pooled)
+        socket = packet_state->handling;
     if (!socket) {
         message_lose(world, message, LOSS_CONNECTION);
         return;
@@ -1010,20 +1071,21 @@ static void send_reply(struct world *world, struct awake *awake, struct packet *
     mark_call_answered(socket);
 }
 
-/* Queues a request or reply on the route. route_on_timer sends it later in this instant, so that
- * messages of the same instant share a packet. */
+/* Queues a request or reply on the connections to its peer. The packets leave in a separate event
+ * at the same simulated time, so that messages sent at that time can share a packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
     if (world->state.scenario->connections.replies >> message->label.kind & 1)
-        send_reply(world, route->awake, message);
+        send_reply(world, route->packet_state, message);
     else
-        send_request(world, route->awake, message);
-    route_schedule_service(world, route);
+        send_request(world, route->packet_state, message);
+    route_schedule_due_work(world, route);
 }
 
-void route_receive(struct world *world, struct route *route, const struct packet *packet)
+/* Handles a TCP packet that has arrived on one of the route's connections. */
+void route_receive_packet(struct world *world, struct route *route, const struct packet *packet)
 {
-    struct socket *socket = socket_find(route->awake, packet->connection);
+    struct socket *socket = socket_find(route->packet_state, packet->connection);
     struct wire wire;
     if (!socket)
         return;
@@ -1031,43 +1093,44 @@ void route_receive(struct world *world, struct route *route, const struct packet
     uint64_t received = tcp_of(socket, RECEIVER)->received;
     connection_receive(world, &socket->connection, &wire);
     if (tcp_of(socket, RECEIVER)->received > received)
-        route->awake->channels[socket->channel].answering = socket;
-    service_route(world, route);
+        route->packet_state->channels[socket->channel].answering = socket;
+    run_due_work(world, route);
 }
 
 /* Remembers the socket of the RPC call that the receiver is about to handle, so that the answer
  * uses it. */
-void route_before_request(struct route *route, const struct packet *request)
+void route_remember_rpc_socket(struct route *route, const struct packet *request)
 {
-    struct socket *socket = socket_find(route->awake, request->connection);
+    struct socket *socket = socket_find(route->packet_state, request->connection);
     if (!socket || !socket->calling)
         return;
-    route->awake->handling = socket;
+    route->packet_state->handling = socket;
     socket->owes_answer = request->stream_end == tcp_of(socket, SENDER)->written;
 }
 
 /* Sends an empty answer to a call that Raft ignored, because a real server answers every call. */
-void route_after_request(struct world *world, struct route *route, const struct packet *request)
+void route_answer_ignored_rpc(struct world *world, struct route *route,
+                              const struct packet *request)
 {
-    struct socket *socket = route->awake->handling;
+    struct socket *socket = route->packet_state->handling;
     const struct node *node = &world->nodes[request->label.to];
-    route->awake->handling = NULL;
+    route->packet_state->handling = NULL;
     if (!socket || !socket->owes_answer)
         return;
     if (channel_rule_of(world, socket->channel)->replies &&
         (node->state.disk.count > 0 || node->state.queued))
-        return; /* the reply waits for the disk or the host */
+        return; /* Raft's reply may still wait for a disk write or in the node's send queue */
     tcp_write(tcp_of(socket, RECEIVER), CONTROL_BYTES);
     mark_call_answered(socket);
-    route_schedule_service(world, route);
+    route_schedule_due_work(world, route);
 }
 
 /* ---- faults ---- */
 
 void route_on_process_exit(struct world *world, struct route *route, enum end_name name)
 {
-    struct awake *awake = route->awake;
-    for (struct socket *socket = awake->sockets; socket; socket = socket->next) {
+    struct packet_state *packet_state = route->packet_state;
+    for (struct socket *socket = packet_state->sockets; socket; socket = socket->next) {
         const struct tcp *tcp = tcp_of(socket, name);
         if (tcp->state != TCP_LISTENING || tcp->written > 0)
             connection_close(world, &socket->connection, name, DISCONNECT_RESET);
@@ -1077,7 +1140,7 @@ void route_on_process_exit(struct world *world, struct route *route, enum end_na
         }
     }
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
-        struct channel *channel = &awake->channels[i];
+        struct channel *channel = &packet_state->channels[i];
         if (name == SENDER) {
             lose_all_messages(world, &channel->waiting);
             channel->writing = NULL;
@@ -1085,25 +1148,26 @@ void route_on_process_exit(struct world *world, struct route *route, enum end_na
         if (dialer_of(world, i) == name)
             channel->retry_ns = channel->failures = 0;
     }
-    route_schedule_service(world, route);
+    route_schedule_due_work(world, route);
 }
 
 void route_mark_address_changed(struct route *route, enum end_name name)
 {
-    for (struct socket *socket = route->awake->sockets; socket; socket = socket->next)
+    for (struct socket *socket = route->packet_state->sockets; socket; socket = socket->next)
         socket->connection.ends[name].moved = true;
 }
 
 /* Closes the channel's idle connection from the sender's side, without counting a failure. */
 void route_hang_up(struct world *world, struct route *route, uint32_t channel)
 {
-    struct socket *socket = find_idle_socket(world, route->awake, channel);
+    struct socket *socket = find_idle_socket(world, route->packet_state, channel);
     if (socket && socket->opened)
         discard_socket(world, socket);
-    route_schedule_service(world, route);
+    route_schedule_due_work(world, route);
 }
 
-/* Resets the connections on which the end `name` sends any of these message kinds. */
+/* Resets the connections on which one end of the route sends any of these message kinds. `name`
+ * selects that end: SENDER or RECEIVER. */
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -1111,13 +1175,13 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
     kinds &= name == SENDER ? ~connections->replies : connections->replies;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
         channels |= (uint32_t)(kinds >> kind & 1) << connections->channel_of[kind];
-    for (struct socket *socket = route->awake->sockets; socket; socket = socket->next) {
+    for (struct socket *socket = route->packet_state->sockets; socket; socket = socket->next) {
         if (!(channels >> socket->channel & 1))
             continue;
         connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
         connection_close(world, &socket->connection, RECEIVER, DISCONNECT_RESET);
     }
-    route_schedule_service(world, route);
+    route_schedule_due_work(world, route);
 }
 
 static const struct packet *oldest_matching_message(const struct packet *oldest,
@@ -1132,11 +1196,11 @@ static const struct packet *oldest_matching_message(const struct packet *oldest,
 const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds)
 {
     const struct packet *oldest = NULL;
-    for (const struct socket *socket = route->awake->sockets; socket; socket = socket->next)
+    for (const struct socket *socket = route->packet_state->sockets; socket; socket = socket->next)
         for (enum end_name name = SENDER; name <= RECEIVER; name++)
             oldest =
                 oldest_matching_message(oldest, &socket->connection.ends[name].messages, kinds);
     for (uint32_t i = 0; i < CHANNELS_MAX; i++)
-        oldest = oldest_matching_message(oldest, &route->awake->channels[i].waiting, kinds);
+        oldest = oldest_matching_message(oldest, &route->packet_state->channels[i].waiting, kinds);
     return oldest;
 }

@@ -1,17 +1,18 @@
-/* A route manages a program's connections to one peer: it dials, queues, times out and redials, by
- * the rules of its channels (sim/scenario/connections.h).
+/* A route manages the connections from one node or client to one node: it dials, queues, times out
+ * and redials. A channel is the part of a route that carries certain kinds of message, by its own
+ * rules (sim/scenario/connections.h).
  *
- * A route is *calm* while it is healthy and its connections are idle: messages only keep their
- * order, and no packets are simulated. This fast path must not change any result, so it takes only
- * messages that an open connection would send at once. Any other message, a fault or a lost packet
- * makes the route *awake*, which resumes the packet simulation on its connections. */
+ * While a route is healthy and its connections are idle, it uses the *fast path*: messages are
+ * delivered in order, and no packets are simulated. The fast path must not change any result, so it
+ * takes only messages that an open connection would send at once. Any other message, a fault or a
+ * lost packet starts *packet simulation* on the route's connections. */
 #ifndef SIM_CLUSTER_WORLD_ROUTE_H
 #define SIM_CLUSTER_WORLD_ROUTE_H
 
 #include "sim/cluster/world/connection.h"
 
 /* What one end of a channel has sent on the fast path, where no packets are simulated. */
-struct calm_traffic {
+struct fast_path_traffic {
     uint64_t count, last_ns;
     uint64_t gap_ns; /* how long after the other end's message this end sent its latest one */
 };
@@ -19,18 +20,20 @@ struct calm_traffic {
 /* Carries the requests of one node or client to one node, and their replies. A zeroed route is
  * unused. */
 struct route {
-    bool calm;
-    bool calling;           /* a call is unanswered (fast path only) */
-    uint8_t open;           /* mask of the channels with an idle connection (fast path only) */
-    uint8_t assumed;        /* mask of open channels that have no socket yet */
+    bool on_fast_path;
+    bool calling; /* an RPC is unanswered (fast path only) */
+    uint8_t open; /* mask of the channels with an idle connection (fast path only) */
+    /* A mask of the channels that count as open, although no dial was simulated. Their sockets are
+     * created when packet simulation starts. */
+    uint8_t assumed;
     uint32_t number;        /* position in world->routes */
     uint32_t dials;         /* connections made so far */
     uint64_t arrives_ns[2]; /* arrival of the last message from and to a client (fast path only) */
-    struct awake *awake;    /* packet-level state; NULL on the fast path or if unused */
-    struct awake *asleep;   /* packet-level state saved while on the fast path, or NULL */
+    struct packet_state *packet_state; /* packet-level state; NULL on the fast path or if unused */
+    struct packet_state *saved_state; /* packet-level state saved while on the fast path, or NULL */
     /* Traffic on the fast path, by channel and end. Keep this field last: transport_open clears
      * only the fields before it. */
-    struct calm_traffic traffic[CHANNELS_MAX][2];
+    struct fast_path_traffic traffic[CHANNELS_MAX][2];
 };
 
 /* Returns the route from the sender `row` to the node `to`. For a node, `row` is its id. The
@@ -45,11 +48,13 @@ static inline struct route *route_of_connection(const struct world *world, uint6
     return &world->routes[id >> 32];
 }
 
-static inline void route_count_fast_message(struct route *route, uint32_t channel,
-                                            enum end_name from, uint64_t now_ns)
+/* Records the count and timing of a message that is sent without packet simulation. */
+static inline void route_record_fast_path_send(struct route *route, uint32_t channel,
+                                               enum end_name from, uint64_t now_ns)
 {
-    struct calm_traffic *ends = route->traffic[channel];
-    ends[from] = (struct calm_traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
+    struct fast_path_traffic *ends = route->traffic[channel];
+    ends[from] =
+        (struct fast_path_traffic){ends[from].count + 1, now_ns, now_ns - ends[!from].last_ns};
 }
 
 /* Chooses how to simulate the route: on the fast path if it is healthy, or else packet by packet.
@@ -58,11 +63,12 @@ void route_choose_mode(struct world *world, struct route *route);
 /* Returns true if the route still simulates packets although no fault is left on it. */
 bool route_is_recovering(const struct world *world, const struct route *route);
 void route_start_packet_simulation(struct world *world, struct route *route);
-/* Returns true if the request may skip packet simulation: the open channel would send it at once,
- * within one congestion window. On a channel of RPC calls, the call is then marked as in flight. */
+/* Returns true if the request may skip packet simulation, because `channel` would send it at once
+ * and within one congestion window. `channel` must have an open connection. If the request may skip
+ * and is an RPC, also marks that RPC as in flight. */
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label);
-/* Frees the route's connections and messages without emitting records. */
+/* Frees the route's connections and messages without emitting trace events. */
 void route_clear(struct world *world, struct route *route);
 /* Frees the sockets that are kept for later connections. */
 void route_free_spares(struct world *world);
@@ -72,20 +78,26 @@ void route_free_spares(struct world *world);
 bool route_has_heartbeat(const struct world *world, const struct route *route);
 /* Queues a request or a reply, and takes ownership of it. */
 void route_send(struct world *world, struct route *route, struct packet *message);
-void route_receive(struct world *world, struct route *route, const struct packet *packet);
-/* Call these two before and after a node handles a request that arrived on this route. */
-void route_before_request(struct route *route, const struct packet *request);
-void route_after_request(struct world *world, struct route *route, const struct packet *request);
-/* Schedules route_on_timer for this instant, after the events that are already due. */
-void route_schedule_service(struct world *world, struct route *route);
-/* Handles EVENT_ROUTE. */
-void route_on_timer(struct world *world, struct route *route);
+void route_receive_packet(struct world *world, struct route *route, const struct packet *packet);
+/* Call these two before and after a node handles a request that arrived on this route. The first
+ * remembers which socket must carry the answer. The second sends an empty answer if Raft sent
+ * none. */
+void route_remember_rpc_socket(struct route *route, const struct packet *request);
+void route_answer_ignored_rpc(struct world *world, struct route *route,
+                              const struct packet *request);
+/* Schedules the sending and the timeout checks of this route's connections. They run at the current
+ * simulated time, after the events that are already due. */
+void route_schedule_due_work(struct world *world, struct route *route);
+/* Handles the route's timer (EVENT_ROUTE): checks timeouts, and sends the messages and packets that
+ * are due. */
+void route_run_due_work_on_timer(struct world *world, struct route *route);
 
 /* Closes the connections at one end, because its process has exited. */
 void route_on_process_exit(struct world *world, struct route *route, enum end_name name);
 /* Makes packets to one end vanish, because its node has changed its address. */
 void route_mark_address_changed(struct route *route, enum end_name name);
-/* Resets the connections on which the end `name` sends any of these message kinds. */
+/* Resets the connections on which one end of the route sends any of these message kinds. `name`
+ * selects that end: SENDER or RECEIVER. */
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds);
 /* Returns the oldest undelivered message of these kinds, or NULL. */
 const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds);

@@ -84,11 +84,11 @@ static uint64_t next_snapshot_index(const struct node *node)
                                                                      : UINT64_MAX;
 }
 
-/* Sets the applied index at which snapshots_applied must next run. Once the node has a snapshot,
- * snapshots_applied must run after every entry. Such a node may send its state at any time, and the
- * receiver restores that state from the cluster's shared log, so the shared log must be up to
- * date. */
-static void update_due_index(struct node *node)
+/* Sets snapshots.due, the applied index at which the function snapshots_applied must next be
+ * called. That function copies applied entries to a log that the simulator keeps for all nodes. A
+ * snapshot's receiver restores its state from that shared log. A node that has a snapshot may send
+ * its state at any time, so such a node needs the call after every entry. */
+static void set_next_check_index(struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
     snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot_index(node));
@@ -101,7 +101,7 @@ void snapshots_start(const struct world *world, struct node *node)
         (struct snapshots){.index = node->state.disk.durable.first - 1,
                            .begun_ns = world->state.now_ns,
                            .share_at = node->state.backend.share ? SHARE_EVERY : UINT64_MAX};
-    update_due_index(node);
+    set_next_check_index(node);
 }
 
 /* Records that snapshot I/O loads the node's disk for the next `takes_ns`, which slows log
@@ -150,7 +150,7 @@ void snapshots_applied(struct world *world, struct node *node)
         snapshots->index = applied;
         begin_snapshot_io(world, node, node->state.host.snapshot.make_ns);
     }
-    update_due_index(node);
+    set_next_check_index(node);
 }
 
 /* Stores the node's own snapshot if it is ready. Returns true if the caller must pass `input` to
@@ -175,8 +175,8 @@ bool snapshots_store(struct world *world, struct node *node, struct raft_input *
     return forgotten >= first;
 }
 
-/* Postpones the delivery of a leader's snapshot if the host must restore it before Raft sees it.
- * Returns true if the event was rescheduled. */
+/* Postpones the delivery of a leader's snapshot if the server must restore the snapshot before Raft
+ * sees it. Returns true if the event was rescheduled. */
 bool snapshots_delay(struct world *world, struct node *node, struct event *event)
 {
     const struct host_options *host = &node->state.host;
@@ -200,10 +200,11 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     snapshots->index = write->snapshot->index;
     begin_snapshot_io(world, node,
                       node->state.host.restore_blocks ? 0 : node->state.host.snapshot.restore_ns);
-    update_due_index(node);
+    set_next_check_index(node);
 }
 
-/* Finishes restoring a snapshot if its time is over and it is durable. Returns true if it did. */
+/* Finishes restoring a snapshot if the time needed for the restore has passed, and the snapshot is
+ * durable. Returns true if the restore is now finished. */
 bool snapshots_restore(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;

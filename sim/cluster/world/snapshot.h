@@ -1,9 +1,9 @@
-/* Simulates how a node's host handles snapshots: it creates them, compacts the log, restores a
- * leader's snapshot, and tells Raft whether one has arrived. It also moves old entries to the
- * ledger.
+/* Simulates how the server around a Raft library handles snapshots: it creates them, compacts the
+ * log, restores a leader's snapshot, and tells Raft whether one has arrived.
  *
- * A snapshot has no content here. It stands for the ledger up to its index, so a state machine is
- * restored by applying those entries. */
+ * This module also moves applied entries to the *ledger*, a compressed log that the simulator keeps
+ * once for all nodes. A snapshot has no content here. It stands for the ledger up to its index, so
+ * a state machine is restored by applying those entries. */
 #ifndef SIM_CLUSTER_WORLD_SNAPSHOT_H
 #define SIM_CLUSTER_WORLD_SNAPSHOT_H
 
@@ -11,15 +11,17 @@
 
 /* Initializes the snapshot state of a node that has just started from its disk. */
 void snapshots_start(const struct world *world, struct node *node);
-/* Moves entries to the ledger and starts a snapshot if one is due. Call it when the node's applied
- * index reaches snapshots.due. */
+/* Copies newly applied entries to the log that all nodes share, and starts a snapshot if one is
+ * due. Call it when the node's applied index reaches snapshots.due. */
 void snapshots_applied(struct world *world, struct node *node);
-/* Call it when a leader's snapshot arrives. Returns true if the host must restore it before Raft
- * sees it (restore_blocks); the event is then rescheduled for the end of the restore. */
+/* Call this when a leader's snapshot arrives. With the option `restore_blocks`, the server restores
+ * the snapshot before Raft sees the message. This function then reschedules the event for the end
+ * of the restore, and returns true. */
 bool snapshots_delay(struct world *world, struct node *node, struct event *event);
 /* Starts restoring a leader's snapshot. The node applies no entries until the restore has ended. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write);
-/* Ends the restore if its time is over and the snapshot is durable. Returns whether it did. */
+/* Finishes the restore if the time needed for it has passed, and the snapshot is durable. Returns
+ * true if the restore is now finished. */
 bool snapshots_restore(struct world *world, struct node *node);
 /* Returns the delay that making or restoring a snapshot adds to a log sync that begins now. */
 uint64_t snapshots_sync_ns(const struct world *world, const struct node *node);

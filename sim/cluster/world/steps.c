@@ -24,8 +24,8 @@ void steps_watch_elections(struct world *world)
                       (struct subscription){.observe = enable_step_costs, .state = world});
 }
 
-/* Draws how long a node takes to process this event. With an election_step, only election messages
- * take time. */
+/* Draws how long a node takes to process this event. If has_election_step is set, only election
+ * messages take time. */
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits)
 {
     const struct scenario *scenario = world->state.scenario;

@@ -5,7 +5,9 @@
 
 #include "sim/cluster/world/world.h"
 
-/* Subscribes to elections. Call it only if the scenario has an election_step, after stream_open. */
+/* Watches for elections, in order to simulate processing time while they last. Call it after
+ * stream_open, and only if the scenario gives a processing time to election messages alone
+ * (has_election_step). */
 void steps_watch_elections(struct world *world);
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits);
 

@@ -22,11 +22,11 @@ bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
            world->state.now_ns >= first_dial_ns(world, id, peer);
 }
 
-static bool makes_peer_unreachable(const struct deed *deed, uint32_t peer)
+static bool makes_peer_unreachable(const struct deed *fault, uint32_t peer)
 {
-    if (deed->action->effects & (EFFECT(PAUSES) | EFFECT(KEEPS_DOWN)))
-        return raft_set_has(&deed->hit, peer);
-    return deed->action->effects & (EFFECT(CUTS_LINKS) | EFFECT(PARTITIONS));
+    if (fault->action->effects & (EFFECT(PAUSES) | EFFECT(KEEPS_DOWN)))
+        return raft_set_has(&fault->hit, peer);
+    return fault->action->effects & (EFFECT(CUTS_LINKS) | EFFECT(PARTITIONS));
 }
 
 /* Returns the time since which the node has considered the peer connected (etcd's ActiveSince), or
@@ -39,11 +39,11 @@ static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t
     uint64_t since_ns = max_u64(world->nodes[id].started_ns, world->nodes[peer].started_ns);
     if (!world->nodes[peer].state.running && world->nodes[peer].unpowered == 0)
         return NS_MAX;
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));) {
-        if (!makes_peer_unreachable(deed, peer) || !fault_affects_link(cluster, deed, query))
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
+        if (!makes_peer_unreachable(fault, peer) || !fault_affects_link(cluster, fault, query))
             continue;
-        uint64_t end_ns = fault_end_for_ns(cluster, deed, &query);
-        if (deed->resets || min_u64(end_ns, cluster->now_ns) - deed->began_ns >= READ_TIMEOUT_NS)
+        uint64_t end_ns = fault_end_for_ns(cluster, fault, &query);
+        if (fault->resets || min_u64(end_ns, cluster->now_ns) - fault->began_ns >= READ_TIMEOUT_NS)
             since_ns = max_u64(since_ns, end_ns);
     }
     return since_ns <= cluster->now_ns ? since_ns : NS_MAX;

@@ -2,7 +2,8 @@
 
 #include "sim/cluster/world/call.h"
 
-/* HOLD_NS is Nomad's RPCHoldTimeout. A held command is retried within a sixteenth of that time. */
+/* A Nomad server holds a client's command while the new leader is not ready, for at most HOLD_NS
+ * (RPCHoldTimeout). It retries the command after a random wait of at most RETRY_NS. */
 #define HOLD_NS (5 * NS_PER_S)
 #define RETRY_NS (HOLD_NS / 16)
 
@@ -33,10 +34,10 @@ static bool has_stale_connection(const struct world *world, const struct node *n
            member->started_ns > node->started_ns + NS_PER_S;
 }
 
-/* Returns how long a new leader spends polling all members for their statistics: the longest round
- * trip, but at most takeover_ns. Members that gossip has declared dead are skipped. If a member is
- * unreachable, or its connection is stale after a restart, the leader waits the full
- * takeover_ns. */
+/* Returns how long a new Nomad leader spends polling all members for autopilot's health statistics.
+ * That is the longest round trip, but at most the option `new_leader_waits` (takeover_ns). Members
+ * that gossip has declared dead are skipped. If a member is unreachable, or its connection is stale
+ * after a restart, the leader waits the full `new_leader_waits`. */
 static uint64_t member_polling_duration_ns(const struct world *world, const struct node *leader)
 {
     const struct cluster_state *cluster = &world->state;
@@ -53,9 +54,10 @@ static uint64_t member_polling_duration_ns(const struct world *world, const stru
     return min_u64(longest_ns, limit_ns);
 }
 
-/* Sets the time from which a new leader accepts commands. At the election, the time is set to
- * HOLD_NS from now: if the leader commits nothing by then, the commands cannot succeed anyway. At
- * the leader's first commit, the time is reset to the end of its takeover. */
+/* Sets ready_ns, the time from which a new leader accepts commands. The election sets it to HOLD_NS
+ * from now: if the leader commits nothing by then, the commands cannot succeed anyway. The leader's
+ * first commit then sets the final value: when the leader has polled all members, and the commands
+ * that it forwarded as a follower no longer hang. */
 static void update_leader_ready_time(void *state, const struct cluster_state *cluster,
                                      const struct record *record)
 {
@@ -79,7 +81,8 @@ static void update_leader_ready_time(void *state, const struct cluster_state *cl
     }
 }
 
-/* Resets a starting node's takeover state, and subscribes once to elections and commits. */
+/* Resets the state that delays commands after this node is elected (node->takeover). The first call
+ * in a run also subscribes to the elections and commits of all nodes. */
 void takeover_start(struct world *world, struct node *node)
 {
     node->takeover = (struct takeover){.committed = false};
@@ -103,8 +106,9 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
         takeover->proxied_ns = max_u64(takeover->proxied_ns, expires_ns);
 }
 
-/* Returns true if the command must not be proposed now. It is rescheduled if the new leader is not
- * ready, and lost if it was forwarded to a leader that no longer responds. */
+/* Reschedules the command if the new leader does not accept commands yet. Drops the command if it
+ * was forwarded to a leader that no longer responds. Returns true in both cases, and false if the
+ * command may be proposed now. */
 bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
                              uint64_t command)
 {

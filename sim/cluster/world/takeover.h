@@ -1,4 +1,5 @@
-/* Simulates systems whose new leader accepts commands only some time after its first commit.
+/* Simulates systems whose new leader accepts commands only some time after its first commit. That
+ * delay is called the takeover.
  *
  * With `new_leader_waits`, the leader first polls every member. Nomad does so: establishLeadership
  * starts autopilot, and getLeaderForRPC holds the commands meanwhile.
@@ -10,6 +11,7 @@
 
 #include "sim/cluster/world/world.h"
 
+/* Returns true if a new leader with these options waits before it accepts commands. */
 static inline bool has_takeover(const struct host_options *host)
 {
     return host->takeover_ns > 0 || host->awaits_proxied;

@@ -57,8 +57,9 @@ void tcp_close(struct tcp *tcp)
 /* ---- timers ---- */
 
 /* Updates the round-trip estimate like Linux's tcp_rtt_estimator (RFC 6298, section 2). A shorter
- * sample hardly raises the deviation. The margin rises at once, but falls by only a quarter per
- * round trip. */
+ * sample hardly raises the deviation. The retransmission timeout is the estimate plus margin_ns,
+ * which is Linux's version of the RFC's 4 * RTTVAR. That margin rises at once, but each round trip
+ * removes only a quarter of its excess. */
 static void update_rtt_estimate(struct tcp *tcp, uint64_t sample_ns)
 {
     bool shorter = sample_ns < tcp->rtt_ns;
@@ -129,7 +130,7 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
 
 /* Updates the round-trip estimate as if `count` packets had each been acknowledged after
  * `rtt_ns`. */
-void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
+void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
     enum { REMEMBERED = 48 }; /* older samples have less than 0.2 % of their weight left */
     if (tcp->rtt_ns == rtt_ns && tcp->deviation_ns == 0)
@@ -341,8 +342,8 @@ void tcp_receive(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *pack
         tcp->state = TCP_ACCEPTING;
         tcp->echo_ns = packet->sent_ns;
         tcp->timeout_ns = now_ns;
-        /* Do not count the reply to a repeated SYN as a timeout. output_handshake adds one for
-         * every SYN-ACK that it sends. */
+        /* output_handshake increments `timeouts` for every SYN-ACK that it sends. Undo that in
+         * advance: this SYN-ACK answers a repeated SYN, and no timeout has occurred. */
         tcp->timeouts -= tcp->timeouts > 0;
         break;
     case TCP_SYN_ACK:

@@ -34,7 +34,9 @@ enum tcp_state { TCP_CLOSED, TCP_LISTENING, TCP_DIALING, TCP_ACCEPTING, TCP_OPEN
 /* Bytes that were sent in one packet and that no cumulative acknowledgement covers yet. */
 struct tcp_segment {
     struct tcp_range data;
-    uint64_t sent_ns, number; /* time and number of the last transmission */
+    /* When this segment was last sent, and the value of the counter tcp.transmissions at that
+     * time. */
+    uint64_t sent_ns, number;
     enum { SEGMENT_IN_FLIGHT, SEGMENT_LOST, SEGMENT_SACKED, SEGMENT_STATES } state;
     bool resent;
 };
@@ -76,12 +78,14 @@ struct tcp {
     bool replies;         /* this end usually replies, so ACKs wait to ride on a reply */
 };
 
-/* tcp_dial, tcp_listen and tcp_establish each require a closed end. */
+/* tcp_dial, tcp_listen and tcp_establish each require `tcp` to be in the state TCP_CLOSED. */
 void tcp_dial(struct tcp *tcp, uint64_t now_ns);
 void tcp_listen(struct tcp *tcp);
-/* Opens the end without a handshake, as if it had been open and healthy for some time. */
+/* Opens this end of the connection without a handshake, as if it had been open and healthy for some
+ * time. */
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns);
-/* Closes the end, drops unacknowledged data and frees its memory. `received` is kept. */
+/* Closes this end of the connection, drops unacknowledged data and frees its memory. `received` is
+ * kept. */
 void tcp_close(struct tcp *tcp);
 
 /* Marks all sent bytes as acknowledged. Call it when they have arrived and the connection's packets
@@ -89,7 +93,7 @@ void tcp_close(struct tcp *tcp);
 void tcp_skip_acknowledgements(struct tcp *tcp);
 /* Updates the round-trip estimate when packet simulation resumes, as if `count` packets had each
  * been acknowledged after `rtt_ns`. */
-void tcp_skip_round_trips(struct tcp *tcp, uint64_t count, uint64_t rtt_ns);
+void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns);
 
 static inline bool tcp_is_recovering(const struct tcp *tcp)
 {

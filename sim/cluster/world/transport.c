@@ -14,17 +14,17 @@ static void clear_routes(struct world *world)
     world->route_count = 0;
 }
 
-/* When a fault begins or links change, switches the routes that are no longer healthy to packet
- * simulation. */
-static void wake_unhealthy_routes(void *state, const struct cluster_state *cluster,
-                                  const struct record *record)
+/* When a fault begins or links change, starts packet simulation on the connections that are now
+ * disturbed. */
+static void simulate_packets_if_unhealthy(void *state, const struct cluster_state *cluster,
+                                          const struct record *record)
 {
     struct world *world = state;
     (void)cluster;
     if (record->kind == RECORD_ACTION_BEGIN && !world->state.deeds[record->value].action->on_send)
         return;
     for (size_t i = 0; i < world->route_count; i++)
-        if (world->routes[i].calm)
+        if (world->routes[i].on_fast_path)
             route_choose_mode(world, &world->routes[i]);
 }
 
@@ -39,8 +39,9 @@ void transport_open(struct world *world)
         make_room(world->routes, &world->route_room, world->route_count, sizeof *world->routes);
     for (size_t i = 0; i < world->route_count; i++)
         memset(&world->routes[i], 0, offsetof(struct route, traffic));
-    cluster_subscribe(&world->state, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
-                      (struct subscription){.observe = wake_unhealthy_routes, .state = world});
+    cluster_subscribe(
+        &world->state, KINDS(RECORD_ACTION_BEGIN, RECORD_LINKS),
+        (struct subscription){.observe = simulate_packets_if_unhealthy, .state = world});
 }
 
 void transport_free(struct world *world)
@@ -70,16 +71,16 @@ bool transport_try_fast_path(struct world *world, const struct raft_message *lab
     struct route *route = route_of_message(world, label);
     uint32_t channel = connections->channel_of[label->kind];
     bool reply = is_reply(world, label);
-    if (!route->calm)
+    if (!route->on_fast_path)
         route_choose_mode(world, route);
-    if (!route->calm || !(route->open >> channel & 1))
+    if (!route->on_fast_path || !(route->open >> channel & 1))
         return false;
     if (reply)
         route->calling = false;
     else if (connections->may_wait >> label->kind & 1 &&
              !route_try_fast_path(world, route, channel, label))
         return false;
-    route_count_fast_message(route, channel, reply ? RECEIVER : SENDER, world->state.now_ns);
+    route_record_fast_path_send(route, channel, reply ? RECEIVER : SENDER, world->state.now_ns);
     return true;
 }
 
@@ -91,7 +92,7 @@ bool transport_has_heartbeat(const struct world *world, const struct raft_messag
     const struct raft_options *options = &world->nodes[label->from].state.options;
     bool separate =
         options->separate_heartbeats && options->flavor == RAFT_PAPER && !label->body_size;
-    return separate && route->awake && route_has_heartbeat(world, route);
+    return separate && route->packet_state && route_has_heartbeat(world, route);
 }
 
 static void send_as_packets(struct world *world, struct route *route, struct packet *message,
@@ -118,9 +119,9 @@ void transport_send_client(struct world *world, const struct client_message *mes
     struct route *route = route_of(world, world->state.node_count + message->client, node);
     enum end_name from = label->to ? SENDER : RECEIVER;
     uint32_t channel = world->state.scenario->connections.channel_of[label->kind];
-    if (!route->calm)
+    if (!route->on_fast_path)
         route_choose_mode(world, route);
-    if (route->calm) {
+    if (route->on_fast_path) {
         /* Delay the first request by one round trip for the handshake, unless the node is down and
          * refuses the connection. */
         if (from == SENDER && !(route->open >> channel & 1) && net_listens(world, node)) {
@@ -128,7 +129,7 @@ void transport_send_client(struct world *world, const struct client_message *mes
             route->open = route->assumed = (uint8_t)(1U << channel);
         }
         uint64_t *arrives_ns = &route->arrives_ns[from];
-        route_count_fast_message(route, channel, from, world->state.now_ns);
+        route_record_fast_path_send(route, channel, from, world->state.now_ns);
         *arrives_ns = max_u64(*arrives_ns, world->state.now_ns + takes_ns);
         queue_push(&world->queue, *arrives_ns, message->arrives);
         return;
@@ -143,8 +144,8 @@ void transport_send_client(struct world *world, const struct client_message *mes
 __attribute__((noinline)) void transport_receive(struct world *world, struct packet *packet)
 {
     struct route *route = route_of_connection(world, packet->connection);
-    if (route->awake)
-        route_receive(world, route, packet);
+    if (route->packet_state)
+        route_receive_packet(world, route, packet);
     packet_free(world, packet);
 }
 
@@ -152,23 +153,24 @@ __attribute__((noinline)) void transport_receive(struct world *world, struct pac
 __attribute__((noinline)) void transport_handling(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
-    if (route->awake && !is_reply(world, &message->label))
-        route_before_request(route, message);
+    if (route->packet_state && !is_reply(world, &message->label))
+        route_remember_rpc_socket(route, message);
 }
 
 /* Called after a node has handled a message, to answer an RPC call that Raft ignored. */
 __attribute__((noinline)) void transport_handled(struct world *world, const struct packet *message)
 {
     struct route *route = route_of_connection(world, message->connection);
-    if (route->awake)
-        route_after_request(world, route, message);
+    if (route->packet_state)
+        route_answer_ignored_rpc(world, route, message);
 }
 
-/* Handles a route's timer. */
+/* Handles the timer of the connections between two peers: checks their timeouts, and sends what is
+ * due. */
 void transport_event(struct world *world, const struct event *event)
 {
-    if (world->routes[event->number].awake)
-        route_on_timer(world, &world->routes[event->number]);
+    if (world->routes[event->number].packet_state)
+        route_run_due_work_on_timer(world, &world->routes[event->number]);
 }
 
 const struct packet *transport_oldest_undelivered(const struct world *world, uint32_t from,
@@ -177,9 +179,9 @@ const struct packet *transport_oldest_undelivered(const struct world *world, uin
     uint64_t replies = world->state.scenario->connections.replies;
     const struct route *there = route_of(world, from, to), *back = route_of(world, to, from);
     const struct packet *request =
-        there->awake ? route_oldest_undelivered(there, kinds & ~replies) : NULL;
+        there->packet_state ? route_oldest_undelivered(there, kinds & ~replies) : NULL;
     const struct packet *reply =
-        back->awake ? route_oldest_undelivered(back, kinds & replies) : NULL;
+        back->packet_state ? route_oldest_undelivered(back, kinds & replies) : NULL;
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
@@ -193,8 +195,9 @@ bool transport_is_recovering(const struct world *world)
 
 /* ---- processes and faults ---- */
 
-/* Dials the node's long-lived streams to and from its peers, which open before any message is sent.
- * Peers that have never started are skipped. */
+/* Opens the long-lived streams between the node and each peer, in both directions. Such streams are
+ * dialed when the node starts, before any message is sent. Peers that have never started are
+ * skipped. */
 void transport_start(struct world *world, uint32_t id)
 {
     for (uint32_t peer = 1;
@@ -202,18 +205,19 @@ void transport_start(struct world *world, uint32_t id)
         struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
         for (size_t i = 0; i < 2 && peer != id && world->nodes[peer].state.incarnation > 0; i++) {
             route_choose_mode(world, routes[i]);
-            if (routes[i]->awake)
-                route_schedule_service(world, routes[i]);
+            if (routes[i]->packet_state)
+                route_schedule_due_work(world, routes[i]);
         }
     }
 }
 
-/* Starts packet simulation on the route. Returns false if the route was never used. */
+/* Starts packet simulation on a route that delivers messages without packets (the fast path).
+ * Returns true if the route now simulates packets, and false if it was never used. */
 static bool simulate_packets_if_used(struct world *world, struct route *route)
 {
-    if (route->calm)
+    if (route->on_fast_path)
         route_start_packet_simulation(world, route);
-    return route->awake != NULL;
+    return route->packet_state != NULL;
 }
 
 /* Closes the node's end of all its connections, because its process has exited. */
@@ -231,15 +235,16 @@ void transport_stop(struct world *world, uint32_t id)
 void transport_change_address(struct world *world, uint32_t id)
 {
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
-        if (route_of(world, row, id)->awake)
+        if (route_of(world, row, id)->packet_state)
             route_mark_address_changed(route_of(world, row, id), RECEIVER);
-        if (row < world->state.stride && route_of(world, id, row)->awake)
+        if (row < world->state.stride && route_of(world, id, row)->packet_state)
             route_mark_address_changed(route_of(world, id, row), SENDER);
     }
 }
 
-/* Handles a request that has waited `ns` at its receiver. If `ns` reaches the channel's timeout,
- * closes the sender's idle connection. Applies only to channels that negotiate their protocol. */
+/* Closes the sender's idle connection if its request has waited `ns` at the receiver, and that
+ * reaches the request timeout. Applies only where the scenario's connection rules say that senders
+ * give up in this way (channel_rule.negotiates), such as in KRaft. */
 void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns)
 {
     const struct connections *connections = &world->state.scenario->connections;

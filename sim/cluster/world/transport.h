@@ -5,7 +5,8 @@
 
 #include "sim/cluster/world/net.h"
 
-/* Frees what the last run left, and prepares the next. */
+/* Frees the previous run's connections. If the new run uses TCP, sets up an unused route from every
+ * node and client to every node. */
 void transport_open(struct world *world);
 void transport_free(struct world *world);
 
@@ -15,18 +16,23 @@ bool transport_try_fast_path(struct world *world, const struct raft_message *lab
 /* Returns true if this heartbeat would be redundant: `separate_heartbeats` is on, and the route
  * already has a heartbeat scheduled or in flight. */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label);
-/* Sends a message with packet simulation, and takes ownership of it. Use it if the message cannot
- * take the fast path, or if its first packet is `lost`. */
+/* Sends a message with packet simulation, and takes ownership of it. Use it if
+ * transport_try_fast_path returned false. Also use it, with `lost` set, if the caller has drawn a
+ * random loss for the message. Its first packet is then dropped, and TCP retransmits that
+ * packet. */
 void transport_send(struct world *world, struct packet *message, bool lost);
 /* Sends a message to or from a client. `takes_ns` is its latency if it takes the fast path. */
 void transport_send_client(struct world *world, const struct client_message *message,
                            uint64_t takes_ns);
 /* Handles a TCP packet that has arrived, and frees it. */
 void transport_receive(struct world *world, struct packet *packet);
-/* Call these two before and after a node handles a message that arrived on a connection. */
+/* Call these two before and after a node handles a message that arrived on a connection. The first
+ * remembers which socket must carry the answer. The second sends an empty answer to an RPC that
+ * Raft ignored. */
 void transport_handling(struct world *world, const struct packet *message);
 void transport_handled(struct world *world, const struct packet *message);
-/* Handles EVENT_ROUTE. */
+/* Handles the timer of the connections between two peers (EVENT_ROUTE): checks their timeouts, and
+ * sends what is due. */
 void transport_event(struct world *world, const struct event *event);
 
 /* Call these two when the node's process has started or exited. */
@@ -34,13 +40,15 @@ void transport_start(struct world *world, uint32_t id);
 void transport_stop(struct world *world, uint32_t id);
 /* Changes the address of a node that is down, so that its old connections get no more resets. */
 void transport_change_address(struct world *world, uint32_t id);
-/* Call it when a request has waited `ns` at its receiver. On a channel that negotiates its protocol
- * (channel_rule.negotiates), the sender closes the connection if that wait reaches the timeout. */
+/* Call this when a request has waited `ns` at its receiver. If that reaches the request timeout
+ * (channel_rule.timeout_ns), the sender closes the connection. This applies only to connections
+ * with channel_rule.negotiates, such as KRaft's. */
 void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns);
 /* Resets the connections that carry these kinds of message from one node to the other. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 
-/* Returns true if some route is still recovering from a fault that has ended. */
+/* Returns true if packets are still simulated between two peers whose faults have ended, such as
+ * because TCP still has data to retransmit. */
 bool transport_is_recovering(const struct world *world);
 
 /* Returns the oldest undelivered message of these kinds from `from` to `to`, or NULL. It may be in

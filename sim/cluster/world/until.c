@@ -1,14 +1,17 @@
 #include "sim/cluster/world/until.h"
 #include "sim/cluster/faults.h"
 
+/* Ends the run, unless it is being continued past its duration to see how an outage ends
+ * (run_on_ns). */
 static void end_run_unless_extended(struct world *world)
 {
     if (!world->run_on_ns)
         world->until_met = world->stream.stopped = true;
 }
 
-/* Returns true if every timeline entry has begun as often as planned. Chaos entries, and entries
- * with an effect in `except`, are ignored. */
+/* Returns true if every timeline entry has begun, and an entry with an "each:" target has begun on
+ * all its nodes. Ignores the random faults of the scenario's `chaos` list, and entries with an
+ * effect in `except`. */
 static bool has_whole_timeline_begun(const struct world *world, uint64_t except)
 {
     const struct scenario *scenario = world->state.scenario;
@@ -59,8 +62,8 @@ void until_begin(struct world *world)
     if (scenario->until_failover)
         cluster_subscribe(&world->state, KINDS(RECORD_SERVING),
                           (struct subscription){.observe = end_run_after_failover, .state = world});
-    /* Wait for recovery only if the scenario has actions, and none of them is chaos, which never
-     * stops. */
+    /* Wait for recovery only if the scenario has actions. Do not wait if it has a `chaos` list,
+     * whose random faults never stop. */
     bool ends = scenario->recovered_ns > 0 && scenario->item_count > 0;
     for (uint32_t i = 0; ends && i < scenario->item_count; i++)
         ends = !scenario->items[i].chaos;

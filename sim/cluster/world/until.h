@@ -7,7 +7,9 @@
 /* Subscribes to the trace events that "until": "failover" and "until": "recovered" wait for.
  * Conditions that count events are handled in plan.c. */
 void until_begin(struct world *world);
-/* Handles EVENT_UNTIL: ends the run if no action or leader change came since it was scheduled. */
+/* Handles the timer for "until": "recovered" (EVENT_UNTIL). Ends the run if a leader works, no
+ * fault is active or still to come, and no action or leader change has occurred since the timer was
+ * set. */
 void until_event(struct world *world);
 
 #endif
