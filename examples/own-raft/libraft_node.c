@@ -36,7 +36,7 @@ struct memory {
 
 /* Allocates zeroed memory on a node's heap. It must be zeroed because the library stores
  * uninitialised padding, and raftsim compares entries byte by byte. */
-static void *take(void *memory, size_t size)
+static void *heap_malloc(void *memory, size_t size)
 {
     struct block *first = &((struct memory *)memory)->blocks;
     struct block *block = calloc(1, sizeof *block + size);
@@ -47,7 +47,7 @@ static void *take(void *memory, size_t size)
     return block + 1;
 }
 
-static void give_back(void *memory, void *data)
+static void heap_free(void *memory, void *data)
 {
     struct block *block = (struct block *)data - 1;
     (void)memory;
@@ -58,16 +58,16 @@ static void give_back(void *memory, void *data)
     free(block);
 }
 
-static void *take_many(void *memory, size_t count, size_t size)
+static void *heap_calloc(void *memory, size_t count, size_t size)
 {
-    return take(memory, count * size);
+    return heap_malloc(memory, count * size);
 }
 
-static void *resize(void *memory, void *data, size_t size)
+static void *heap_realloc(void *memory, void *data, size_t size)
 {
     struct block *block = (struct block *)data - 1;
     if (!data)
-        return take(memory, size);
+        return heap_malloc(memory, size);
     block = realloc(block, sizeof *block + size);
     block->next->previous = block;
     block->previous->next = block;
@@ -96,7 +96,7 @@ struct node {
     struct raft_fsm machine;
     const struct raftsim_host *host;
     void *sim;
-    const struct raftsim_start *start; /* valid only during open() */
+    const struct raftsim_start *start; /* valid only during open_node() */
     uint64_t now_ns, tick_ns, next_ns;
     uint64_t last; /* last log index, including entries that are not durable yet */
     uint64_t term; /* the term that was last saved */
@@ -107,12 +107,14 @@ struct node {
     struct sent *sent;
 };
 
-static void enter(struct node *node)
+/* Makes libraft, whose allocator is global, allocate on this node's heap. */
+static void select_heap(struct node *node)
 {
     raft_heap_set(&node->memory.heap);
 }
 
-static void finish_sent(struct node *node)
+/* Tells libraft that the messages which it has sent so far are on their way. */
+static void run_send_callbacks(struct node *node)
 {
     while (node->sent) {
         struct sent *sent = node->sent;
@@ -123,14 +125,15 @@ static void finish_sent(struct node *node)
     }
 }
 
-static void finish_writing(struct node *node, uint64_t stored)
+/* Tells libraft that its appends up to the log index `stored` are durable. */
+static void run_append_callbacks(struct node *node, uint64_t stored)
 {
     while (node->writing && node->writing->last <= stored) {
         struct writing *writing = node->writing;
         node->writing = writing->next;
         writing->request->cb(writing->request, 0);
         raft_free(writing);
-        finish_sent(node);
+        run_send_callbacks(node);
     }
 }
 
@@ -144,8 +147,8 @@ static size_t data_size(uint32_t kind, size_t size)
 }
 
 /* Converts raftsim entries to libraft entries. Their data shares one allocation, which the library
- * frees with the last of them. */
-static struct raft_entry *make_entries(const struct raftsim_entry *from, size_t count)
+ * frees with the last of these entries. */
+static struct raft_entry *to_libraft_entries(const struct raftsim_entry *from, size_t count)
 {
     size_t size = 0;
     for (size_t i = 0; i < count; i++)
@@ -166,7 +169,8 @@ static struct raft_entry *make_entries(const struct raftsim_entry *from, size_t 
     return entries;
 }
 
-static void describe(const struct raft_entry *entries, uint32_t count, struct raftsim_entry *to)
+static void to_raftsim_entries(const struct raft_entry *entries, uint32_t count,
+                               struct raftsim_entry *to)
 {
     static const char nothing[BARRIER_SIZE];
     for (uint32_t i = 0; i < count; i++) {
@@ -180,7 +184,7 @@ static void describe(const struct raft_entry *entries, uint32_t count, struct ra
     }
 }
 
-static struct raft_configuration members_of(const struct raftsim_start *start)
+static struct raft_configuration initial_configuration(const struct raftsim_start *start)
 {
     struct raft_configuration members;
     raft_configuration_init(&members);
@@ -194,9 +198,9 @@ static struct raft_configuration members_of(const struct raftsim_start *start)
 
 /* Creates the first entry of every log: the initial configuration in term 1, as raft_bootstrap
  * would write it. */
-static void bootstrap(const struct raftsim_start *start, struct raftsim_entry *first)
+static void make_bootstrap_entry(const struct raftsim_start *start, struct raftsim_entry *first)
 {
-    struct raft_configuration members = members_of(start);
+    struct raft_configuration members = initial_configuration(start);
     struct raft_buffer encoded;
     raft_configuration_encode(&members, &encoded);
     raft_configuration_close(&members);
@@ -226,7 +230,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     struct node *node = io->impl;
     const struct raftsim_start *start = node->start;
     struct raftsim_entry *log = calloc(start->entry_count + 1, sizeof *log);
-    bootstrap(start, log);
+    make_bootstrap_entry(start, log);
     for (uint64_t i = 0; i < start->entry_count; i++)
         log[i + 1] = start->entries[i];
     *term = start->term ? start->term : 1;
@@ -234,7 +238,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     *snapshot = NULL;
     *first = 1;
     *count = start->entry_count + 1;
-    *entries = make_entries(log, *count);
+    *entries = to_libraft_entries(log, *count);
     free(log);
     return 0;
 }
@@ -278,7 +282,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     struct node *node = io->impl;
     struct raftsim_entry *written = calloc(count, sizeof *written);
     struct writing *writing = raft_calloc(1, sizeof *writing), **end = &node->writing;
-    describe(entries, count, written);
+    to_raftsim_entries(entries, count, written);
     node->host->append(node->sim, node->last + 1, written, count);
     free(written);
     node->last += count;
@@ -357,7 +361,7 @@ static void write_body(const struct raft_message *message, char *body)
     body += sizeof *copy;
     for (unsigned i = 0; i < message->append_entries.n_entries; i++) {
         struct raftsim_entry entry;
-        describe(&message->append_entries.entries[i], 1, &entry);
+        to_raftsim_entries(&message->append_entries.entries[i], 1, &entry);
         struct head head = {entry.term, entry.kind, entry.size};
         memcpy(body, &head, sizeof head);
         memcpy(body + sizeof head, entry.data, entry.size);
@@ -366,7 +370,7 @@ static void write_body(const struct raft_message *message, char *body)
 }
 
 /* Fills in the fields of a message that the safety rules rely on: kind, term, index and reject. */
-static void label(const struct raft_message *message, struct raftsim_message *out)
+static void fill_message_header(const struct raft_message *message, struct raftsim_message *out)
 {
     const struct raft_append_entries *append = &message->append_entries;
     const struct raft_append_entries_result *appended = &message->append_entries_result;
@@ -417,7 +421,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     char *body = calloc(1, out.size);
     write_body(message, body);
     out.body = body;
-    label(message, &out);
+    fill_message_header(message, &out);
     node->host->send(node->sim, &out);
     free(body);
     request->cb = done;
@@ -448,7 +452,7 @@ static void receive(struct node *node, const struct raftsim_message *in)
             entries[i].data = at + sizeof head;
             at += sizeof head + head.size;
         }
-        message.append_entries.entries = make_entries(entries, in->entry_count);
+        message.append_entries.entries = to_libraft_entries(entries, in->entry_count);
         free(entries);
     }
     node->receive(&node->io, &message);
@@ -514,15 +518,17 @@ static void transfer(struct node *node, uint64_t to)
         raft_free(request);
 }
 
-static void settle(struct node *node)
+/* Runs the pending send callbacks, and appends a barrier if the node has just become leader. Fails
+ * the run if libraft has become unavailable. */
+static void finish_step(struct node *node)
 {
     int leads = node->raft.state == RAFT_LEADER;
-    finish_sent(node);
+    run_send_callbacks(node);
     if (leads && !node->led && node->barrier) {
         struct raft_barrier *request = raft_calloc(1, sizeof *request);
         if (raft_barrier(&node->raft, request, on_barrier) != 0)
             raft_free(request);
-        finish_sent(node);
+        run_send_callbacks(node);
     }
     node->led = leads;
     if (node->raft.state == RAFT_UNAVAILABLE)
@@ -532,7 +538,7 @@ static void settle(struct node *node)
 static void step(void *self, const struct raftsim_input *input)
 {
     struct node *node = self;
-    enter(node);
+    select_heap(node);
     node->now_ns = input->now_ns;
     node->refused = 0;
     if (input->kind == RAFTSIM_TIME) {
@@ -543,24 +549,25 @@ static void step(void *self, const struct raftsim_input *input)
     } else if (input->kind == RAFTSIM_RECEIVE) {
         receive(node, input->message);
     } else if (input->kind == RAFTSIM_STORED) {
-        finish_writing(node, input->value);
+        run_append_callbacks(node, input->value);
     } else if (input->kind == RAFTSIM_PROPOSE) {
         propose(node, input->value);
     } else if (input->kind == RAFTSIM_TRANSFER) {
         transfer(node, input->value);
     }
-    settle(node);
+    finish_step(node);
 }
 
-static void prepare(struct node *node)
+/* Sets up the heap, state machine and I/O through which libraft calls this adapter. */
+static void install_callbacks(struct node *node)
 {
     struct memory *memory = &node->memory;
     memory->blocks.next = memory->blocks.previous = &memory->blocks;
     memory->heap.data = memory;
-    memory->heap.malloc = take;
-    memory->heap.free = give_back;
-    memory->heap.calloc = take_many;
-    memory->heap.realloc = resize;
+    memory->heap.malloc = heap_malloc;
+    memory->heap.free = heap_free;
+    memory->heap.calloc = heap_calloc;
+    memory->heap.realloc = heap_realloc;
     node->machine.version = 1;
     node->machine.apply = apply;
     node->machine.snapshot = take_snapshot;
@@ -583,7 +590,9 @@ static void prepare(struct node *node)
     node->io.random = io_random;
 }
 
-static void *open(const struct raftsim_host *host, void *sim, const struct raftsim_start *start)
+/* Creates a node from what its disk holds, and starts libraft. */
+static void *open_node(const struct raftsim_host *host, void *sim,
+                       const struct raftsim_start *start)
 {
     struct node *node = calloc(1, sizeof *node);
     const char *barrier = getenv("LIBRAFT_BARRIER");
@@ -595,8 +604,8 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     node->term = start->term;
     node->last = start->entry_count;
     node->barrier = !barrier || strcmp(barrier, "0") != 0;
-    prepare(node);
-    enter(node);
+    install_callbacks(node);
+    select_heap(node);
     if (raft_init(&node->raft, &node->io, &node->machine, start->id, address) != 0)
         host->fail(sim, "raft_init failed");
     raft_set_election_timeout(&node->raft, (unsigned)(start->election_min_ns / NS_PER_MS));
@@ -608,11 +617,11 @@ static void *open(const struct raftsim_host *host, void *sim, const struct rafts
     node->start = NULL;
     node->next_ns = start->now_ns + 1 + (node->tick_ns ? start->tick_phase_ns % node->tick_ns : 0);
     host->wake(sim, node->next_ns);
-    settle(node);
+    finish_step(node);
     return node;
 }
 
-static void state(const void *self, struct raftsim_state *state)
+static void get_state(const void *self, struct raftsim_state *state)
 {
     const struct node *node = self;
     const struct raft *raft = &node->raft;
@@ -633,6 +642,7 @@ static void state(const void *self, struct raftsim_state *state)
     }
 }
 
+/* Frees a killed node and everything that libraft allocated for it. */
 static void crash(void *self)
 {
     struct node *node = self;
@@ -649,9 +659,9 @@ const struct raftsim_library raftsim_library = {
     .version = RAFTSIM_NODE_VERSION,
     .takes = 1 << RAFTSIM_TRANSFER | 1 << RAFTSIM_PRE_VOTE | 1 << RAFTSIM_CHECK_QUORUM,
     .name = "libraft",
-    .open = open,
+    .open = open_node,
     .step = step,
-    .state = state,
+    .state = get_state,
     .crash = crash,
 };
 

@@ -5,8 +5,8 @@
     raftsim run leader-crash --backend ./pysyncobj_node.py
 
 PySyncObj (0.3.11 to 0.3.14) stores neither term nor vote, so a node that restarts votes again in an old term.
-The safety rules report this at the first vote. Set PYSYNCOBJ_SAVES=1 to store both for the library, and so
-look for other bugs."""
+The safety rules report this at the first vote. With PYSYNCOBJ_SAVES=1 this adapter stores term and vote
+itself, so that runs get past that bug and can find others."""
 import base64
 import json
 import logging
@@ -48,22 +48,26 @@ class Idle:
 
 
 class Log(MemoryJournal):  # type: ignore
-    """A journal that tracks changes. Its first entry is the same on all nodes, so its index 2 is raftsim's 1."""
+    """A journal that tracks changes.
+
+    PySyncObj begins every journal with the same entry, which raftsim does not store. PySyncObj's index i is
+    therefore raftsim's index i - 1."""
     changed_from = 0  # the first changed index, in raftsim's numbering; 0 if nothing changed
 
-    def note(self, index: int) -> None:
+    def mark_changed_from(self, index: int) -> None:
         self.changed_from = min(self.changed_from or index, index)
 
     def add(self, command: bytes, index: int, term: int) -> None:
         super().add(command, index, term)
-        self.note(index - 1)
+        self.mark_changed_from(index - 1)
 
     def deleteEntriesFrom(self, position: int) -> None:
         super().deleteEntriesFrom(position)
-        self.note(position)
+        self.mark_changed_from(position)
 
 
 class Wire(Transport):  # type: ignore
+    """Replaces the library's transport, and collects the messages that it sends."""
     ready = True
 
     def __init__(self) -> None:
@@ -77,11 +81,11 @@ class Wire(Transport):  # type: ignore
         return True
 
 
-def command_of(value: int | None) -> bytes:
+def encode_command(value: int | None) -> bytes:
     return bytes([NO_OP]) + (b"" if value is None else value.to_bytes(8, "little"))
 
 
-def value_of(command: bytes) -> int | None:
+def decode_command(command: bytes) -> int | None:
     return int.from_bytes(command[1:], "little") if len(command) > 1 else None
 
 
@@ -89,9 +93,9 @@ class Node:
     def __init__(self, start: Call) -> None:
         self.log, self.wire = Log(), Wire()
         if start["log"]:
-            self.log.add(command_of(None), 1, 0)
+            self.log.add(encode_command(None), 1, 0)
         for index, (term, value) in enumerate(start["log"], 2):
-            self.log.add(command_of(value), index, term)
+            self.log.add(encode_command(value), index, term)
         self.peers = {voter: Peer(voter) for voter in start["voters"]}
         syncobj.createJournal = lambda _: self.log
         conf = SyncObjConf(autoTick=False, raftMinTimeout=start["election_min"] / 1e9,
@@ -109,43 +113,45 @@ class Node:
             self.wire._onNodeConnected(peer)
         self.wake = start["now"] + 1 + start["tick_phase"] % TICK_NS
 
-    def own(self, name: str) -> Any:
+    def get_private(self, name: str) -> Any:
+        """Returns a private attribute of the SyncObj."""
         return getattr(self.raft, "_SyncObj__" + name)
 
-    def answer(self, call: Call) -> Call:
+    def handle_call(self, call: Call) -> Call:
+        """Passes one call from raftsim to the library, and returns the node's writes, messages and new state."""
         if call["call"] == "receive":
             self.wire._onMessageReceived(self.peers[call["from"]], pickle.loads(base64.b64decode(call["body"])))
         elif call["call"] == "propose":
-            self.raft._applyCommand(command_of(call["value"]), None)
+            self.raft._applyCommand(encode_command(call["value"]), None)
         elif call["call"] == "stored":
             self.stored = call["value"]
         self.raft.doTick()
         if self.log.changed_from:
             self.stored = min(self.stored, self.log.changed_from - 1)
         # The real journal blocks until an entry is written, so report only stored entries as committed.
-        commit = min(self.own("raftCommitIndex") - 1, self.stored)
+        commit = min(self.get_private("raftCommitIndex") - 1, self.stored)
         while self.wake <= call["now"]:
             self.wake += TICK_NS
-        leader = self.own("raftLeader")
-        state = self.own("raftCurrentTerm"), self.own("votedForNodeId") or 0
-        out: Call = {"role": ROLES[self.own("raftState")], "term": state[0], "vote": state[1],
+        leader = self.get_private("raftLeader")
+        state = self.get_private("raftCurrentTerm"), self.get_private("votedForNodeId") or 0
+        out: Call = {"role": ROLES[self.get_private("raftState")], "term": state[0], "vote": state[1],
                      "leader": leader.id if leader else 0, "commit": commit, "wake": self.wake}
         if SAVES and state != self.saved:
             self.saved = state
             out["save"] = state
         if self.log.changed_from:
-            entries = [[term, value_of(command)] for command, _, term in self.log[self.log.changed_from:]]
+            entries = [[term, decode_command(command)] for command, _, term in self.log[self.log.changed_from:]]
             out["append"] = {"from": self.log.changed_from, "entries": entries}
             self.log.changed_from = 0
-        out["send"] = [self.packed(to, message) for to, message in self.wire.sent]
+        out["send"] = [self.to_raftsim_message(to, message) for to, message in self.wire.sent]
         self.wire.sent.clear()
         return out
 
-    def packed(self, to: int, message: Call) -> Call:
+    def to_raftsim_message(self, to: int, message: Call) -> Call:
         kind = KINDS.get(message["type"], "other")
         index = {"vote": message.get("last_log_index", 1) - 1, "append": message.get("prevLogIdx", 1) - 1,
                  "append_reply": message.get("next_node_idx", 2) - 2}.get(kind, 0)
-        return {"to": to, "kind": kind, "term": message.get("term", self.own("raftCurrentTerm")), "index": max(index, 0),
+        return {"to": to, "kind": kind, "term": message.get("term", self.get_private("raftCurrentTerm")), "index": max(index, 0),
                 "reject": not message.get("success", True), "after_append": kind == "append_reply",
                 "entries": len(message.get("entries", [])), "body": base64.b64encode(pickle.dumps(message)).decode()}
 
@@ -163,4 +169,4 @@ for line in sys.stdin:
     random.seed(question["random"])
     if question["call"] == "start":
         nodes[question["node"]] = Node(question)
-    print(json.dumps(nodes[question["node"]].answer(question)), flush=True)
+    print(json.dumps(nodes[question["node"]].handle_call(question)), flush=True)

@@ -35,8 +35,9 @@ patch_and_test()
     seconds=$(awk '{ printf "%.1f", $1 + $2 }' "$folder/time")
 }
 
-# Plants one mistake and reports whether raftsim finds and explains it. Arguments: name, description, a pattern that the
-# failure's first ten lines must match, a sed script, and optional arguments for `raftsim test`.
+# Plants one mistake in a copy of server.rs, runs `raftsim test`, and reports whether it finds and explains the mistake.
+# Arguments: name, description, pattern, the sed script that plants the mistake, and optional arguments for `raftsim test`.
+# The mistake counts as explained if the pattern matches the ten lines of output that start at the first "not ok".
 plant()
 {
     [[ -z $chosen || " $chosen " = *" $1 "* ]] || return 0

@@ -47,10 +47,10 @@ var changeKinds = map[raftpb.ConfChangeType]raftsim.ChangeKind{
 	raftpb.ConfChangeRemoveNode:     raftsim.Remove,
 }
 
-func numberData(number uint64) []byte { return binary.LittleEndian.AppendUint64(nil, number) }
-func dataNumber(data []byte) uint64   { return binary.LittleEndian.Uint64(data) }
+func encodeUint64(number uint64) []byte { return binary.LittleEndian.AppendUint64(nil, number) }
+func decodeUint64(data []byte) uint64   { return binary.LittleEndian.Uint64(data) }
 
-func confChange(changes []raftsim.Change) (change raftpb.ConfChangeV2) {
+func toConfChange(changes []raftsim.Change) (change raftpb.ConfChangeV2) {
 	for _, one := range changes {
 		change.Changes = append(change.Changes,
 			raftpb.ConfChangeSingle{Type: changeTypes[one.Kind], NodeID: one.Node})
@@ -58,38 +58,38 @@ func confChange(changes []raftsim.Change) (change raftpb.ConfChangeV2) {
 	return change
 }
 
-func entryChange(entry *raftpb.Entry) (change raftpb.ConfChangeV2) {
+func decodeConfChange(entry *raftpb.Entry) (change raftpb.ConfChangeV2) {
 	check(change.Unmarshal(entry.Data))
 	return change
 }
 
-func writtenEntry(entry *raftpb.Entry) raftsim.Entry {
-	written := raftsim.Entry{Term: entry.Term}
+func toSimEntry(entry *raftpb.Entry) raftsim.Entry {
+	simEntry := raftsim.Entry{Term: entry.Term}
 	if entry.Type == raftpb.EntryConfChangeV2 {
-		written.Kind = raftsim.EntryMembers
-		for _, one := range entryChange(entry).Changes {
-			written.Changes = append(written.Changes,
+		simEntry.Kind = raftsim.EntryMembers
+		for _, one := range decodeConfChange(entry).Changes {
+			simEntry.Changes = append(simEntry.Changes,
 				raftsim.Change{Kind: changeKinds[one.Type], Node: one.NodeID})
 		}
 	} else if len(entry.Data) > 0 {
-		written.Kind, written.Command = raftsim.EntryCommand, dataNumber(entry.Data)
+		simEntry.Kind, simEntry.Command = raftsim.EntryCommand, decodeUint64(entry.Data)
 	}
-	return written
+	return simEntry
 }
 
-func loadedEntry(written raftsim.Entry, index uint64) raftpb.Entry {
-	entry := raftpb.Entry{Term: written.Term, Index: index}
-	switch written.Kind {
+func toEtcdEntry(simEntry raftsim.Entry, index uint64) raftpb.Entry {
+	entry := raftpb.Entry{Term: simEntry.Term, Index: index}
+	switch simEntry.Kind {
 	case raftsim.EntryCommand:
-		entry.Data = numberData(written.Command)
+		entry.Data = encodeUint64(simEntry.Command)
 	case raftsim.EntryMembers:
-		change := confChange(written.Changes)
+		change := toConfChange(simEntry.Changes)
 		entry.Type, entry.Data = raftpb.EntryConfChangeV2, must(change.Marshal())
 	}
 	return entry
 }
 
-func sentMessage(message *raftpb.Message, afterAppend bool) raftsim.Message {
+func toSimMessage(message *raftpb.Message, afterAppend bool) raftsim.Message {
 	kind, known := messageKinds[message.Type]
 	if !known {
 		kind = raftsim.MsgOther
@@ -110,7 +110,7 @@ func sentMessage(message *raftpb.Message, afterAppend bool) raftsim.Message {
 	}
 }
 
-func receivedMessage(call *raftsim.Call) (message raftpb.Message) {
+func decodeMessage(call *raftsim.Call) (message raftpb.Message) {
 	var data []byte
 	check(json.Unmarshal(call.Body, &data))
 	check(message.Unmarshal(data))

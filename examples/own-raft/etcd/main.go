@@ -74,49 +74,49 @@ func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 	if start.MaxInflight > 0 {
 		config.MaxInflightMsgs = int(start.MaxInflight)
 	}
-	n.seed(start)
+	n.seedRandom(start)
 	n.RawNode = must(raft.NewRawNode(&config))
 	n.timeoutTicks = reflect.ValueOf(n.RawNode).Elem().FieldByName("raft").Elem().
 		FieldByName("randomizedElectionTimeout")
 	return n
 }
 
-func (n *node) seed(call *raftsim.Call) {
+func (n *node) seedRandom(call *raftsim.Call) {
 	var seed [32]byte
 	binary.LittleEndian.PutUint64(seed[:], call.Random)
 	n.random.Seed(seed)
 }
 
 func (n *node) Step(call *raftsim.Call, answer *raftsim.Answer) {
-	n.seed(call)
+	n.seedRandom(call)
 	for ; n.nextTick <= call.Now; n.nextTick += n.tick {
 		n.Tick()
 	}
 	answer.Wake = n.nextTick
-	answer.Refused = n.input(call, answer) != nil
+	answer.Refused = n.handleCall(call, answer) != nil
 	for n.writing == nil && n.HasReady() {
-		n.begin(n.Ready(), answer)
+		n.beginReady(n.Ready(), answer)
 	}
-	n.report(answer)
+	n.reportState(answer)
 }
 
-// input passes a call to the library, and returns an error if the library refuses the request.
-func (n *node) input(call *raftsim.Call, answer *raftsim.Answer) error {
+// handleCall passes a call from raftsim to the library, and returns an error if the library refuses the request.
+func (n *node) handleCall(call *raftsim.Call, answer *raftsim.Answer) error {
 	switch call.Name {
 	case raftsim.Receive:
 		// Answer.Restore must be set in the call that delivers the snapshot, so drop a snapshot that
 		// arrives during a write. The leader will send it again.
 		if call.Kind != raftsim.MsgSnapshot || n.writing == nil {
-			_ = n.RawNode.Step(receivedMessage(call)) // an error means that the message is ignored
+			_ = n.RawNode.Step(decodeMessage(call)) // an error means that the message is ignored
 		}
 	case raftsim.Stored:
-		n.finish(answer)
+		n.finishReady(answer)
 	case raftsim.Propose:
-		return n.Propose(numberData(call.Value))
+		return n.Propose(encodeUint64(call.Value))
 	case raftsim.OneChange, raftsim.JointChange:
-		return n.ProposeConfChange(confChange(call.Changes))
+		return n.ProposeConfChange(toConfChange(call.Changes))
 	case raftsim.Read:
-		n.ReadIndex(numberData(call.Value))
+		n.ReadIndex(encodeUint64(call.Value))
 	case raftsim.Campaign:
 		return n.Campaign()
 	case raftsim.Transfer:
@@ -125,27 +125,28 @@ func (n *node) input(call *raftsim.Call, answer *raftsim.Answer) error {
 	return nil
 }
 
-// begin starts the write of a Ready, and sends its messages and read results.
-func (n *node) begin(ready raft.Ready, answer *raftsim.Answer) {
+// beginReady starts the write of a Ready, and sends its messages and read results.
+func (n *node) beginReady(ready raft.Ready, answer *raftsim.Answer) {
 	n.writing = &ready
 	writes := n.storage.write(&ready, answer)
 	n.commit = max(n.commit, ready.Commit)
 	// A leader sends while it writes (section 10.2.1 of Ongaro's thesis).
 	leads := n.BasicStatus().RaftState == raft.StateLeader
 	for i := range ready.Messages {
-		answer.Send = append(answer.Send, sentMessage(&ready.Messages[i], !leads))
+		answer.Send = append(answer.Send, toSimMessage(&ready.Messages[i], !leads))
 	}
 	for _, read := range ready.ReadStates {
 		answer.Reads = append(answer.Reads,
-			raftsim.ReadIndex{Read: dataNumber(read.RequestCtx), Index: read.Index})
+			raftsim.ReadIndex{Read: decodeUint64(read.RequestCtx), Index: read.Index})
 	}
 	if !writes {
-		n.finish(answer)
+		n.finishReady(answer)
 	}
 }
 
-// finish applies the committed entries of the Ready whose write is durable.
-func (n *node) finish(answer *raftsim.Answer) {
+// finishReady completes the Ready whose write is durable: it applies the committed entries,
+// compacts the log if that is due, and calls Advance.
+func (n *node) finishReady(answer *raftsim.Answer) {
 	ready := n.writing
 	n.writing = nil
 	for i := range ready.CommittedEntries {
@@ -155,7 +156,7 @@ func (n *node) finish(answer *raftsim.Answer) {
 			continue
 		}
 		// The library panics at a change that leaves no voter: the application must skip it.
-		if change := entryChange(entry); keepsVoter(n.storage.applied.ConfState.Voters, change) {
+		if change := decodeConfChange(entry); leavesAnyVoter(n.storage.applied.ConfState.Voters, change) {
 			n.storage.applied.ConfState = *n.ApplyConfChange(change)
 		}
 	}
@@ -170,7 +171,8 @@ func (n *node) finish(answer *raftsim.Answer) {
 	}
 }
 
-func keepsVoter(voters []uint64, change raftpb.ConfChangeV2) bool {
+// leavesAnyVoter returns true if at least one voter remains after the change.
+func leavesAnyVoter(voters []uint64, change raftpb.ConfChangeV2) bool {
 	votes := map[uint64]bool{}
 	for _, id := range voters {
 		votes[id] = true
@@ -185,7 +187,7 @@ func keepsVoter(voters []uint64, change raftpb.ConfChangeV2) bool {
 	return len(votes) > 0
 }
 
-func (n *node) report(answer *raftsim.Answer) {
+func (n *node) reportState(answer *raftsim.Answer) {
 	status := n.BasicStatus()
 	if status.RaftState == raft.StateLeader {
 		// Report the commit index now. By the next Ready the members may have changed, and raftsim would
@@ -202,7 +204,9 @@ func (n *node) report(answer *raftsim.Answer) {
 	answer.Leader, answer.Transferee = status.Lead, status.LeadTransferee
 	answer.Commit, answer.Applied = n.commit, n.storage.applied.Index
 	answer.Timeout = time.Duration(n.timeoutTicks.Int()) * n.tick
-	answer.Members = answer.Applied // a change takes effect when it is applied
+	// Members is the log index as of which the node takes its membership. In etcd, a membership change
+	// takes effect when it is applied.
+	answer.Members = answer.Applied
 }
 
 func check(err error) {

@@ -11,7 +11,8 @@ import (
 	"raftsim"
 )
 
-// storage is the library's copy of the disk, which raftsim owns.
+// storage is the in-memory copy of the node's disk that the library reads. The simulated disk itself
+// is in raftsim.
 type storage struct {
 	*raft.MemoryStorage
 	ballot raftsim.Ballot // the term and vote that were last saved
@@ -52,7 +53,7 @@ func openStorage(start *raftsim.Call) *storage {
 	}
 	entries := make([]raftpb.Entry, len(start.Log))
 	for i, entry := range start.Log {
-		entries[i] = loadedEntry(entry, s.snapshotIndex+1+uint64(i))
+		entries[i] = toEtcdEntry(entry, s.snapshotIndex+1+uint64(i))
 	}
 	check(s.Append(entries))
 	check(s.SetHardState(raftpb.HardState{Term: start.Term, Vote: start.Vote, Commit: start.Commit}))
@@ -66,12 +67,13 @@ func (s *storage) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
 }
 
 // Snapshot creates a snapshot at the time of sending, as etcd does. A new member would refuse an
-// older snapshot that does not list it.
+// older snapshot that does not list it as a member.
 func (s *storage) Snapshot() (raftpb.Snapshot, error) {
 	return raftpb.Snapshot{Metadata: s.applied}, nil
 }
 
-// write passes a Ready to raftsim's disk, and returns true if a Stored call will follow.
+// write passes a Ready to raftsim's disk, and returns true if that starts a disk write. raftsim then
+// calls the node with raftsim.Stored once the write is durable.
 func (s *storage) write(ready *raft.Ready, answer *raftsim.Answer) (writes bool) {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		answer.SaveCommit = ready.Commit
@@ -86,7 +88,7 @@ func (s *storage) write(ready *raft.Ready, answer *raftsim.Answer) (writes bool)
 	}
 	check(s.Append(ready.Entries))
 	for i := range ready.Entries {
-		answer.AppendAt(ready.Entries[i].Index, writtenEntry(&ready.Entries[i]))
+		answer.AppendAt(ready.Entries[i].Index, toSimEntry(&ready.Entries[i]))
 		writes = true
 	}
 	return writes

@@ -29,16 +29,20 @@ type Node interface {
 	Close()
 }
 
-// Open creates a node in its bubble. The node and its goroutines may keep the answer and write to
-// it at any time. The answer is sent and zeroed at the end of each call.
+// Open creates a node. It runs in the node's synctest bubble, a group of goroutines with a fake clock.
+// The parameter answer collects the node's output for raftsim, and the node's goroutines may keep it
+// and write to it at any time. It is sent and zeroed at the end of each call from raftsim.
 type Open func(start *raftsim.Call, answer *raftsim.Answer) Node
 
-// Main is raftsim.Main for a library whose nodes run in bubbles; open replaces library.Open.
+// Main serves raftsim as raftsim.Main does, but runs each node in its own synctest bubble. Nodes are
+// created with open; library.Open is ignored.
 func Main(library raftsim.Library, open Open) {
-	raftsim.Main(inBubbles(library, open))
+	raftsim.Main(wrapInBubbles(library, open))
 }
 
-func inBubbles(library raftsim.Library, open Open) raftsim.Library {
+// wrapInBubbles returns a copy of the library that opens each node in a new synctest bubble. It also
+// limits the whole process to one running goroutine, and turns off automatic garbage collection.
+func wrapInBubbles(library raftsim.Library, open Open) raftsim.Library {
 	runtime.GOMAXPROCS(1)
 	garbage := newCollector()
 	running := map[uint64]*bubble{}
@@ -51,7 +55,7 @@ func inBubbles(library raftsim.Library, open Open) raftsim.Library {
 		b := &bubble{calls: make(chan *raftsim.Call), done: make(chan struct{}), garbage: garbage}
 		running[start.Node] = b
 		go func() {
-			run(func() { b.serve(open) })
+			run(func() { b.runCallLoop(open) })
 			close(b.done)
 		}()
 		return b
@@ -59,6 +63,7 @@ func inBubbles(library raftsim.Library, open Open) raftsim.Library {
 	return library
 }
 
+// bubble passes raftsim's calls to a node that runs in a synctest bubble.
 type bubble struct {
 	calls   chan *raftsim.Call
 	done    chan struct{} // signals the end of each call; closed when the bubble ends
@@ -70,10 +75,12 @@ func (b *bubble) Step(call *raftsim.Call, answer *raftsim.Answer) {
 	b.calls <- call
 	<-b.done
 	*answer, b.answer = b.answer, raftsim.Answer{}
-	b.garbage.collect()
+	b.garbage.collectIfDue()
 }
 
-func (b *bubble) serve(open Open) {
+// runCallLoop runs inside the synctest bubble. It opens the node at the first call from raftsim,
+// passes later calls to the node, and closes the node when b.calls is closed.
+func (b *bubble) runCallLoop(open Open) {
 	var node Node
 	var now time.Duration
 	for call := range b.calls {
@@ -98,16 +105,16 @@ func (b *bubble) serve(open Open) {
 	synctest.Wait()
 }
 
-// collector runs the garbage collector only between calls, because automatic collection would
-// preempt goroutines.
+// collector runs the garbage collector only between calls from raftsim, because automatic collection
+// would preempt goroutines.
 type collector struct {
 	calls int
 	limit uint64 // bytes of heap at which to collect next
 }
 
 const (
-	callsPerLook = 64
-	heapSlack    = 8 << 20
+	callsPerHeapCheck = 64
+	heapSlack         = 8 << 20
 )
 
 func newCollector() *collector {
@@ -115,8 +122,8 @@ func newCollector() *collector {
 	return &collector{limit: heapSlack}
 }
 
-func (c *collector) collect() {
-	if c.calls++; c.calls%callsPerLook == 0 && heapSize() > c.limit {
+func (c *collector) collectIfDue() {
+	if c.calls++; c.calls%callsPerHeapCheck == 0 && heapSize() > c.limit {
 		runtime.GC()
 		c.limit = 2*heapSize() + heapSlack
 	}

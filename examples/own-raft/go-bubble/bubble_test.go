@@ -1,7 +1,7 @@
 package bubble
 
-// These tests check that goroutines, timers and random numbers in a bubble follow simulated time
-// and the seed.
+// These tests check that a node's goroutines, timers and random numbers follow simulated time and
+// the seed. Each node runs in a testing/synctest bubble: a group of goroutines with a fake clock.
 
 import (
 	"math/rand"
@@ -14,35 +14,37 @@ import (
 	"raftsim"
 )
 
-// toy runs a function in a goroutine, which stops when the node is closed.
+// toy is a test node that ignores all calls. Closing the node closes its channel.
 type toy struct{ closed chan struct{} }
 
 func (*toy) Handle(*raftsim.Call) {}
 func (*toy) Report()              {}
 func (t *toy) Close()             { close(t.closed) }
 
-func toys(body func(closed chan struct{})) raftsim.Library {
-	return inBubbles(raftsim.Library{}, func(*raftsim.Call, *raftsim.Answer) Node {
+// toyLibrary returns a library whose nodes each run body in a goroutine.
+func toyLibrary(body func(closed chan struct{})) raftsim.Library {
+	return wrapInBubbles(raftsim.Library{}, func(*raftsim.Call, *raftsim.Answer) Node {
 		node := &toy{make(chan struct{})}
 		go body(node.closed)
 		return node
 	})
 }
 
-// start returns the node and the time at which it asks to be woken.
-func start(library raftsim.Library, now time.Duration, seed uint64) (raftsim.Node, time.Duration) {
+// startNode returns a new node and the time at which it asks to be woken.
+func startNode(library raftsim.Library, now time.Duration, seed uint64) (raftsim.Node, time.Duration) {
 	node := library.Open(&raftsim.Call{})
-	return node, step(node, now, seed)
+	return node, stepAndGetWake(node, now, seed)
 }
 
-func step(node raftsim.Node, now time.Duration, seed uint64) time.Duration {
+// stepAndGetWake calls the node at the time now, and returns the time at which it asks to be woken.
+func stepAndGetWake(node raftsim.Node, now time.Duration, seed uint64) time.Duration {
 	var answer raftsim.Answer
 	node.Step(&raftsim.Call{Now: now, Random: seed}, &answer)
 	return answer.Wake
 }
 
 func TestANodeIsWokenAtItsFirstTimerThatIsStillAwaited(t *testing.T) {
-	_, wake := start(toys(func(chan struct{}) {
+	_, wake := startNode(toyLibrary(func(chan struct{}) {
 		ready := make(chan bool)
 		go func() { ready <- true }()
 		select {
@@ -58,13 +60,13 @@ func TestANodeIsWokenAtItsFirstTimerThatIsStillAwaited(t *testing.T) {
 
 func TestTheClockJumpsOverAPauseAndNeverGoesBack(t *testing.T) {
 	var seen []time.Duration
-	node, _ := start(toys(func(chan struct{}) {
+	node, _ := startNode(toyLibrary(func(chan struct{}) {
 		for begin := time.Now(); ; seen = append(seen, time.Since(begin)) {
 			time.Sleep(time.Second)
 		}
 	}), 0, 1)
-	step(node, 10*time.Second, 1)
-	step(node, step(node, 5*time.Second, 1), 1)
+	stepAndGetWake(node, 10*time.Second, 1)
+	stepAndGetWake(node, stepAndGetWake(node, 5*time.Second, 1), 1)
 	if !slices.Equal(seen, []time.Duration{10 * time.Second, 11 * time.Second}) {
 		t.Errorf("got %v", seen)
 	}
@@ -102,8 +104,8 @@ func TestSelectsTimersMapsAndRandomNumbersFollowTheSeed(t *testing.T) {
 	}
 	for name, source := range sources {
 		order := func(seed uint64) (seen []int) {
-			node, _ := start(toys(func(chan struct{}) { source(func(i int) { seen = append(seen, i) }) }), 0, seed)
-			step(node, time.Second, seed)
+			node, _ := startNode(toyLibrary(func(chan struct{}) { source(func(i int) { seen = append(seen, i) }) }), 0, seed)
+			stepAndGetWake(node, time.Second, seed)
 			return seen
 		}
 		if !slices.Equal(order(1), order(1)) || slices.Equal(order(1), order(2)) {
@@ -115,23 +117,23 @@ func TestSelectsTimersMapsAndRandomNumbersFollowTheSeed(t *testing.T) {
 func TestACallEndsWhileAGoroutineWaitsForAMutex(t *testing.T) {
 	var mutex sync.Mutex
 	locked := false
-	node, wake := start(toys(func(chan struct{}) {
+	node, wake := startNode(toyLibrary(func(chan struct{}) {
 		mutex.Lock()
 		time.AfterFunc(time.Second, mutex.Unlock)
 		mutex.Lock()
 		locked = true
 	}), 0, 1)
-	if step(node, wake, 1); !locked {
+	if stepAndGetWake(node, wake, 1); !locked {
 		t.Error("the goroutine never got the mutex")
 	}
 }
 
 func TestARestartEndsTheGoroutinesOfTheCrashedNode(t *testing.T) {
-	library := toys(func(closed chan struct{}) { <-closed })
-	start(library, 0, 1)
+	library := toyLibrary(func(closed chan struct{}) { <-closed })
+	startNode(library, 0, 1)
 	before := runtime.NumGoroutine()
 	for range 10 {
-		start(library, 0, 1)
+		startNode(library, 0, 1)
 	}
 	if after := runtime.NumGoroutine(); after > before {
 		t.Errorf("%d goroutines became %d", before, after)

@@ -1,12 +1,12 @@
 package bubble
 
-// These functions are implemented in runtime.go.in. A program that is built without the overlay
-// fails to link.
+// These functions are implemented in runtime.go.in. The script `overlay` in this folder adds that file
+// to Go's runtime, for `go build -overlay`. A program that is built without that flag fails to link.
 
 import _ "unsafe" // for go:linkname
 
-// run calls f in a new bubble, as synctest.Test does, but needs no test. Goroutines that are still
-// blocked when f returns stay blocked.
+// run calls f in a new bubble (a group of goroutines with a fake clock), as synctest.Test does, but
+// needs no test. Goroutines that are still blocked when f returns stay blocked.
 //
 //go:linkname run
 func run(f func())

@@ -22,16 +22,16 @@ const (
 	// raftsim makes these calls only if Library.Takes lists them.
 	Campaign    Name = "campaign"
 	Transfer    Name = "transfer"     // Value is the target of the leadership transfer
-	Read        Name = "read"         // Value is the number of the read, for Answer.Reads
+	Read        Name = "read"         // a client's read; Value is its ID, to be returned in Answer.Reads
 	OneChange   Name = "change"       // one node joins or leaves
 	JointChange Name = "joint_change" // several nodes join or leave at once
 
 	// A library lists these in Library.Takes if it supports the scenario's setting.
 	PreVote      Name = "pre_vote"
 	CheckQuorum  Name = "check_quorum"
-	Snapshots    Name = "snapshot"             // Call.SnapshotEvery and SnapshotKeep
-	AppendLimits Name = "append_limits"        // Call.MaxEntries and MaxInflight
-	StepDown     Name = "step_down_on_removal" // Call.StepDown
+	Snapshots    Name = "snapshot"             // compacts its log as Call.SnapshotEvery and SnapshotKeep say
+	AppendLimits Name = "append_limits"        // limits appends to Call.MaxEntries and MaxInflight
+	StepDown     Name = "step_down_on_removal" // a removed leader steps down if Call.StepDown is set
 
 	// Apply declares that the library fills in Answer.Applies, so that raftsim can check its state
 	// machine.
@@ -65,7 +65,7 @@ type Call struct {
 	Vote     uint64   `json:"vote"`     // 0: none
 	Snapshot Position `json:"snapshot"` // the snapshot's last entry; zero if there is no snapshot
 	Log      []Entry  `json:"log"`      // the entries after the snapshot
-	Commit   uint64   `json:"commit"`   // the last durable SaveCommit, but at least Snapshot.Index
+	Commit   uint64   `json:"commit"`   // the commit index stored with Answer.SaveCommit, but at least Snapshot.Index
 	// The members as of the snapshot; without one, those of the scenario.
 	Voters   []uint64 `json:"voters"`
 	Learners []uint64 `json:"learners"`
@@ -88,16 +88,16 @@ type Call struct {
 
 // Answer is what a node does in one step, and its state afterwards.
 type Answer struct {
-	Save    *Ballot       `json:"save,omitempty"`    // durable before any later message leaves
+	Save    *Ballot       `json:"save,omitempty"`    // term and vote to write; later messages wait until they are on disk
 	Restore bool          `json:"restore,omitempty"` // replace the log with the snapshot just received
-	Append  *Write        `json:"append,omitempty"`  // see AppendAt
+	Append  *Write        `json:"append,omitempty"`  // log entries to write; set it with AppendAt
 	Compact uint64        `json:"compact,omitempty"` // a snapshot now covers the log up to here
 	Send    []Message     `json:"send,omitempty"`
 	Reads   []ReadIndex   `json:"reads,omitempty"`
 	Wake    time.Duration `json:"wake,omitempty"`    // when to get the next Time call; 0: unchanged
 	Refused bool          `json:"refused,omitempty"` // the node refused the request
 
-	Applies []AppliedEntry `json:"apply,omitempty"` // needs Apply in Library.Takes
+	Applies []AppliedEntry `json:"apply,omitempty"` // entries applied in this step; allowed only if Library.Takes lists Apply
 	Lines   []string       `json:"log,omitempty"`   // log lines, shown when a run fails
 
 	// SaveCommit stores the commit index. It starts no write of its own: the index becomes durable
@@ -111,11 +111,11 @@ type Answer struct {
 	Leader     uint64        `json:"leader"` // 0: unknown
 	Commit     uint64        `json:"commit"`
 	Applied    uint64        `json:"applied"`
-	Members    uint64        `json:"members"`            // log index of the membership that the node uses
+	Members    uint64        `json:"members"`            // the node uses the membership as of this log index
 	Transferee uint64        `json:"transferee"`         // the target of a leadership transfer; 0: none
-	Timeout    time.Duration `json:"timeout"`            // the current election timeout; 0: the time until Wake
+	Timeout    time.Duration `json:"timeout"`            // the current election timeout; if 0, raftsim uses the delay of the last Wake
 	Progress   []Progress    `json:"progress,omitempty"` // optional, for a leader; empty: unchanged
-	Voters     []uint64      `json:"voters,omitempty"`   // optional: the voters that the node actually counts
+	Voters     []uint64      `json:"voters,omitempty"`   // optional: the node's own list of voters, which raftsim checks against the log
 }
 
 // Role is the Raft state of a node.
@@ -133,7 +133,7 @@ type Kind string
 
 const (
 	MsgAppend         Kind = "append"       // Index is Raft's prevLogIndex
-	MsgAppendReply    Kind = "append_reply" // the log is stored up to Index
+	MsgAppendReply    Kind = "append_reply" // the follower has stored the log up to Index, unless Reject is set
 	MsgHeartbeat      Kind = "heartbeat"
 	MsgHeartbeatReply Kind = "heartbeat_reply"
 	MsgVote           Kind = "vote" // Index is the candidate's last log index

@@ -64,7 +64,7 @@ func Serve(library Library, in io.Reader, out io.Writer) error {
 		} else if err != nil {
 			return fmt.Errorf("cannot read a call: %w", err)
 		}
-		answer, err := library.answer(nodes, &call)
+		answer, err := library.handleCall(nodes, &call)
 		if err != nil {
 			return err
 		}
@@ -74,7 +74,9 @@ func Serve(library Library, in io.Reader, out io.Writer) error {
 	}
 }
 
-func (l *Library) answer(nodes map[uint64]Node, call *Call) (any, error) {
+// handleCall returns the answer to one call from raftsim. It answers hello with the description of
+// the library. Any other call goes to its node, which a Start call first creates.
+func (l *Library) handleCall(nodes map[uint64]Node, call *Call) (any, error) {
 	switch call.Name {
 	case hello:
 		return struct {

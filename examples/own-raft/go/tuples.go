@@ -55,7 +55,8 @@ type Ballot struct{ Term, Vote uint64 }
 // ReadIndex lets a node answer a read once it has applied the log up to Index.
 type ReadIndex struct{ Read, Index uint64 }
 
-// AppliedEntry is an entry that the node's state machine has applied. Command is 0 if it has none.
+// AppliedEntry is an entry that the node's state machine has applied. Command is 0 if the entry
+// is not a command.
 type AppliedEntry struct{ Index, Command uint64 }
 
 func (e AppliedEntry) MarshalJSON() ([]byte, error) { return marshalList(e.Index, e.Command) }

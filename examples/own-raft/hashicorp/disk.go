@@ -49,10 +49,10 @@ func openDisk(start *raftsim.Call, answer *raftsim.Answer) *disk {
 func (d *disk) loadLog(start *raftsim.Call) {
 	var members raft.Configuration
 	for _, node := range start.Voters {
-		members.Servers = append(members.Servers, server(node, raft.Voter))
+		members.Servers = append(members.Servers, newServer(node, raft.Voter))
 	}
 	for _, node := range start.Learners {
-		members.Servers = append(members.Servers, server(node, raft.Nonvoter))
+		members.Servers = append(members.Servers, newServer(node, raft.Nonvoter))
 	}
 	first := &raft.Log{Index: libraryIndex(start.Snapshot.Index)}
 	switch {
@@ -63,7 +63,7 @@ func (d *disk) loadLog(start *raftsim.Call) {
 		first.Term, first.Type = start.Snapshot.Term, raft.LogNoop
 		d.snapshot = raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: first.Index,
 			Term: first.Term, Configuration: members.Clone(), ConfigurationIndex: first.Index}
-	case len(start.Log) > 0 || find(members, serverID(start.ID)) >= 0:
+	case len(start.Log) > 0 || indexOfServer(members, serverID(start.ID)) >= 0:
 		// Write the same first entry as raft.BootstrapCluster.
 		first.Term, first.Type, first.Data = 1, raft.LogConfiguration, raft.EncodeConfiguration(members)
 		check(d.SetUint64([]byte(keyTerm), max(start.Term, 1)))
@@ -125,7 +125,9 @@ func (d *disk) write(from uint64) {
 	<-d.written
 }
 
-func (d *disk) stored(index uint64) {
+// markDurable handles raftsim's report that the log is durable up to index. If that completes the
+// pending write, it wakes the goroutine that is blocked in d.write.
+func (d *disk) markDurable(index uint64) {
 	if d.writing && index == d.last {
 		d.writing, d.durable = false, index
 		d.written <- struct{}{}
@@ -178,7 +180,9 @@ func (s *sink) Close() error {
 	d := s.disk
 	if s.String() == received {
 		d.snapshot, d.answer.Restore = s.meta, true
-		d.write(s.meta.Index + 1) // the library keeps the entries after the snapshot
+		// Restore makes raftsim drop the whole log, but the library keeps the entries after the
+		// snapshot. So write those entries again.
+		d.write(s.meta.Index + 1)
 	} else if s.meta.Index > d.snapshot.Index {
 		d.snapshot, d.answer.Compact = s.meta, simIndex(s.meta.Index)
 	}

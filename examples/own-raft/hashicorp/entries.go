@@ -24,7 +24,7 @@ func nodeID(name string) uint64 {
 	return must(strconv.ParseUint(name, 10, 64))
 }
 
-func server(node uint64, suffrage raft.ServerSuffrage) raft.Server {
+func newServer(node uint64, suffrage raft.ServerSuffrage) raft.Server {
 	return raft.Server{Suffrage: suffrage, ID: serverID(node), Address: address(node)}
 }
 
@@ -33,22 +33,22 @@ func server(node uint64, suffrage raft.ServerSuffrage) raft.Server {
 func simIndex(index uint64) uint64     { return max(index, 1) - 1 }
 func libraryIndex(index uint64) uint64 { return index + 1 }
 
-func command(value uint64) []byte { return binary.BigEndian.AppendUint64(nil, value) }
+func encodeCommand(value uint64) []byte { return binary.BigEndian.AppendUint64(nil, value) }
 
 // sameMembers represents a configuration entry that changes nothing. An empty list of changes
 // cannot be used, because it would end a joint configuration.
 const sameMembers = `"same members"`
 
-// simEntry converts a library entry to a raftsim entry. The function before must return the members
-// as of the previous entry.
-func simEntry(log *raft.Log, before func() raft.Configuration) raftsim.Entry {
+// simEntry converts a library entry to a raftsim entry. The callback membersBefore must return the
+// members as of the previous entry.
+func simEntry(log *raft.Log, membersBefore func() raft.Configuration) raftsim.Entry {
 	entry := raftsim.Entry{Term: log.Term}
 	switch log.Type {
 	case raft.LogCommand:
 		entry.Kind, entry.Command = raftsim.EntryCommand, binary.BigEndian.Uint64(log.Data)
 	case raft.LogConfiguration:
 		entry.Kind = raftsim.EntryMembers
-		entry.Changes = difference(before(), raft.DecodeConfiguration(log.Data))
+		entry.Changes = membershipChanges(membersBefore(), raft.DecodeConfiguration(log.Data))
 		if len(entry.Changes) == 0 {
 			entry.Kind, entry.Own = raftsim.EntryOwn, json.RawMessage(sameMembers)
 		}
@@ -62,35 +62,37 @@ func libraryEntry(index uint64, entry raftsim.Entry, members *raft.Configuration
 	log := &raft.Log{Index: index, Term: entry.Term, Type: raft.LogNoop}
 	switch entry.Kind {
 	case raftsim.EntryCommand:
-		log.Type, log.Data = raft.LogCommand, command(entry.Command)
+		log.Type, log.Data = raft.LogCommand, encodeCommand(entry.Command)
 	case raftsim.EntryMembers, raftsim.EntryOwn:
 		for _, change := range entry.Changes {
-			apply(members, change)
+			applyChange(members, change)
 		}
 		log.Type, log.Data = raft.LogConfiguration, raft.EncodeConfiguration(*members)
 	}
 	return log
 }
 
-func find(members raft.Configuration, id raft.ServerID) int {
+// indexOfServer returns the position of the server in members.Servers, or -1 if it is not a member.
+func indexOfServer(members raft.Configuration, id raft.ServerID) int {
 	return slices.IndexFunc(members.Servers, func(s raft.Server) bool { return s.ID == id })
 }
 
-func apply(members *raft.Configuration, change raftsim.Change) {
-	if at := find(*members, serverID(change.Node)); at >= 0 {
+func applyChange(members *raft.Configuration, change raftsim.Change) {
+	if at := indexOfServer(*members, serverID(change.Node)); at >= 0 {
 		members.Servers = slices.Delete(members.Servers, at, at+1)
 	}
 	switch change.Kind {
 	case raftsim.AddVoter:
-		members.Servers = append(members.Servers, server(change.Node, raft.Voter))
+		members.Servers = append(members.Servers, newServer(change.Node, raft.Voter))
 	case raftsim.AddLearner:
-		members.Servers = append(members.Servers, server(change.Node, raft.Nonvoter))
+		members.Servers = append(members.Servers, newServer(change.Node, raft.Nonvoter))
 	}
 }
 
-func difference(before, after raft.Configuration) (changes []raftsim.Change) {
+// membershipChanges returns the changes that turn the configuration before into after.
+func membershipChanges(before, after raft.Configuration) (changes []raftsim.Change) {
 	for _, s := range before.Servers {
-		if find(after, s.ID) < 0 {
+		if indexOfServer(after, s.ID) < 0 {
 			changes = append(changes, raftsim.Change{Kind: raftsim.Remove, Node: nodeID(string(s.ID))})
 		}
 	}

@@ -60,7 +60,9 @@ func configure(start *raftsim.Call) *raft.Config {
 	config.HeartbeatTimeout = start.ElectionMin
 	config.ElectionTimeout = start.ElectionMin
 	config.LeaderLeaseTimeout = start.ElectionMin / 2
-	config.CommitTimeout = start.Heartbeat * 2 / 3 // the library waits 1 to 2 times as long
+	// An idle leader sends an append after a random wait of 1 to 2 times CommitTimeout. The factor 2/3
+	// makes the mean wait equal to the scenario's heartbeat interval.
+	config.CommitTimeout = start.Heartbeat * 2 / 3
 	config.PreVoteDisabled = !start.PreVote
 	config.ShutdownOnRemove = false // a scenario may add the node again
 	config.SnapshotThreshold = math.MaxUint64
@@ -77,15 +79,15 @@ func (n *node) Handle(call *raftsim.Call) {
 	case raftsim.Receive:
 		n.transport.receive(call)
 	case raftsim.Stored:
-		n.disk.stored(call.Value)
+		n.disk.markDurable(call.Value)
 	case raftsim.Propose:
-		n.request(func() error { return n.raft.Apply(command(call.Value), 0).Error() })
+		n.runRequest(func() error { return n.raft.Apply(encodeCommand(call.Value), 0).Error() })
 	case raftsim.OneChange:
-		n.request(func() error { return n.change(call.Changes[0]).Error() })
+		n.runRequest(func() error { return n.changeMembers(call.Changes[0]).Error() })
 	case raftsim.Transfer:
-		n.request(func() error { return n.transfer(call.Value) })
+		n.runRequest(func() error { return n.transfer(call.Value) })
 	case raftsim.Read:
-		n.request(func() error { return n.read(call.Value) })
+		n.runRequest(func() error { return n.read(call.Value) })
 	}
 	if applied := n.applied(); n.snapshotEvery > 0 && applied >= n.snapshotAsked+n.snapshotEvery {
 		n.snapshotAsked = applied
@@ -93,9 +95,9 @@ func (n *node) Handle(call *raftsim.Call) {
 	}
 }
 
-// request runs a client's or an operator's request. The request is reported as refused only if it
+// runRequest runs a client's or an operator's request. The request is reported as refused only if it
 // fails within the same raftsim call, because one that fails later may still take effect.
-func (n *node) request(do func() error) {
+func (n *node) runRequest(do func() error) {
 	call := n.current
 	go func() {
 		if do() != nil && n.current == call {
@@ -104,7 +106,7 @@ func (n *node) request(do func() error) {
 	}()
 }
 
-func (n *node) change(change raftsim.Change) raft.Future {
+func (n *node) changeMembers(change raftsim.Change) raft.Future {
 	id, address := serverID(change.Node), address(change.Node)
 	members := n.raft.GetConfiguration().Configuration()
 	switch {
@@ -112,14 +114,16 @@ func (n *node) change(change raftsim.Change) raft.Future {
 		return n.raft.AddVoter(id, address, 0, n.timeout)
 	case change.Kind == raftsim.Remove:
 		return n.raft.RemoveServer(id, 0, n.timeout)
-	case slices.Contains(members.Servers, server(change.Node, raft.Voter)):
+	case slices.Contains(members.Servers, newServer(change.Node, raft.Voter)):
 		return n.raft.DemoteVoter(id, 0, n.timeout)
 	}
 	return n.raft.AddNonvoter(id, address, 0, n.timeout)
 }
 
 func (n *node) transfer(to uint64) error {
-	if n.transferee == 0 { // the library refuses a second transfer
+	// Record the target only if no transfer is in progress. Otherwise the library refuses this request,
+	// and the earlier target remains.
+	if n.transferee == 0 {
 		n.transferee = to
 		defer func() { n.transferee = 0 }()
 	}

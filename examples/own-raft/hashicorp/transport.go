@@ -22,7 +22,7 @@ type transport struct {
 	timeout     time.Duration
 	maxInFlight uint64 // limit on unanswered appends per follower
 	requests    chan raft.RPC
-	heartbeat   func(raft.RPC) // handles heartbeats beside the library's main loop
+	heartbeat   func(raft.RPC) // the library's heartbeat handler, which bypasses its main loop
 	closed      chan struct{}
 
 	lastRPC   uint64
@@ -114,7 +114,7 @@ func (t *transport) await(call *rpc, response any) error {
 	defer delete(t.pending, call.number)
 	select {
 	case body := <-call.response:
-		body.into(response)
+		body.decodeInto(response)
 		return nil
 	case <-time.After(t.timeout):
 		return errTimeout
@@ -141,15 +141,16 @@ func (t *transport) receive(call *raftsim.Call) {
 	}
 	number, body := decode(call.Body)
 	if request != nil {
-		body.into(request)
-		go t.serve(call, number, request)
+		body.decodeInto(request)
+		go t.handleRequest(call, number, request)
 	} else if waiting := t.pending[number]; waiting != nil {
 		delete(t.pending, number)
 		waiting.response <- body
 	}
 }
 
-func (t *transport) serve(call *raftsim.Call, number uint64, request any) {
+// handleRequest hands a received request to the library, waits for the response, and sends it back.
+func (t *transport) handleRequest(call *raftsim.Call, number uint64, request any) {
 	responses := make(chan raft.RPCResponse, 1)
 	if !t.deliver(call.Kind, raft.RPC{Command: request, RespChan: responses}) {
 		return
@@ -157,7 +158,7 @@ func (t *transport) serve(call *raftsim.Call, number uint64, request any) {
 	select {
 	case response := <-responses:
 		check(response.Error)
-		message := reply(call, request, response.Response)
+		message := responseToMessage(call, request, response.Response)
 		message.To, message.Body = call.From, encode(number, response.Response)
 		t.answer.Send = append(t.answer.Send, message)
 	case <-t.closed:
@@ -190,8 +191,8 @@ func (t *transport) deliver(kind raftsim.Kind, request raft.RPC) bool {
 	}
 }
 
-// reply returns the raftsim message for a response of the library, without receiver and body.
-func reply(call *raftsim.Call, request, response any) raftsim.Message {
+// responseToMessage converts a response of the library to a raftsim message, without To and Body.
+func responseToMessage(call *raftsim.Call, request, response any) raftsim.Message {
 	switch r := response.(type) {
 	case *raft.AppendEntriesResponse:
 		if call.Kind == raftsim.MsgHeartbeat {

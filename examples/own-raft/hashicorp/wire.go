@@ -51,47 +51,48 @@ func fieldCount(v reflect.Value) int {
 	return v.NumField()
 }
 
-// payload is the unread part of a message body.
+// payload is the part of a message body that is not decoded yet.
 type payload []byte
 
 // decode splits a body, given as a JSON string, into its RPC number and the remaining payload.
 func decode(body []byte) (rpc uint64, rest payload) {
 	rest = must(base64.StdEncoding.AppendDecode(nil, body[1:len(body)-1]))
-	rpc = rest.number()
+	rpc = rest.readUvarint()
 	return rpc, rest
 }
 
-// into fills in the request or response that message points to.
-func (p payload) into(message any) { p.value(reflect.ValueOf(message).Elem()) }
+// decodeInto decodes the payload into the request or response that message points to.
+func (p payload) decodeInto(message any) { p.readValue(reflect.ValueOf(message).Elem()) }
 
-func (p *payload) number() uint64 {
+func (p *payload) readUvarint() uint64 {
 	number, size := binary.Uvarint(*p)
 	*p = (*p)[size:]
 	return number
 }
 
-func (p *payload) value(v reflect.Value) {
+// readValue decodes the start of the payload into v, and removes those bytes from the payload.
+func (p *payload) readValue(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
-		p.value(v.Elem())
+		p.readValue(v.Elem())
 	case reflect.Struct:
 		for i := range fieldCount(v) {
-			p.value(v.Field(i))
+			p.readValue(v.Field(i))
 		}
 	case reflect.Slice:
-		count := int(p.number())
+		count := int(p.readUvarint())
 		v.SetZero()
 		v.Grow(count)
 		v.SetLen(count)
 		for i := range count {
-			p.value(v.Index(i))
+			p.readValue(v.Index(i))
 		}
 	case reflect.Bool:
-		v.SetBool(p.number() != 0)
+		v.SetBool(p.readUvarint() != 0)
 	case reflect.Int, reflect.Int64:
-		v.SetInt(int64(p.number()))
+		v.SetInt(int64(p.readUvarint()))
 	default:
-		v.SetUint(p.number())
+		v.SetUint(p.readUvarint())
 	}
 }

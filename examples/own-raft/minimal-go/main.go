@@ -87,7 +87,7 @@ type node struct {
 	out          answer
 }
 
-func start(c *call) *node {
+func newNode(c *call) *node {
 	return &node{settings: *c, term: c.Term, vote: c.Vote, role: "follower", log: c.Log}
 }
 
@@ -121,7 +121,7 @@ func (n *node) resetTimer() {
 	n.out.Wake = n.now + wait
 }
 
-// appendLog replaces the log from index `from` on.
+// appendLog appends the entries at index `from`, after dropping any entries from that index on.
 func (n *node) appendLog(from uint64, entries []entry) {
 	n.log = append(n.log[:from-1:from-1], entries...)
 	n.out.Append = &appended{from, entries}
@@ -133,7 +133,7 @@ func (n *node) campaign() {
 	n.broadcast(func(peer uint32) {
 		n.send(message{To: peer, Kind: "vote", Index: n.last(), Body: &body{LogTerm: n.termAt(n.last())}})
 	})
-	n.countVotes()
+	n.becomeLeaderIfElected()
 }
 
 func (n *node) onVote(c *call) {
@@ -152,10 +152,10 @@ func (n *node) onVoteReply(c *call) {
 		return
 	}
 	n.granted[c.From] = true
-	n.countVotes()
+	n.becomeLeaderIfElected()
 }
 
-func (n *node) countVotes() {
+func (n *node) becomeLeaderIfElected() {
 	if len(n.granted) <= len(n.settings.Voters)/2 {
 		return
 	}
@@ -193,7 +193,9 @@ func (n *node) onAppend(c *call) {
 		n.send(message{To: c.From, Kind: "append_reply", Index: hint, Reject: true})
 		return
 	}
-	stored, same := before+uint64(len(entries)), uint64(0) // only a conflict may truncate the log
+	// stored is the index of the message's last entry, and same counts the message's entries that the
+	// log already has. Skip those: only a conflicting entry may truncate the log.
+	stored, same := before+uint64(len(entries)), uint64(0)
 	for before+same < stored && before+same < n.last() && n.termAt(before+same+1) == *entries[same][0] {
 		same++
 	}
@@ -285,7 +287,8 @@ func (n *node) step(c *call) {
 	}
 }
 
-func (n *node) answer(c *call) *answer {
+// handleCall runs one call from raftsim, and returns the node's writes, messages and new state.
+func (n *node) handleCall(c *call) *answer {
 	n.now, n.random, n.out = c.Now, c.Random, answer{}
 	term, vote := n.term, n.vote
 	n.step(c)
@@ -311,9 +314,9 @@ func main() {
 		var reply any = map[string]any{"version": 1, "name": "minimal-go"}
 		if c.Call != "hello" {
 			if c.Call == "start" { // also sent after a crash: only log, term and vote survive
-				nodes[c.Node] = start(&c)
+				nodes[c.Node] = newNode(&c)
 			}
-			reply = nodes[c.Node].answer(&c)
+			reply = nodes[c.Node].handleCall(&c)
 		}
 		if err := out.Encode(reply); err != nil {
 			panic(err)

@@ -11,9 +11,9 @@ use raft::{storage::MemStorage, StateRole, Storage, INVALID_ID};
 /// sockets and files.
 pub trait World {
     fn send(&mut self, message: &Message);
-    /// Returns when the entries are durable.
+    /// Blocks until the entries are durable.
     fn write_entries(&mut self, entries: &[Entry]);
-    /// Returns when term and vote are durable.
+    /// Blocks until term and vote are durable.
     fn write_hard_state(&mut self, state: &HardState);
     /// Hands a committed entry to the application.
     fn apply(&mut self, entry: &Entry);

@@ -1,5 +1,5 @@
 #[test]
 fn the_loop_is_safe_and_live_under_faults() {
-    // Without `--runs`, this is the full suite.
+    // `--runs 2` keeps this test short. Remove that flag to run the full suite.
     raftsim_node::test(env!("CARGO_PKG_NAME"), &["library", "--runs", "2"]);
 }

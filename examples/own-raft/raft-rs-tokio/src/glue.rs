@@ -44,6 +44,7 @@ impl World for AsyncIo {
     fn apply(&self, entry: &Entry) {
         self.applied(entry);
     }
+    /// Reports the node's role, term and indexes to raftsim, which checks its safety rules on them.
     fn publish(&self, raft: &Raft<MemStorage>) {
         self.report(raft);
     }

@@ -105,7 +105,7 @@ impl<W: World> Shared<W> {
                     }
                     let mut node = self.node.lock().await;
                     for request in batch.drain(..) {
-                        if let Err(error) = handle(&mut node, request) {
+                        if let Err(error) = handle_request(&mut node, request) {
                             self.world.log(&format!("dropped a request: {error}"));
                         }
                     }
@@ -194,7 +194,7 @@ impl<W: World> Shared<W> {
     }
 }
 
-fn handle(node: &mut RawNode<MemStorage>, request: Request) -> raft::Result<()> {
+fn handle_request(node: &mut RawNode<MemStorage>, request: Request) -> raft::Result<()> {
     match request {
         Request::Peer(message) => node.step(message)?,
         Request::Propose(command) => node.propose(vec![], command)?,

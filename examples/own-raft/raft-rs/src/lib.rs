@@ -55,7 +55,7 @@ impl Node for RaftRs {
         let ticker = Ticker::start(host, &start);
         let config = convert::config(&start, &ticker);
         let logger = slog::Logger::root(slog::Discard, slog::o!());
-        let raw = RawNode::new(&config, load(&start), &logger);
+        let raw = RawNode::new(&config, store_from_disk(&start), &logger);
         let mut node = Self {
             raw: raw.unwrap_or_else(|error| panic!("raft-rs refuses to start: {error}")),
             ticker,
@@ -101,7 +101,8 @@ impl Node for RaftRs {
     }
 }
 
-fn load(start: &Start) -> Store {
+/// Builds the `Store` from what the node's disk holds at its start.
+fn store_from_disk(start: &Start) -> Store {
     let snapshot = SnapshotMetadata {
         index: start.snapshot_index,
         term: start.snapshot_term,
@@ -181,7 +182,7 @@ impl RaftRs {
         if changes_log {
             self.writes.push_back(Write {
                 ready_number: ready.number(),
-                last_index: store.last(),
+                last_index: store.last_entry_index(),
             });
         }
     }
@@ -202,8 +203,8 @@ impl RaftRs {
     }
 
     fn apply(&mut self, host: &Host, entry: &Entry) {
-        // raft-rs refuses a change that would leave no voter only when it is applied, and does so
-        // on every node.
+        // `apply_conf_change` fails for a change that would leave no voter; raft-rs does not check
+        // that earlier. Such a change fails on every node, so it is safe to skip.
         let change = convert::conf_change_in(entry);
         if let Some(Ok(members)) = change.map(|change| self.raw.apply_conf_change(&change)) {
             self.raw.mut_store().applied.set_conf_state(members);

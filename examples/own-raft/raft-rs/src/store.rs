@@ -1,15 +1,17 @@
 //! The `Storage` from which raft-rs reads the log. It holds all written entries, durable or not.
 //!
 //! The library's `MemStorage` does not fit: after `compact` it forgets the term of the last
-//! compacted entry, and it makes snapshots at the commit index with the members of the applied one.
+//! compacted entry. Also, its snapshots have the commit index but the members as of the applied
+//! index.
 
 use raft::prelude::{Entry, HardState, RaftState, Snapshot, SnapshotMetadata, Storage};
 use raft::{GetEntriesContext, Result, StorageError, NO_LIMIT};
 
 pub struct Store {
     pub hard_state: HardState,
-    /// The state machine: the last applied entry and the members as of that entry. It is sent as
-    /// the snapshot, because a follower refuses an older one that does not list it as a member.
+    /// The state machine: the last applied entry and the members as of that entry. This state is
+    /// sent as the snapshot. An older snapshot might not list a new follower as a member, and that
+    /// follower would refuse it.
     pub applied: SnapshotMetadata,
     /// Index and term of the entry before `entries`.
     compacted: (u64, u64),
@@ -26,16 +28,17 @@ impl Store {
         }
     }
 
-    fn first(&self) -> u64 {
+    fn first_entry_index(&self) -> u64 {
         self.compacted.0 + 1
     }
 
-    pub fn last(&self) -> u64 {
+    pub fn last_entry_index(&self) -> u64 {
         self.compacted.0 + self.entries.len() as u64
     }
 
     pub fn append(&mut self, from: u64, entries: Vec<Entry>) {
-        self.entries.truncate((from - self.first()) as usize);
+        self.entries
+            .truncate((from - self.first_entry_index()) as usize);
         self.entries.extend(entries);
     }
 
@@ -52,7 +55,7 @@ impl Store {
     }
 
     fn offset(&self, index: u64) -> Result<usize> {
-        let offset = index.checked_sub(self.first());
+        let offset = index.checked_sub(self.first_entry_index());
         Ok(offset.ok_or(StorageError::Compacted)? as usize)
     }
 }
@@ -70,7 +73,8 @@ impl Storage for Store {
         max_size: impl Into<Option<u64>>,
         _: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
-        // Copy no more entries than can fit, at one byte each, or catching up takes quadratic time.
+        // Copy at most `max_size` + 1 entries: each takes at least one byte, so no more can be
+        // returned. Copying the whole range would make a follower's catch-up take quadratic time.
         let max_size = max_size.into();
         let high = high.min((low + 1).saturating_add(max_size.unwrap_or(NO_LIMIT)));
         let mut entries = self.entries[self.offset(low)?..self.offset(high)?].to_vec();
@@ -87,11 +91,11 @@ impl Storage for Store {
     }
 
     fn first_index(&self) -> Result<u64> {
-        Ok(self.first())
+        Ok(self.first_entry_index())
     }
 
     fn last_index(&self) -> Result<u64> {
-        Ok(self.last())
+        Ok(self.last_entry_index())
     }
 
     fn snapshot(&self, _request_index: u64, _to: u64) -> Result<Snapshot> {

@@ -13,11 +13,12 @@ struct Process<N> {
     /// `None` after a panic, which may have left the node inconsistent.
     node: Option<N>,
     refused: bool,
-    /// Keeps the last state alive, because raftsim reads its arrays after `state` has returned.
+    /// Keeps the last state alive, because raftsim reads its arrays after `get_state` has returned.
     shown: Cell<State>,
 }
 
 impl sys::Library {
+    /// Builds the C struct `raftsim_library` for the node type `N`: its name, features and calls.
     pub const fn of<N: Node>() -> Self {
         let (mut takes, mut i) = (0, 0);
         while i < N::TAKES.len() {
@@ -30,7 +31,7 @@ impl sys::Library {
             name: N::NAME.as_ptr(),
             open: open::<N>,
             step: step::<N>,
-            state: state::<N>,
+            state: get_state::<N>,
             crash: crash::<N>,
             needs: ((N::NEEDS_TCP as u32) << sys::TCP)
                 | ((N::WAITS_FOR_DISK as u32) << sys::WAIT_FOR_DISK),
@@ -38,8 +39,8 @@ impl sys::Library {
     }
 }
 
-/// Runs code of the node, and ends the run if it panics.
-fn guarded<T>(host: &Host, call: impl FnOnce() -> T) -> Option<T> {
+/// Calls the user's code in `call`. If that code panics, fails the simulation and returns `None`.
+fn catch_node_panic<T>(host: &Host, call: impl FnOnce() -> T) -> Option<T> {
     panics::catch(call).map_err(|why| host.fail(&why)).ok()
 }
 
@@ -49,7 +50,7 @@ unsafe extern "C" fn open<N: Node>(
     start: *const sys::Start,
 ) -> *mut c_void {
     let host = Host::new(calls, sim);
-    let node = guarded(&host, || N::open(&host, read_start(&*start)));
+    let node = catch_node_panic(&host, || N::open(&host, read_start(&*start)));
     let process = Process {
         host,
         node,
@@ -66,18 +67,19 @@ unsafe extern "C" fn step<N: Node>(process: *mut c_void, input: *const sys::Inpu
     };
     let host = &process.host;
     let call = || read_input(input).map_or(Ok(()), |known| node.step(host, input.now_ns, known));
-    match guarded(host, call) {
+    match catch_node_panic(host, call) {
         Some(result) => process.refused = result.is_err(),
-        None => drop(guarded(host, || process.node = None)),
+        None => drop(catch_node_panic(host, || process.node = None)),
     }
 }
 
-unsafe extern "C" fn state<N: Node>(process: *const c_void, raw: *mut sys::State) {
+/// Writes the node's state into raftsim's C struct `raw`.
+unsafe extern "C" fn get_state<N: Node>(process: *const c_void, raw: *mut sys::State) {
     let process = &*process.cast::<Process<N>>();
     let Some(node) = &process.node else {
         return;
     };
-    let Some(state) = guarded(&process.host, || node.state()) else {
+    let Some(state) = catch_node_panic(&process.host, || node.state()) else {
         return;
     };
     *raw = sys::State {

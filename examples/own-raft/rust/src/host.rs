@@ -15,7 +15,8 @@ pub struct Host {
 // SAFETY of all calls: `new` requires a valid `sim`, and raftsim keeps no pointer that it is given.
 impl Host {
     /// # Safety
-    /// The arguments are those of `open`, and the host is dropped at `crash`.
+    /// `calls` and `sim` must be the pointers that raftsim passed to `raftsim_library.open`. The
+    /// caller must drop the `Host` when raftsim calls `raftsim_library.crash` for this node.
     pub(crate) unsafe fn new(calls: *const sys::Host, sim: sys::Sim) -> Self {
         Self {
             calls: &*calls,
@@ -41,11 +42,11 @@ impl Host {
             .map(|(entry, (kind, data))| sys::Entry {
                 term: entry.term,
                 kind: *kind,
-                size: count(data),
+                size: len_as_u32(data),
                 data: data.as_ptr(),
             })
             .collect();
-        unsafe { (self.calls.append)(self.sim, from, raw.as_ptr(), count(&raw)) }
+        unsafe { (self.calls.append)(self.sim, from, raw.as_ptr(), len_as_u32(&raw)) }
     }
 
     pub fn send(&self, message: Message) {
@@ -57,7 +58,7 @@ impl Host {
             term: message.term,
             index: message.index,
             entry_count: message.entry_count,
-            size: count(message.body),
+            size: len_as_u32(message.body),
             body: message.body.as_ptr(),
         };
         unsafe { (self.calls.send)(self.sim, &raw) }
@@ -97,7 +98,7 @@ impl Host {
         unsafe { (self.calls.apply)(self.sim, index, command.unwrap_or(0)) }
     }
 
-    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
+    /// Logs a line, which raftsim shows in failure reports and in its HTML view of the run.
     pub fn log(&self, line: &str) {
         let line = CString::new(line.replace('\0', " ")).unwrap_or_default();
         unsafe { (self.calls.log)(self.sim, line.as_ptr()) }
@@ -109,7 +110,7 @@ impl Host {
     }
 }
 
-fn count<T>(items: &[T]) -> u32 {
+fn len_as_u32<T>(items: &[T]) -> u32 {
     u32::try_from(items.len()).expect("raftsim counts bytes and entries in 32 bits")
 }
 

@@ -12,7 +12,8 @@ thread_local! {
     static LATEST: Cell<Option<String>> = const { Cell::new(None) };
 }
 
-/// The payload of an unwind that [`catch`] reports as it is, without a file and line.
+/// An error message to pass to `resume_unwind`. [`catch`] returns this message unchanged, without
+/// adding a file and line.
 pub struct Failure(pub String);
 
 /// Runs `call`, and returns the message of any panic as the error. The panic is not printed,
@@ -22,7 +23,7 @@ pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     HOOK.call_once(|| {
         let print = panic::take_hook();
         panic::set_hook(Box::new(move |info| match CATCHING.get() {
-            true => LATEST.set(Some(describe(info.location(), info.payload()))),
+            true => LATEST.set(Some(format_panic(info.location(), info.payload()))),
             false => print(info),
         }));
     });
@@ -32,7 +33,7 @@ pub fn catch<T>(call: impl FnOnce() -> T) -> Result<T, String> {
     let latest = take_latest();
     result.map_err(|payload| match payload.downcast::<Failure>() {
         Ok(failure) => failure.0,
-        Err(payload) => latest.unwrap_or_else(|| describe(None, &*payload)),
+        Err(payload) => latest.unwrap_or_else(|| format_panic(None, &*payload)),
     })
 }
 
@@ -42,24 +43,25 @@ pub fn take_latest() -> Option<String> {
     LATEST.take()
 }
 
-fn describe(location: Option<&Location>, payload: &(dyn Any + Send)) -> String {
+fn format_panic(location: Option<&Location>, payload: &(dyn Any + Send)) -> String {
     let message = (payload.downcast_ref::<String>().map(String::as_str))
         .or_else(|| payload.downcast_ref::<&str>().copied())
         .unwrap_or("no message");
-    let place = location.map_or_else(|| "an unknown place".into(), place);
+    let place = location.map_or_else(|| "an unknown place".into(), format_location);
     format!("panic at {place}: {message}")
 }
 
-pub fn place(location: &Location) -> String {
+/// Returns the location as `file:line`.
+pub fn format_location(location: &Location) -> String {
     format!(
         "{}:{}",
-        from_crate(location.file()).display(),
+        crate_relative_path(location.file()).display(),
         location.line()
     )
 }
 
 /// Returns the path starting at the crate's folder, so that a verdict is the same on every machine.
-fn from_crate(file: &str) -> PathBuf {
+fn crate_relative_path(file: &str) -> PathBuf {
     let parts: Vec<_> = Path::new(file).iter().collect();
     let src = parts.iter().rposition(|&part| part == "src").unwrap_or(0);
     parts[src.saturating_sub(1)..].iter().collect()
@@ -82,6 +84,6 @@ mod tests {
     fn a_path_into_the_registry_begins_at_the_crate() {
         let file = "/home/ann/.cargo/registry/src/index-1f/raft-0.7.0/src/tracker/progress.rs";
         let short = Path::new("raft-0.7.0/src/tracker/progress.rs");
-        assert_eq!(from_crate(file), short);
+        assert_eq!(crate_relative_path(file), short);
     }
 }

@@ -13,15 +13,15 @@ pub fn test(package: &str, arguments: &[&str]) {
     let name = package.replace('-', "_");
     let file = format!("{}{name}{}", consts::DLL_PREFIX, consts::DLL_SUFFIX);
     let test = env::current_exe().expect("a test knows its own path");
-    run(arguments, "--backend", &test.with_file_name(file));
+    assert_raftsim_test_passes(arguments, "--backend", &test.with_file_name(file));
 }
 
 /// Like [`test()`], for a partition elector. `program` is `env!("CARGO_BIN_EXE_name")`.
 pub fn test_elector(program: &str, arguments: &[&str]) {
-    run(arguments, "--elector", Path::new(program));
+    assert_raftsim_test_passes(arguments, "--elector", Path::new(program));
 }
 
-fn run(arguments: &[&str], flag: &str, file: &Path) {
+fn assert_raftsim_test_passes(arguments: &[&str], flag: &str, file: &Path) {
     let program = env::var_os("RAFTSIM").unwrap_or_else(|| "raftsim".into());
     let output = Command::new(&program)
         .arg("test")

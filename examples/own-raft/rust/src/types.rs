@@ -30,7 +30,7 @@ pub enum Role {
 pub enum MessageKind {
     /// `index` is Raft's prevLogIndex.
     Append,
-    /// The log is stored up to `index`, unless `reject` is set.
+    /// The follower has stored the log up to `index`, unless `reject` is set.
     AppendReply,
     Heartbeat,
     HeartbeatReply,
@@ -47,7 +47,8 @@ pub enum MessageKind {
     Other,
 }
 
-/// The safety rules rely on `kind`, `term`, `index` and `reject` of replies.
+/// A message between two nodes. In a reply, `kind`, `term`, `index` and `reject` must all be
+/// accurate, because the safety rules rely on them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Message<'a> {
     pub kind: MessageKind,
@@ -80,7 +81,8 @@ pub enum Payload {
     Empty,
     /// Any other entry. raftsim compares such entries byte by byte.
     Own(Vec<u8>),
-    /// Several changes begin a joint configuration; an entry without any ends it.
+    /// A membership change. A list of two or more changes begins a joint configuration, and an
+    /// empty list ends it.
     Members(Vec<Change>),
 }
 
@@ -97,8 +99,8 @@ pub struct Start {
     pub id: u32,
     pub term: u64,
     pub vote: u32,
-    /// The last durable [`Host::save_commit`](crate::Host::save_commit), but at least
-    /// `snapshot_index`.
+    /// The commit index that [`Host::save_commit`](crate::Host::save_commit) last made durable, but
+    /// at least `snapshot_index`.
     pub commit: u64,
     /// Index and term of the last entry in the snapshot; 0 if there is no snapshot.
     pub snapshot_index: u64,
@@ -143,7 +145,7 @@ pub enum Input<'a> {
     Campaign,
     /// An operator requests a leadership transfer to the given node.
     Transfer(u32),
-    /// A client's read, for [`Host::answer_read`](crate::Host::answer_read).
+    /// The ID of a client's read, to pass to [`Host::answer_read`](crate::Host::answer_read).
     Read(u64),
     /// An operator changes the members: one node, or several by a joint configuration.
     Change(Vec<Change>),
@@ -174,12 +176,13 @@ pub struct State {
     pub applied: u64,
     /// The current election timeout. If 0, raftsim uses the delay that `wake` last requested.
     pub timeout_ns: u64,
-    /// The log index of the membership that the node uses for elections and commits.
+    /// For elections and commits, the node uses the membership as of the log entry at this index.
     pub members_index: u64,
     /// The node that this leader is transferring leadership to.
     pub transferee: u32,
     /// A leader may list its followers here, for the safety rules.
     pub progress: Vec<Progress>,
-    /// The voters that the node really counts; in a joint configuration, the new ones.
+    /// The node's own list of voters; in a joint configuration, the new voters. raftsim checks the
+    /// list against the log at `members_index`. `None` skips that check.
     pub voters: Option<Vec<u32>>,
 }

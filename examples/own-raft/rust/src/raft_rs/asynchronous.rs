@@ -97,8 +97,8 @@ impl AsyncIo {
         async { durable.await.unwrap_or_default() }
     }
 
-    /// Call this for every entry that the state machine applies, also an empty one or a membership
-    /// change.
+    /// Reports to raftsim that the state machine has applied this entry. Call it for every entry,
+    /// including empty entries and membership changes.
     pub fn applied(&self, entry: &Entry) {
         let effect = Effect::Apply(entry.index, convert::command(entry));
         self.shared().effects.push(effect);
@@ -114,7 +114,8 @@ impl AsyncIo {
             applied: raft.raft_log.applied,
             members_index: raft.raft_log.applied,
             voters: Some(voters.into_iter().map(|id| id as u32).collect()),
-            // Report no progress: raft-rs 0.7.0 itself breaks the rule `next-above-match`.
+            // Omit the followers' next and match indexes. raftsim would check that next is above
+            // match (rule `next-above-match`), and raft-rs 0.7.0 itself breaks that rule.
             progress: Vec::new(),
             ..convert::state(raft)
         };
@@ -126,7 +127,7 @@ impl AsyncIo {
         self.shared().election_ticks
     }
 
-    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
+    /// Logs a line, which raftsim shows in failure reports and in its HTML view of the run.
     pub fn log(&self, line: &str) {
         self.shared().effects.push(Effect::Log(line.into()));
     }
@@ -144,7 +145,9 @@ pub struct Asynchronous<S> {
 }
 
 impl<S> Asynchronous<S> {
-    fn run(&mut self, host: &Host, now_ns: u64) {
+    /// Runs the tasks until all are waiting, then passes their queued writes, messages and other
+    /// effects to raftsim.
+    fn run_tasks_and_flush(&mut self, host: &Host, now_ns: u64) {
         self.tasks.run(host, now_ns);
         let mut shared = self.io.shared();
         for effect in shared.effects.drain(..) {
@@ -205,7 +208,7 @@ impl<S: Service> Node for Asynchronous<S> {
             timeout,
             writes: VecDeque::new(),
         };
-        node.run(host, start.now_ns);
+        node.run_tasks_and_flush(host, start.now_ns);
         node
     }
 
@@ -217,7 +220,8 @@ impl<S: Service> Node for Asynchronous<S> {
         let is_accepted = self.tasks.enter(|| match input {
             Input::Time => true,
             Input::Receive(message) => {
-                // A refused message is lost, like any other that the network drops.
+                // Ignore the result: if the server refuses the message, for example because its
+                // inbox is full, the message is lost as if the network had dropped it.
                 server.receive(convert::received(message));
                 true
             }
@@ -232,7 +236,7 @@ impl<S: Service> Node for Asynchronous<S> {
             Input::Transfer(to) => server.transfer_leader(to.into()),
             Input::Campaign | Input::Read(_) => false,
         });
-        self.run(host, now_ns);
+        self.run_tasks_and_flush(host, now_ns);
         is_accepted.then_some(()).ok_or(Refused)
     }
 

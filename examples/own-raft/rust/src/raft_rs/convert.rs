@@ -15,6 +15,7 @@ const ENTRY_BYTES: u64 = 16;
 /// that many.
 const MANY_INFLIGHT: usize = 1 << 13;
 
+/// Returns the raft-rs configuration for the scenario's settings.
 pub fn config(start: &Start, ticker: &Ticker) -> Config {
     Config {
         id: start.id.into(),
@@ -118,6 +119,7 @@ pub fn conf_change(changes: &[Change]) -> ConfChangeV2 {
     }
 }
 
+/// Decodes the membership change in the entry. Returns `None` for any other kind of entry.
 pub fn conf_change_in(entry: &Entry) -> Option<ConfChangeV2> {
     (entry.entry_type == EntryType::EntryConfChangeV2)
         .then(|| ConfChangeV2::parse_from_bytes(&entry.data).expect("raft-rs encoded this change"))
@@ -134,6 +136,7 @@ pub fn command(entry: &Entry) -> Option<u64> {
         .then(|| number(&entry.data))
 }
 
+/// Converts a raft-rs entry to a raftsim entry.
 pub fn to_sim(entry: &Entry) -> sim::Entry {
     let change = |single: &ConfChangeSingle| match single.change_type {
         ConfChangeType::AddNode => Change::AddVoter(single.node_id as u32),
@@ -150,6 +153,7 @@ pub fn to_sim(entry: &Entry) -> sim::Entry {
     }
 }
 
+/// Converts a raftsim entry to the raft-rs entry at `index`.
 pub fn from_sim(index: u64, entry: &sim::Entry) -> Entry {
     let (entry_type, data) = match &entry.payload {
         Payload::Command(value) => (EntryType::EntryNormal, value.to_le_bytes().into()),
@@ -166,6 +170,7 @@ pub fn from_sim(index: u64, entry: &sim::Entry) -> Entry {
     }
 }
 
+/// Sends a raft-rs message. With `after_append`, it leaves only once earlier appends are durable.
 pub fn send(host: &Host, message: &Message, after_append: bool) {
     let kind = match message.msg_type {
         MessageType::MsgAppend => MessageKind::Append,
@@ -195,6 +200,7 @@ pub fn send(host: &Host, message: &Message, after_append: bool) {
     });
 }
 
+/// Decodes the raft-rs message from the body of a message that raftsim has delivered.
 pub fn received(message: sim::Message) -> Message {
     Message::parse_from_bytes(message.body).expect("raftsim delivers a body as it was sent")
 }

@@ -49,8 +49,8 @@ impl Disk {
     }
 }
 
-/// The server's disk, network and log. A write returns at once, but all that the server sends
-/// after it waits until it is durable, as if it had blocked.
+/// The server's disk, network and log. A write returns at once, but raftsim holds back all later
+/// messages until the write is durable. To other nodes, the server appears to block on the write.
 pub struct Io<'a> {
     host: &'a Host,
     done: &'a mut Done,
@@ -89,14 +89,14 @@ impl Io<'_> {
         self.host.save_commit(state.commit);
     }
 
-    /// Call this for every entry that the state machine applies, also an empty one or a membership
-    /// change.
+    /// Reports to raftsim that the state machine has applied this entry. Call it for every entry,
+    /// including empty entries and membership changes.
     pub fn applied(&mut self, entry: &Entry) {
         self.host.apply(entry.index, convert::command(entry));
         self.done.applied = entry.index;
     }
 
-    /// Logs a line, which raftsim shows in failure reports and in the picture of the run.
+    /// Logs a line, which raftsim shows in failure reports and in its HTML view of the run.
     pub fn log(&mut self, line: &str) {
         self.host.log(line);
     }
@@ -112,7 +112,8 @@ pub struct Synchronous<L> {
 }
 
 impl<L: Loop> Synchronous<L> {
-    fn drive(&mut self, host: &Host) {
+    /// Lets the server process every pending `Ready`, then updates the state that raftsim reads.
+    fn drive_and_update_state(&mut self, host: &Host) {
         let done = &mut self.done;
         self.server.drive(&mut Io { host, done });
         let raft = &self.server.raw().raft;
@@ -130,15 +131,16 @@ impl<L: Loop> Synchronous<L> {
             state.members_index = done.applied;
             state.voters = Some(voters.into_iter().map(|id| id as u32).collect());
         }
-        // Report no progress: raft-rs 0.7.0 itself breaks the rule `next-above-match`.
+        // Omit the followers' next and match indexes. raftsim would check that next is above
+        // match (rule `next-above-match`), and raft-rs 0.7.0 itself breaks that rule.
         state.progress.clear();
     }
 }
 
 impl<L: Loop> Node for Synchronous<L> {
     const NAME: &'static CStr = L::NAME;
-    // No joint changes: a loop begins and ends one in a single step, and raftsim would not see the
-    // commit in between.
+    // `JointChange` is not listed. A synchronous server can enter and leave a joint configuration
+    // within one `step`, so raftsim would not see the commit in between.
     const TAKES: &'static [Ability] = &[
         Ability::Transfer,
         Ability::Change,
@@ -163,7 +165,7 @@ impl<L: Loop> Node for Synchronous<L> {
             },
             state: State::default(),
         };
-        node.drive(host);
+        node.drive_and_update_state(host);
         node
     }
 
@@ -186,7 +188,7 @@ impl<L: Loop> Node for Synchronous<L> {
             Input::Transfer(to) => self.server.transfer_leader(to.into()),
             Input::Campaign | Input::Read(_) => return Err(Refused),
         }
-        self.drive(host);
+        self.drive_and_update_state(host);
         result.map_err(|_| Refused)
     }
 

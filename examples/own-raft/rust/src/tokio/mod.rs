@@ -17,7 +17,8 @@ use crate::Host;
 use sleeps::Sleeps;
 use watchdog::Watchdog;
 
-/// Simulated time stops while a task is runnable, so more polls than this count as an endless loop.
+/// More polls than this in one call of [`Tasks::run`] count as an endless loop. Simulated time
+/// stops while a task is runnable, so no timer could end such a loop.
 const MAX_POLLS_PER_RUN: u32 = 100_000;
 
 /// The tasks of one node, on a single-threaded runtime whose clock only raftsim advances. Dropping
@@ -29,17 +30,18 @@ const MAX_POLLS_PER_RUN: u32 = 100_000;
 pub struct Tasks {
     runtime: Runtime,
     monitor: Arc<Monitor>,
-    /// The start of the node, by its own clock and by tokio's.
+    /// The time at which the node started, on the node's simulated clock.
     start_ns: u64,
+    /// The same moment on tokio's clock.
     start: Instant,
     resolution_ns: u64,
 }
 
-/// Receives the runtime's callbacks, and decides when a run ends.
+/// Receives the runtime's callbacks, and decides when a call of [`Tasks::run`] returns.
 struct Monitor {
     /// Notified when all tasks are waiting, or one has failed.
     finished: Notify,
-    /// The polls in the current run.
+    /// The number of task polls in the current call of [`Tasks::run`].
     polls: AtomicU32,
     sleeps: Mutex<Sleeps>,
     failure: OnceLock<String>,
@@ -110,8 +112,8 @@ impl Tasks {
         self.runtime.block_on(async {
             let now = now.max(Instant::now());
             time::advance(now - Instant::now()).await;
-            // Waking this future when the runtime is idle also keeps tokio from skipping ahead to
-            // its next timer.
+            // Wait until all tasks are idle: the `on_thread_park` callback then notifies
+            // `finished`. That wake-up keeps tokio from skipping ahead to its next timer.
             if monitor.failure.get().is_none() {
                 monitor.finished.notified().await;
             }
@@ -137,24 +139,25 @@ impl Monitor {
         if let Some(panic) = panics::take_latest() {
             self.fail(panic);
         } else if slept_often || slept_long {
-            self.fail(describe(spawned_at, watchdog::BLOCKS));
+            self.fail(format_task_failure(spawned_at, watchdog::BLOCKS));
         } else if self.polls.fetch_add(1, Relaxed) >= MAX_POLLS_PER_RUN {
             let problem = "spins (it yields in a loop, and never waits for a timer or input)";
-            self.fail(describe(spawned_at, problem));
+            self.fail(format_task_failure(spawned_at, problem));
         }
     }
 
-    /// Records a failure and ends the run. Only the first is kept, because it may cause others.
+    /// Records a failure and ends the current call of [`Tasks::run`]. Only the first failure is
+    /// kept, because it may cause others.
     fn fail(&self, why: String) {
         self.failure.get_or_init(|| why);
         self.finished.notify_waiters();
     }
 }
 
-fn describe(spawned_at: &Location, problem: &str) -> String {
+fn format_task_failure(spawned_at: &Location, problem: &str) -> String {
     format!(
         "the task spawned at {} {problem}",
-        panics::place(spawned_at)
+        panics::format_location(spawned_at)
     )
 }
 

@@ -1,20 +1,23 @@
-//! Counts the polls in which a task briefly slept its thread. Sampling, as in the watchdog, would
-//! catch a different sleep each time, so two runs of one seed would fail at different points.
+//! Detects tasks that block the thread briefly, as with a short `std::thread::sleep`, by counting
+//! the polls in which the thread slept.
+//!
+//! `watchdog.rs` finds long blocks by sampling the thread. Sampling does not suit short sleeps: it
+//! would catch a different sleep each time, so two runs of one seed would fail at different points.
 
 use std::fs;
 use std::time::{Duration, Instant};
 
 /// Polls shorter than this are not checked for sleeps, which saves a system call.
 const SHORTEST_SLEEP: Duration = Duration::from_micros(500);
-/// This many sleeps count as blocking. A single one may have another cause, such as a stopped
-/// process.
+/// After this many polls with a sleep, a task is reported as blocking the thread. A single sleep
+/// may not be the task's fault: the process may have been suspended, as by Ctrl-Z.
 const SLEEPS_TO_BLOCK: u32 = 3;
 
 #[derive(Default)]
 pub struct Sleeps {
     count: u32,
     poll_start: Option<Instant>,
-    /// The thread's usage at the start of the run, or after the latest long poll.
+    /// The thread's usage at the start of the current `Tasks::run`, or after the latest long poll.
     usage: Usage,
 }
 

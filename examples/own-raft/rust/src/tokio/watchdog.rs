@@ -14,7 +14,8 @@ pub const BLOCKS: &str = "blocks its thread (std::thread::sleep, a blocking lock
 const SPINS: &str = "spins (1 CPU second without waiting at an await)";
 const BLOCKS_OR_SPINS: &str = "blocks or spins (5 s without waiting at an await)";
 
-// The limits count samples and CPU time, so a busy machine or a debugger does not trigger them.
+/// How often the watchdog samples the simulation's thread. The limits below are in samples or CPU
+/// time, not in elapsed time, so a busy machine or a debugger does not trigger them.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 /// A poll that was asleep in this many samples fails when it returns.
 const SAMPLES_TO_BLOCK: u32 = 7;
@@ -87,8 +88,9 @@ fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
             Some(poll) => poll.samples += 1,
             None => continue,
         }
-        // Read without the lock: a thread that waited for it would appear to be blocked. The sample
-        // is discarded if another poll has begun meanwhile.
+        // Do not hold the lock while sampling: the simulation's thread might wait for the lock, and
+        // would then be sampled as asleep. The sample is discarded if another poll has begun
+        // meanwhile.
         let sample = stat.as_deref().and_then(read_sample);
         let mut current = watchdog.0.lock().unwrap();
         let Some(poll) = current.as_mut().filter(|poll| poll.samples > 0) else {
@@ -97,7 +99,7 @@ fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
         if let Some(problem) = poll.check(sample) {
             // A thread cannot be unwound from outside. raftsim survives the abort, and quotes the
             // last line of standard error.
-            let line = super::describe(poll.spawned_at, problem) + "\n";
+            let line = super::format_task_failure(poll.spawned_at, problem) + "\n";
             let _ = io::stderr().write_all(line.as_bytes());
             process::abort();
         }

@@ -40,7 +40,8 @@ struct Controller {
     elections: BTreeMap<PartitionId, Elect>,
     isr_requests: BTreeMap<PartitionId, AlterIsr>,
     is_proposing: bool,
-    /// Set from a dropped command until the next timer. Nothing is proposed meanwhile.
+    /// When to try again after a command was dropped. Nothing is proposed while this is set; the
+    /// next timer call clears it.
     retry_at: Option<u64>,
     rebalance_at: Option<u64>,
 }
@@ -80,7 +81,7 @@ impl Elector {
             }
             call => {
                 if let Some(controller) = &mut self.controller {
-                    controller.handle(metadata, now, call);
+                    controller.handle_call(metadata, now, call);
                 }
             }
         }
@@ -90,7 +91,7 @@ impl Elector {
         }
         let controller = (self.controller).get_or_insert_with(|| Controller::new(metadata, now));
         Answer {
-            propose: controller.propose(metadata, now).into_iter().collect(),
+            propose: controller.next_command(metadata, now).into_iter().collect(),
             wake: controller.next_timer(now),
         }
     }
@@ -112,11 +113,11 @@ impl Controller {
         }
     }
 
-    fn handle(&mut self, metadata: &Metadata, now: u64, call: Call) {
+    fn handle_call(&mut self, metadata: &Metadata, now: u64, call: Call) {
         let settings = &metadata.settings;
         match call {
             Call::Heartbeat(heartbeat) => self.renew_session(heartbeat, now + settings.timeout),
-            Call::AlterIsr(request) if metadata.allows(&request) => {
+            Call::AlterIsr(request) if metadata.allows_isr_request(&request) => {
                 self.isr_requests.insert(request.partition, request);
             }
             Call::Elect(request) => {
@@ -163,32 +164,35 @@ impl Controller {
         self.retry_at.or(next.min())
     }
 
-    fn propose(&mut self, metadata: &Metadata, now: u64) -> Option<Command> {
-        self.isr_requests.retain(|_, open| metadata.allows(open));
+    /// Returns the next command to propose, if any, and marks it as in flight.
+    fn next_command(&mut self, metadata: &Metadata, now: u64) -> Option<Command> {
+        self.isr_requests
+            .retain(|_, open| metadata.allows_isr_request(open));
         if self.is_proposing || self.retry_at.is_some() {
             return None;
         }
-        let command = (self.fence_broker(metadata, now))
-            .or_else(|| self.admit_broker(metadata, now))
-            .or_else(|| self.change_partitions(metadata));
+        let command = (self.fence_command(metadata, now))
+            .or_else(|| self.register_or_unfence_command(metadata, now))
+            .or_else(|| self.partition_change_command(metadata));
         self.is_proposing = command.is_some();
         command
     }
 
-    /// Fences a broker that has timed out, is shutting down or has restarted.
-    fn fence_broker(&self, metadata: &Metadata, now: u64) -> Option<Command> {
-        let mut unfenced = metadata.unfenced();
+    /// Returns a command to fence a broker that has timed out, is shutting down or has restarted.
+    fn fence_command(&self, metadata: &Metadata, now: u64) -> Option<Command> {
+        let mut unfenced = metadata.unfenced_brokers();
         let broker = *unfenced.iter().find(|id| {
             let session = &self.sessions[id];
             !session.is_active(now) || session.incarnation > metadata.brokers[id].incarnation
         })?;
         unfenced.remove(&broker);
-        let changes = metadata.elect_all(&unfenced);
+        let changes = metadata.plan_all_partitions(&unfenced);
         Some(Command::Fence { broker, changes })
     }
 
-    /// Registers a new incarnation, or unfences one that has applied its registration.
-    fn admit_broker(&self, metadata: &Metadata, now: u64) -> Option<Command> {
+    /// Returns a command to register a broker's new incarnation, or to unfence an active broker
+    /// that has applied its own registration.
+    fn register_or_unfence_command(&self, metadata: &Metadata, now: u64) -> Option<Command> {
         self.sessions.iter().find_map(|(&broker, session)| {
             let incarnation = session.incarnation;
             let known = metadata.brokers.get(&broker);
@@ -199,30 +203,32 @@ impl Controller {
                 });
             };
             (known.fenced && session.is_active(now) && session.applied >= known.epoch).then(|| {
-                let mut unfenced = metadata.unfenced();
+                let mut unfenced = metadata.unfenced_brokers();
                 unfenced.insert(broker);
-                let changes = metadata.elect_all(&unfenced);
+                let changes = metadata.plan_all_partitions(&unfenced);
                 Command::Unfence { broker, changes }
             })
         })
     }
 
-    /// Serves pending election and ISR requests. A change by election overrides an ISR request.
-    fn change_partitions(&mut self, metadata: &Metadata) -> Option<Command> {
+    /// Returns a command that serves the pending election and ISR requests. If an election changes
+    /// a partition, the command leaves out that partition's ISR request.
+    fn partition_change_command(&mut self, metadata: &Metadata) -> Option<Command> {
         if self.elections.is_empty() && self.isr_requests.is_empty() {
             return None;
         }
-        let (unfenced, mut changes) = (metadata.unfenced(), Vec::new());
+        let (unfenced, mut changes) = (metadata.unfenced_brokers(), Vec::new());
         for assignment in &metadata.settings.partitions {
             let id = assignment.partition;
             let request = self.elections.get(&id);
-            let election = request.and_then(|&open| metadata.elect(assignment, &unfenced, open));
+            let election =
+                request.and_then(|&open| metadata.plan_partition(assignment, &unfenced, open));
             if election.is_none() {
                 self.elections.remove(&id);
             }
             changes.extend(election.or_else(|| {
                 let request = self.isr_requests.get(&id)?;
-                Some(metadata.change(id, request.broker, request.isr.clone()))
+                Some(metadata.build_change(id, request.broker, request.isr.clone()))
             }));
         }
         (!changes.is_empty()).then_some(Command::Change { changes })
@@ -236,12 +242,12 @@ impl Session {
 }
 
 impl Metadata {
-    fn unfenced(&self) -> Unfenced {
+    fn unfenced_brokers(&self) -> Unfenced {
         let brokers = self.brokers.values().filter(|broker| !broker.fenced);
         brokers.map(|broker| broker.broker).collect()
     }
 
-    fn allows(&self, request: &AlterIsr) -> bool {
+    fn allows_isr_request(&self, request: &AlterIsr) -> bool {
         let is_current = self.partitions.get(&request.partition).is_some_and(|old| {
             old.leader == request.broker && old.partition_epoch == request.partition_epoch
         });
@@ -249,21 +255,26 @@ impl Metadata {
         is_current && request.isr.iter().all(is_unfenced)
     }
 
-    fn elect_all(&self, unfenced: &Unfenced) -> Vec<Change> {
-        let elect = |assignment| self.elect(assignment, unfenced, Elect::default());
-        self.settings.partitions.iter().filter_map(elect).collect()
+    fn plan_all_partitions(&self, unfenced: &Unfenced) -> Vec<Change> {
+        let plan = |assignment| self.plan_partition(assignment, unfenced, Elect::default());
+        self.settings.partitions.iter().filter_map(plan).collect()
     }
 
-    /// Creates the partition, or removes fenced brokers from it and picks a leader. Returns `None`
-    /// if nothing changes.
-    fn elect(&self, assignment: &Assignment, unfenced: &Unfenced, asked: Elect) -> Option<Change> {
+    /// Returns the change that creates the partition, or that removes fenced brokers from its ISR
+    /// and picks its leader. Returns `None` if nothing changes.
+    fn plan_partition(
+        &self,
+        assignment: &Assignment,
+        unfenced: &Unfenced,
+        asked: Elect,
+    ) -> Option<Change> {
         let only_unfenced = |ids: &[BrokerId]| -> Vec<BrokerId> {
             let ids = ids.iter().copied();
             ids.filter(|id| unfenced.contains(id)).collect()
         };
         let (id, replicas) = (assignment.partition, only_unfenced(&assignment.replicas));
         let Some(old) = self.partitions.get(&id) else {
-            return Some(self.change(id, *replicas.first()?, replicas));
+            return Some(self.build_change(id, *replicas.first()?, replicas));
         };
         let (isr, preferred) = (only_unfenced(&old.isr), assignment.replicas[0]);
         let (leader, isr) = if asked.preferred && isr.contains(&preferred) {
@@ -278,10 +289,10 @@ impl Metadata {
             // The last member stays in the ISR, because no other replica has all records.
             (NO_LEADER, old.isr.clone())
         };
-        (leader != old.leader || isr != old.isr).then(|| self.change(id, leader, isr))
+        (leader != old.leader || isr != old.isr).then(|| self.build_change(id, leader, isr))
     }
 
-    fn change(&self, partition: PartitionId, leader: BrokerId, isr: Vec<BrokerId>) -> Change {
+    fn build_change(&self, partition: PartitionId, leader: BrokerId, isr: Vec<BrokerId>) -> Change {
         let old = self.partitions.get(&partition);
         Change {
             partition,
