@@ -16,6 +16,7 @@ static void append_varint(struct raft_ledger *ledger, uint64_t number)
     ledger->byte_count = (size_t)(end - ledger->bytes);
 }
 
+/* Run-length encodes a full block of entries, and appends the result to ledger->bytes. */
 static void pack_block(struct raft_ledger *ledger, const struct raft_entry *entries)
 {
     struct raft_entry before = {0};
@@ -32,6 +33,7 @@ static void pack_block(struct raft_ledger *ledger, const struct raft_entry *entr
     }
 }
 
+/* Decodes the run-length encoded block at `at` into LEDGER_BLOCK entries. */
 static void unpack_block(const unsigned char *at, struct raft_entry *entries)
 {
     struct raft_entry entry = {0};
@@ -47,6 +49,8 @@ static void unpack_block(const unsigned char *at, struct raft_entry *entries)
     }
 }
 
+/* Starts filling block number `block`: stores its byte offset and the hash of all earlier entries.
+ * Block 0 also empties the cache of unpacked blocks. */
 static void begin_block(struct raft_ledger *ledger, size_t block)
 {
     if (!ledger->pages)
@@ -98,7 +102,8 @@ struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
     return load_page(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
 }
 
-/* Returns the hash of all entries up to `index`. Hashes are computed on demand and cached. */
+/* Returns the chain hash at `index`: one hash of all entries from 1 to `index`. Hashes are computed
+ * on demand and cached. */
 uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index)
 {
     if (index == 0)

@@ -1,34 +1,38 @@
 /* The ledger stores the entries that a cluster has applied, packed, in one copy for all nodes.
  *
  * Old entries are rarely read, but a node that restarts, joins or loses its disk may ask for any of
- * them. Logs therefore move them here (log_share) instead of dropping them. Commands with
- * consecutive ids take no space; a new term or an out-of-order command takes a few bytes. */
+ * them. So a node's log drops its own copies (log_share) and reads those entries from the ledger.
+ * Commands with consecutive ids take no space; a new term or an out-of-order command takes a few
+ * bytes. */
 #ifndef RAFT_LEDGER_H
 #define RAFT_LEDGER_H
 
 #include "raft/chance.h"
 #include "raft/raft.h"
 
-enum { LEDGER_BLOCK = 1024, LEDGER_PAGES = 4 };
+enum {
+    LEDGER_BLOCK = 1024, /* entries per block; each block is compressed on its own */
+    LEDGER_PAGES = 4     /* how many uncompressed blocks are cached for reading */
+};
 
 struct ledger_block {
     size_t offset;  /* where the block starts in the ledger's `bytes` */
-    uint64_t chain; /* chain hash of the entry before the block */
+    uint64_t chain; /* hash of all entries in earlier blocks */
 };
 
-/* The entries of one block, unpacked. */
+/* A page holds the entries of one block, uncompressed. */
 struct ledger_page {
     uint64_t number;  /* 1 + the block's position, or 0 if the page is unused */
     uint32_t chained; /* how many elements of `chains` are computed */
     struct raft_entry entries[LEDGER_BLOCK];
-    uint64_t chains[LEDGER_BLOCK];
+    uint64_t chains[LEDGER_BLOCK]; /* [i]: hash of the whole ledger up to entries[i] */
 };
 
 /* A zeroed struct is an empty ledger. Even reads modify the ledger, by unpacking a block into
  * `pages`, so no function takes a const ledger. */
 struct raft_ledger {
     uint64_t last;  /* the ledger holds the entries 1 .. last */
-    uint64_t chain; /* chain hash of the entry at `last` */
+    uint64_t chain; /* hash of all entries, 1 .. last */
     unsigned char *bytes;
     size_t byte_count, byte_room;
     struct ledger_block *blocks;
@@ -55,7 +59,7 @@ static inline void ledger_clear(struct raft_ledger *ledger)
 void ledger_append(struct raft_ledger *ledger, struct raft_entry entry);
 /* Returns the entry at `index`, which must be in 1 .. last. */
 struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index);
-/* Returns the chain hash of the entry at `index`, which must be in 0 .. last. */
+/* Returns the hash of all entries up to `index`, which must be in 0 .. last. */
 uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index);
 void ledger_close(struct raft_ledger *ledger);
 

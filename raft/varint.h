@@ -16,6 +16,7 @@ static inline unsigned char *varint_put(unsigned char *at, uint64_t number)
     return at;
 }
 
+/* Decodes the integer at `*at`, and moves `*at` past its last byte. */
 static inline uint64_t varint_read(const unsigned char **at)
 {
     uint64_t number = 0;

@@ -1,7 +1,8 @@
 /* Chooses a partition's leader and in-sync replicas (ISR), like Kafka's PartitionChangeBuilder. */
 #include "raft/electors/controller.h"
 
-/* Returns a mask of the positions of the partition's replicas whose brokers are alive. */
+/* Returns the partition's live replicas as a bit mask. Bit i is set if the broker of the i-th
+ * replica is registered and not fenced. */
 uint16_t controller_live(const struct controller *controller, uint32_t partition)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
@@ -102,6 +103,7 @@ static uint32_t pick_unclean_leader(const struct controller *controller,
     return 0;
 }
 
+/* Returns true if `change` would alter the partition's current state, `is`. */
 static bool changes_partition(const struct metadata_partition *is,
                               const struct metadata_change *change)
 {

@@ -54,10 +54,10 @@ void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
         refusal = vote_refusal_reason(kraft, request);
     }
     if (refusal != GRANTED) {
-        kraft_emit_note(kraft, (struct raft_note){.kind = (uint8_t)refusal,
-                                                  .prevote = prevote,
-                                                  .peer = request->from,
-                                                  .term = request->term});
+        kraft_report_event(kraft, (struct raft_note){.kind = (uint8_t)refusal,
+                                                     .prevote = prevote,
+                                                     .peer = request->from,
+                                                     .term = request->term});
     } else if (!prevote && !kraft->view.vote) {
         kraft_store_epoch_and_vote(kraft, body->epoch, request->from);
         kraft_set_election_timer(kraft);
@@ -91,6 +91,8 @@ static uint64_t successor_wait_ns(const struct kraft_body *body)
     return body->place ? KRAFT_BACKOFF_MAX_NS >> halvings : 0;
 }
 
+/* Handles EndQuorumEpoch from a resigning leader. A follower of that leader replaces its timeout
+ * with the wait for its rank among the successors. */
 void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
                         const struct kraft_body *body)
 {

@@ -4,8 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Reports a protocol event, such as a refused vote, in this step's output. */
-void kraft_emit_note(struct kraft *kraft, struct raft_note note)
+/* Reports a protocol event, such as a refused vote, by adding a struct raft_note to this step's
+ * output. */
+void kraft_report_event(struct kraft *kraft, struct raft_note note)
 {
     raft_output_note(kraft->output, note);
 }
@@ -45,6 +46,7 @@ void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_
     kraft_log_changed(kraft, from);
 }
 
+/* Removes the log's records after index `last`. */
 void kraft_truncate(struct kraft *kraft, uint64_t last)
 {
     must(last >= kraft->view.commit && last < kraft->log.last);
@@ -66,6 +68,7 @@ uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch)
     return low;
 }
 
+/* Handles a disk write that has become durable. A leader may then advance the high watermark. */
 static void on_persisted(struct kraft *kraft, const struct raft_write *write)
 {
     if (kraft->unwritten <= write->ticket)
@@ -78,10 +81,11 @@ static void on_persisted(struct kraft *kraft, const struct raft_write *write)
     kraft_update_high_watermark(kraft);
 }
 
+/* Reports that this node refused an operator's request, such as a leadership transfer. */
 static void refuse_input(struct kraft *kraft)
 {
-    kraft_emit_note(kraft,
-                    (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
+    kraft_report_event(
+        kraft, (struct raft_note){.kind = RAFT_NOTE_INPUT_REFUSED, .term = kraft->view.term});
 }
 
 /* Handles a request to transfer the leadership. Kafka has no such transfer, so the leader
@@ -135,7 +139,8 @@ static void handle_input(struct kraft *kraft, const struct raft_input *input)
     case RAFT_COMPACT:
         kraft_compact(kraft, input->value);
         break;
-    case RAFT_SNAPSHOT_ARRIVED: /* a follower fetches a snapshot again if it has to */
+    /* The remaining inputs are ignored, each for the reason beside it. */
+    case RAFT_SNAPSHOT_ARRIVED: /* a follower retries a lost snapshot fetch by itself */
     case RAFT_SNAPSHOT_LOST:
     case RAFT_TIMEOUT:   /* every step checks the timers anyway */
     case RAFT_CONFIGURE: /* a voter change takes effect as soon as it is in the log */
@@ -198,9 +203,10 @@ static void step_backend(void *self, const struct raft_input *input, struct raft
         kraft_min(kraft_min(next_ns, kraft->requests_ns), kraft_timer_end_ns(kraft));
 }
 
-/* Returns the current epoch's leader after a restart, or RAFT_NONE. Kafka stores the leader on
- * disk. The simulated disk does not, so the leader is decoded from the epoch's first record, which
- * may already be compacted. */
+/* Returns the current epoch's leader after a restart, or RAFT_NONE. Kafka stores the leader's id on
+ * disk, but the simulated disk has no field for it. So the id is decoded from the epoch's first
+ * record. If that record was compacted, it is read from `ledger`, the simulator's copy of all
+ * applied entries. */
 static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *ledger)
 {
     const struct raft_log *log = &kraft->log;
@@ -223,6 +229,8 @@ static uint32_t stored_leader(const struct kraft *kraft, struct raft_ledger *led
     return leader <= RAFT_NODES_MAX ? (uint32_t)leader : RAFT_NONE;
 }
 
+/* Starts a node from the state on its disk, `durable`. `memory` is a struct kraft to reuse, or
+ * NULL. */
 static void *open_backend(void *memory, const struct raft_config *config,
                           const struct raft_durable *durable)
 {
@@ -262,7 +270,9 @@ static struct raft_entry get_entry(const void *self, uint64_t index)
     return log_entry(&kraft->log, index);
 }
 
-static void move_entries_to_ledger(void *self, struct raft_ledger *ledger, uint64_t index)
+/* Saves memory by dropping this node's copies of the log entries up to `index`, as far as `ledger`
+ * has the same entries. The ledger is one copy of the applied entries, which all nodes share. */
+static void drop_entries_held_by_ledger(void *self, struct raft_ledger *ledger, uint64_t index)
 {
     struct kraft *kraft = self;
     log_share(&kraft->log, ledger, index);
@@ -294,6 +304,6 @@ const struct raft_backend raft_kraft = {
     .view = get_view,
     .entry = get_entry,
     .election_due = election_deadline_ns,
-    .share = move_entries_to_ledger,
+    .share = drop_entries_held_by_ledger,
     .close = close_backend,
 };

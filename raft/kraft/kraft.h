@@ -1,12 +1,13 @@
-/* The quorum of Kafka's controllers (KRaft; KIP-595, KIP-853, KIP-996): state and parts, for the
- * files of this folder only. Followers fetch the log, and a leader sends no heartbeats. Kafka's
- * epoch is the view's term, and its high watermark the view's commit index.
+/* Simulates the quorum of Kafka's controllers (KRaft; KIP-595, KIP-853, KIP-996). This header
+ * declares a node's state and the functions that the files of this folder share; it is private to
+ * them. Followers fetch the log, and a leader sends no heartbeats. Kafka's epoch is stored in
+ * `view.term`, and Kafka's high watermark in `view.commit`.
  *
- *   kraft.c      the boundary; what one step writes
- *   state.c      the six states, their timer, and the transitions between them
- *   request.c    requests to voters, their timeouts and retries; who handles which message
+ *   kraft.c      the raft.h interface that the simulator calls; each step's disk write
+ *   state.c      a node's states (enum kraft_state), its timer, and state transitions
+ *   request.c    requests to voters, their timeouts and retries; dispatch of messages
  *   election.c   Vote, BeginQuorumEpoch and EndQuorumEpoch
- *   leader.c     appends, parked fetches, the high watermark, check quorum
+ *   leader.c     appends, fetches that wait for records, the high watermark, check quorum
  *   follower.c   fetches, and truncation by epoch
  *   snapshot.c   compaction, and FetchSnapshot
  *   voters.c     the voters, which change one at a time */
@@ -21,7 +22,7 @@
 #define KRAFT_NEVER UINT64_MAX
 
 /* Kafka's defaults for the settings that struct raft_options does not have. */
-#define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* the longest time that a fetch stays parked */
+#define KRAFT_FETCH_WAIT_NS (500 * KRAFT_MS) /* how long a fetch may wait for new records */
 #define KRAFT_LINGER_NS (25 * KRAFT_MS)      /* controller.quorum.append.linger.ms */
 #define KRAFT_RETRY_NS (20 * KRAFT_MS)       /* controller.quorum.retry.backoff.ms */
 #define KRAFT_RECONNECT_NS (50 * KRAFT_MS)   /* first wait after a failed connection; doubles */
@@ -38,6 +39,7 @@ enum kraft_state {
     KRAFT_RESIGNED /* led this epoch, and asks the voters to elect a successor */
 };
 
+/* What a fetch reply contains. */
 enum kraft_answer {
     KRAFT_RECORDS,
     /* The logs diverge. The message's `log_term` is the leader's last epoch that is not later than
@@ -79,7 +81,9 @@ struct kraft_voter {
 struct kraft_parked {
     uint32_t from;
     uint64_t request, index;
-    uint64_t commit; /* high watermark on arrival; an expired fetch is answered with it */
+    /* The leader's high watermark when the fetch arrived. If the fetch expires, the empty reply
+     * carries this value. */
+    uint64_t commit;
     uint64_t expires_ns;
 };
 
@@ -90,7 +94,7 @@ struct kraft_download {
 };
 
 struct kraft {
-    struct raft_view view;
+    struct raft_view view;          /* what the simulator can see: term, vote, role, commit index */
     const struct raft_input *input; /* input of the current step */
     struct raft_output *output;
     uint64_t now_ns;
@@ -121,20 +125,22 @@ struct kraft {
     struct kraft_download download;
     bool restores; /* this step writes the snapshot `restored` to disk */
 
+    /* A disk write is pending until it is durable. */
     uint64_t ticket;             /* sequence number of the last disk write issued */
-    uint64_t unwritten;          /* ticket of the latest write until it is durable, then 0 */
-    uint64_t unwritten_election; /* ticket of the pending write of a new epoch or vote, or 0 */
-    uint64_t offered;            /* last index handed to the host to apply */
+    uint64_t unwritten;          /* sequence number of the latest pending write, or 0 if none */
+    uint64_t unwritten_election; /* the same, for writes of a new epoch or vote only */
+    uint64_t offered;            /* last committed index that was output to be applied */
 
     /* Only a leader uses the following fields. */
     uint64_t epoch_start;       /* index of the epoch's first record */
     uint64_t stable;            /* last index that is on the leader's own disk */
-    uint64_t begin_ns, idle_ns; /* when the next BeginQuorumEpoch and idle record are due */
+    uint64_t begin_ns, idle_ns; /* when the next BeginQuorumEpoch and no-op record are due */
     uint64_t drain_ns;          /* when a non-empty `batch` is appended to the log */
     size_t batch_count, parked_first, parked_count;
     struct raft_set caught_up; /* nodes that have fetched up to the high watermark in this epoch */
 
-    /* The fields below are not cleared on open, so the next instance reuses their memory. */
+    /* When this struct is reused for a restart or another run, open_backend zeroes only the fields
+     * above. The arrays below thus keep their memory. */
     struct raft_log log;
     struct raft_entry *batch;    /* proposed records that wait for the linger time */
     struct kraft_parked *parked; /* [parked_first, parked_count), ordered by expiry */
@@ -159,7 +165,7 @@ static inline uint64_t kraft_leader_change_id(uint32_t leader)
 }
 
 /* ---- kraft.c ---- */
-void kraft_emit_note(struct kraft *kraft, struct raft_note note);
+void kraft_report_event(struct kraft *kraft, struct raft_note note);
 void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vote);
 void kraft_log_changed(struct kraft *kraft, uint64_t from);
 void kraft_append(struct kraft *kraft, const struct raft_entry *records, uint64_t count);
@@ -240,7 +246,8 @@ void kraft_on_snapshot_chunk(struct kraft *kraft, const struct raft_message *chu
 /* ---- voters.c ---- */
 /* Applies the log's membership changes up to `index` to `members`, which must hold the members at
  * the start of the log. Returns the index of the last change applied, or base_from if none was. */
-uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_members *members);
+uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
+                                    struct raft_members *members);
 struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id);
 /* Reloads the voters from the latest membership change in the log. */
 void kraft_reload_voters(struct kraft *kraft);

@@ -30,8 +30,10 @@ void kraft_count_fetch(struct kraft *kraft, struct kraft_voter *voter)
 
 /* ---- fetch replies ---- */
 
-static struct raft_message *reply_to_fetch(struct kraft *kraft, const struct kraft_parked *fetch,
-                                           uint32_t records)
+/* Adds a reply to `fetch` to this step's output, with room for `records` records. Returns the reply
+ * so that the caller can complete it. */
+static struct raft_message *new_fetch_reply(struct kraft *kraft, const struct kraft_parked *fetch,
+                                            uint32_t records)
 {
     struct raft_message *reply =
         kraft_new_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, fetch->from, fetch->request, records);
@@ -40,19 +42,20 @@ static struct raft_message *reply_to_fetch(struct kraft *kraft, const struct kra
     return reply;
 }
 
+/* Answers a fetch with the records after its position, if any, and the current high watermark. */
 static void send_records(struct kraft *kraft, const struct kraft_parked *fetch)
 {
     uint64_t count = kraft->log.last - fetch->index;
     if (kraft->options.entries_max)
         count = kraft_min(count, kraft->options.entries_max);
-    struct raft_message *reply = reply_to_fetch(kraft, fetch, (uint32_t)count);
+    struct raft_message *reply = new_fetch_reply(kraft, fetch, (uint32_t)count);
     reply->commit = high_watermark(kraft);
     log_copy(&kraft->log, fetch->index + 1, count,
              (struct raft_entry *)(void *)(kraft_body_of(kraft, reply) + 1));
 }
 
-/* Answers all parked fetches. Each counts for check quorum again, because Kafka handles a parked
- * fetch a second time when it wakes. */
+/* Answers all fetches that are waiting (parked) at the leader. A voter's parked fetch is counted
+ * for check quorum a second time, because Kafka processes the fetch again when it wakes. */
 static void answer_parked_fetches(struct kraft *kraft)
 {
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++) {
@@ -64,6 +67,8 @@ static void answer_parked_fetches(struct kraft *kraft)
     kraft->parked_first = kraft->parked_count = 0;
 }
 
+/* Queues a fetch that found no new records. The fetch waits until the leader has something new to
+ * send, or until it expires. */
 static void park_fetch(struct kraft *kraft, const struct kraft_parked *fetch)
 {
     if (kraft->parked_first > kraft->parked_count / 2) {
@@ -77,14 +82,15 @@ static void park_fetch(struct kraft *kraft, const struct kraft_parked *fetch)
     kraft->parked[kraft->parked_count++] = *fetch;
 }
 
-/* Answers the parked fetches that have expired. Returns the time of the next expiry. */
+/* Sends an empty reply to each waiting (parked) fetch that has expired. Returns the time of the
+ * next expiry, or KRAFT_NEVER. */
 static uint64_t expire_parked_fetches(struct kraft *kraft)
 {
     for (; kraft->parked_first < kraft->parked_count; kraft->parked_first++) {
         const struct kraft_parked *fetch = &kraft->parked[kraft->parked_first];
         if (fetch->expires_ns > kraft->now_ns)
             return fetch->expires_ns;
-        reply_to_fetch(kraft, fetch, 0);
+        new_fetch_reply(kraft, fetch, 0);
     }
     return KRAFT_NEVER;
 }
@@ -126,7 +132,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
     }
     if (leads && !log_matches(&kraft->log, request->index, request->log_term)) {
         fetch.index = kraft_epoch_end(kraft, request->log_term);
-        struct raft_message *reply = reply_to_fetch(kraft, &fetch, 0);
+        struct raft_message *reply = new_fetch_reply(kraft, &fetch, 0);
         reply->log_term = log_term(&kraft->log, fetch.index);
         kraft_body_of(kraft, reply)->answer = KRAFT_DIVERGES;
         return;
@@ -139,7 +145,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
     }
     /* The leader may have just committed its own removal. */
     if (!leads || kraft->state != KRAFT_LEADER) {
-        reply_to_fetch(kraft, &fetch, 0)->reject = true;
+        new_fetch_reply(kraft, &fetch, 0)->reject = true;
         return;
     }
     if (request->index >= kraft->view.commit)
@@ -154,6 +160,7 @@ void kraft_on_fetch(struct kraft *kraft, const struct raft_message *request,
 
 /* ---- appends ---- */
 
+/* Queues a record for the next append. The first record of a batch starts the linger time. */
 static void add_to_batch(struct kraft *kraft, uint64_t id)
 {
     if (kraft->batch_count == 0)
@@ -163,6 +170,7 @@ static void add_to_batch(struct kraft *kraft, uint64_t id)
     kraft->batch[kraft->batch_count++] = (struct raft_entry){kraft->view.term, id};
 }
 
+/* Appends the queued records to the log, and sends them in reply to the waiting fetches. */
 static void append_batch(struct kraft *kraft)
 {
     kraft_append(kraft, kraft->batch, kraft->batch_count);
@@ -174,7 +182,7 @@ static void drop_proposal(struct kraft *kraft, uint64_t id)
 {
     enum raft_note_kind kind =
         raft_is_change(id) ? RAFT_NOTE_INPUT_REFUSED : RAFT_NOTE_PROPOSAL_DROPPED;
-    kraft_emit_note(
+    kraft_report_event(
         kraft, (struct raft_note){.kind = (uint8_t)kind, .term = kraft->view.term, .value = id});
 }
 
@@ -212,7 +220,7 @@ void kraft_begin_epoch(struct kraft *kraft)
 void kraft_end_epoch(struct kraft *kraft)
 {
     for (size_t i = kraft->parked_first; i < kraft->parked_count; i++)
-        reply_to_fetch(kraft, &kraft->parked[i], 0)->reject = true;
+        new_fetch_reply(kraft, &kraft->parked[i], 0)->reject = true;
     for (size_t i = 0; i < kraft->batch_count; i++)
         if (kraft->batch[i].id)
             drop_proposal(kraft, kraft->batch[i].id);

@@ -23,6 +23,9 @@ struct raft_message *kraft_new_message(struct kraft *kraft, enum raft_message_ki
     return message;
 }
 
+/* Adds a message with room for `records` log records to the step's output. `request` is the request
+ * number that pairs a reply with its request. kraft_request also builds its message with this
+ * function, without records. */
 struct raft_message *kraft_new_reply(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                      uint64_t request, uint32_t records)
 {

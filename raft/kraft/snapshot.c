@@ -1,9 +1,15 @@
-/* Snapshots (KIP-630). A leader answers a fetch from before its log with the id of its latest
- * snapshot, and the follower then fetches that, one chunk at a time.
+/* Implements snapshots (KIP-630). If a follower asks for records that the leader has compacted, the
+ * leader replies with the id of its latest snapshot. The follower then fetches that snapshot, one
+ * chunk at a time.
  *
- * A FetchSnapshot request is a SNAPSHOT_REPLY, with the snapshot as `index` and the position that
- * it asks for as `commit`. A chunk is a SNAPSHOT, with the position after it as `commit`; only the
- * first has an `index`, and the last has the members. A refusal is an empty fetch reply. */
+ * Kafka's FetchSnapshot has no message kinds of its own here, so Raft's kinds and fields are
+ * reused:
+ *
+ *   request   RAFT_MSG_SNAPSHOT_REPLY, despite that name. `index` identifies the snapshot, and
+ *             `commit` is the byte offset to read from.
+ *   chunk     RAFT_MSG_SNAPSHOT. `commit` is the byte offset after the chunk. Only the first chunk
+ *             sets `index`, and only the last carries the cluster's members.
+ *   refusal   RAFT_MSG_METADATA_FETCH_REPLY, without records. */
 #include <string.h>
 
 #include "raft/kraft/kraft.h"
@@ -15,11 +21,12 @@ static uint64_t max_chunk_bytes(const struct kraft *kraft)
     return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
 }
 
+/* Drops the log's records up to `index`, which a snapshot now covers. */
 void kraft_compact(struct kraft *kraft, uint64_t index)
 {
     must(index >= kraft->log.first && index <= kraft->view.applied);
     kraft->latest_snapshot = kraft_min(index + kraft->snapshot_keep, kraft->view.applied);
-    kraft->base_from = kraft_voters_at(kraft, index, &kraft->base);
+    kraft->base_from = kraft_replay_voter_changes(kraft, index, &kraft->base);
     log_compact(&kraft->log, index);
     kraft->view.first = kraft->log.first;
 }
@@ -61,7 +68,7 @@ static void send_chunk(struct kraft *kraft, const struct raft_message *request, 
     chunk->bytes += (uint32_t)size;
     if (!last)
         return;
-    kraft_voters_at(kraft, request->index, &members);
+    kraft_replay_voter_changes(kraft, request->index, &members);
     memcpy(kraft_body_of(kraft, chunk) + 1, &members, sizeof members);
 }
 
@@ -74,7 +81,8 @@ void kraft_on_fetch_snapshot(struct kraft *kraft, const struct raft_message *req
         struct raft_message *reply =
             kraft_new_reply(kraft, RAFT_MSG_METADATA_FETCH_REPLY, request->from, body->request, 0);
         reply->reject = !leads;
-        kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID; /* index 0: SNAPSHOT_NOT_FOUND */
+        /* reply->index stays 0, and a snapshot id of 0 stands for Kafka's SNAPSHOT_NOT_FOUND. */
+        kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID;
         return;
     }
     struct kraft_voter *voter = kraft_voter(kraft, request->from);

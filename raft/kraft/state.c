@@ -1,4 +1,5 @@
-/* The six states, their timer, and the transitions between them. */
+/* Implements a KRaft node's states (unattached, prospective, candidate, leader, follower and
+ * resigned), the node's timer, and the state transitions. */
 #include "raft/chance.h"
 #include "raft/kraft/kraft.h"
 #include "raft/quorum.h"
@@ -102,7 +103,7 @@ static void become_leader(struct kraft *kraft)
 static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
 {
     uint64_t epoch = kraft->view.term + 1;
-    kraft_emit_note(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
+    kraft_report_event(kraft, (struct raft_note){.kind = (uint8_t)why, .term = epoch});
     kraft_store_epoch_and_vote(kraft, epoch, kraft->id);
     enter_state(kraft, KRAFT_CANDIDATE);
     kraft->attempts++;
@@ -111,7 +112,7 @@ static void become_candidate(struct kraft *kraft, enum raft_note_kind why)
 
 static void become_prospective(struct kraft *kraft, enum raft_note_kind why)
 {
-    kraft_emit_note(
+    kraft_report_event(
         kraft,
         (struct raft_note){.kind = (uint8_t)why, .prevote = true, .term = kraft->view.term + 1});
     enter_state(kraft, KRAFT_PROSPECTIVE);
@@ -141,8 +142,8 @@ void kraft_resign(struct kraft *kraft, uint32_t first)
     kraft_set_election_timer(kraft);
 }
 
-/* Adopts the epoch and leader that a received message names. A claim that this node is itself the
- * leader is ignored; such a message can arrive after the node has lost its disk. */
+/* Adopts the epoch and leader that a received message names. If the message names this node as the
+ * leader, only the epoch is adopted. Such a message can arrive after the node has lost its disk. */
 void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 {
     bool later = epoch > kraft->view.term;
@@ -154,9 +155,10 @@ void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
         become_unattached(kraft);
 }
 
-/* Enters the first state after a start. A former leader resigns, because it may have lost
- * records that its followers hold, and would write different records at those offsets. The
- * resigning leader ranks no successors, so all voters campaign at once. */
+/* Chooses the node's state when it starts or restarts. A former leader resigns, because it may have
+ * lost records that its followers hold, and would write different records at those offsets. Its
+ * EndQuorumEpoch names every voter as the first-ranked successor, so all its followers campaign
+ * without waiting. */
 void kraft_start(struct kraft *kraft)
 {
     if (kraft->leader && kraft->leader != kraft->id) {
@@ -243,7 +245,7 @@ void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
 void kraft_on_timeout(struct kraft *kraft)
 {
     if (kraft->state == KRAFT_LEADER) {
-        kraft_emit_note(
+        kraft_report_event(
             kraft, (struct raft_note){.kind = RAFT_NOTE_QUORUM_LOST, .term = kraft->view.term});
         kraft_resign(kraft, RAFT_NONE);
     } else if (kraft->state == KRAFT_PROSPECTIVE) {

@@ -3,6 +3,7 @@
 #include "raft/kraft/kraft.h"
 #include "raft/room.h"
 
+/* Returns this node's state for the voter `id`, or NULL if `id` is not a voter. */
 struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++)
@@ -28,7 +29,10 @@ static void sync_voter_table(struct kraft *kraft)
     kraft->votes = raft_set_has(ids, kraft->id);
 }
 
-uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_members *members)
+/* Applies the log's voter changes up to `index` to `members`, which must hold the members at the
+ * start of the log. Returns the index at which the resulting membership took effect. */
+uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
+                                    struct raft_members *members)
 {
     const struct raft_log *log = &kraft->log;
     struct raft_set fresh = {{0}};
@@ -44,7 +48,7 @@ uint64_t kraft_voters_at(const struct kraft *kraft, uint64_t index, struct raft_
 void kraft_reload_voters(struct kraft *kraft)
 {
     kraft->members = kraft->base;
-    kraft->view.configured = kraft_voters_at(kraft, kraft->log.last, &kraft->members);
+    kraft->view.configured = kraft_replay_voter_changes(kraft, kraft->log.last, &kraft->members);
     sync_voter_table(kraft);
 }
 

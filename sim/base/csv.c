@@ -25,6 +25,8 @@ void csv_text(struct csv *csv, const char *words)
     fputs(quote, csv->out);
 }
 
+/* Writes one cell that holds a number with up to six decimals. NaN and infinity give an empty
+ * cell. */
 void csv_number(struct csv *csv, double number)
 {
     begin_cell(csv);

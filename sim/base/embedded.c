@@ -3,35 +3,40 @@
 #include <string.h>
 
 /* Strips the "built-in:" prefix from a path. Returns NULL if the path lacks that prefix. */
-static const char *without_root(const char *path)
+static const char *strip_built_in_prefix(const char *path)
 {
     size_t length = strlen(EMBEDDED_ROOT);
     return strncmp(path, EMBEDDED_ROOT, length) == 0 ? path + length : NULL;
 }
 
+/* Returns the address just past the string's terminating NUL. */
 static const char *skip_string(const char *name)
 {
     return name + strlen(name) + 1;
 }
 
+/* Returns the path of the next file in embedded_files, by skipping this file's path and content. */
 static const char *next_file(const char *name)
 {
     return skip_string(skip_string(name));
 }
 
+/* Returns the content of a file that is compiled into raftsim, or NULL. Such a file's path begins
+ * with "built-in:". */
 const char *embedded_text(const char *path)
 {
-    const char *wanted = without_root(path);
+    const char *wanted = strip_built_in_prefix(path);
     for (const char *name = embedded_files; wanted && *name; name = next_file(name))
         if (strcmp(name, wanted) == 0)
             return skip_string(name);
     return NULL;
 }
 
-/* Returns the next embedded file below `folder` after `previous`, or NULL after the last. */
+/* Iterates over the compiled-in files below `folder`. Returns the path that follows `previous`,
+ * relative to `folder`, or NULL after the last. */
 const char *embedded_next(const char *folder, const char *previous)
 {
-    const char *wanted = without_root(folder);
+    const char *wanted = strip_built_in_prefix(folder);
     if (!wanted)
         return NULL;
     size_t length = strlen(wanted);

@@ -23,7 +23,9 @@ struct listed_error {
 struct error_list {
     struct listed_error *items;
     size_t count, room;
-    size_t failures; /* all failed checks, including duplicates and those without a message */
+    /* Counts every failed check. This can exceed `count`, because a duplicate error is not listed,
+     * and a value that contains an invalid value fails too, without an error of its own. */
+    size_t failures;
 };
 
 static inline bool error_list_is_full(const struct error_list *errors)

@@ -101,6 +101,7 @@ static bool report_malformed_key(const struct loader *loader)
     return spot.line || no_colon;
 }
 
+/* Returns advice to append to libyaml's message for a common mistake, or "". */
 static const char *syntax_hint(const struct loader *loader, const char *problem)
 {
     const yaml_parser_t *parser = &loader->parser;
@@ -336,7 +337,8 @@ static bool load_member(struct loader *loader, cJSON *object, unsigned depth, cJ
     cJSON *value = next_event(loader) ? load_value(loader, depth) : NULL;
     if (value) {
         loader->marks[value->valueint].key = spot;
-        /* As in Compose files, a top-level x- key only holds anchors. */
+        /* Leave merge keys (<<) and top-level keys that begin with "x-" out of the object. As in
+         * Docker Compose files, an x- key exists only to define anchors. */
         bool hidden = is_merge || (depth == 1 && strncmp(key, "x-", 2) == 0);
         cJSON_AddItemToObject(hidden ? loader->merged : object, key, value);
         *merges = is_merge ? value : *merges;

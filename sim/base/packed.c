@@ -9,7 +9,8 @@ enum {
     CANDIDATES_MAX = 16 /* find_repetition tries at most this many earlier positions */
 };
 
-/* An open (unpacked) page may have been modified, so it is packed again when it is closed. */
+/* A page holds PACKED_PAGE consecutive rows. An open page is one that is decompressed. Its rows may
+ * have been modified, so it is compressed again when it leaves the cache. */
 struct page {
     void *bytes; /* the packed data, or the plain rows if the page is open */
     bool open;
@@ -65,6 +66,8 @@ static size_t find_repetition(struct column *column, size_t place, size_t *dista
     return longest;
 }
 
+/* Compresses one 32-bit column of a page to `at`, and returns the end of the output. The column's
+ * values begin at `words` and are `stride` bytes apart. */
 static unsigned char *pack_column(unsigned char *at, const unsigned char *words, size_t stride)
 {
     struct column column;
@@ -90,6 +93,7 @@ static unsigned char *pack_column(unsigned char *at, const unsigned char *words,
     return at;
 }
 
+/* Decompresses one 32-bit column from `*at` into `words`, with values `stride` bytes apart. */
 static void unpack_column(const unsigned char **at, unsigned char *words, size_t stride)
 {
     uint32_t steps[PACKED_PAGE] = {0}, word = 0;
@@ -109,7 +113,8 @@ static void unpack_column(const unsigned char **at, unsigned char *words, size_t
     }
 }
 
-/* Packs one page into new memory. The buffer allows 5 bytes per word, which is the worst case. */
+/* Compresses one page of the array (PACKED_PAGE rows), and returns the result in new memory. The
+ * scratch buffer fits the worst case, in which every 4 bytes of a row become a 5-byte varint. */
 static void *pack_page(const struct row_type *type, void *rows)
 {
     unsigned char *buffer = allocate(type->size / 4 * 5, PACKED_PAGE), *at = buffer;
@@ -122,6 +127,7 @@ static void *pack_page(const struct row_type *type, void *rows)
     return bytes;
 }
 
+/* Decompresses one page of the array (PACKED_PAGE rows), and returns the rows in new memory. */
 static void *unpack_page(const struct row_type *type, const unsigned char *bytes)
 {
     unsigned char *rows = allocate(PACKED_PAGE, type->size);
@@ -183,7 +189,10 @@ static void postpone_page_eviction(struct packed_pages *pages, size_t number)
     }
 }
 
-void *packed_access_old_row(const struct packed *array, const struct row_type *type, uint64_t index)
+/* Returns the row at `index`, which is in the compressed part of the array. Decompresses the row's
+ * page unless that page is already cached. */
+void *packed_access_compressed_row(const struct packed *array, const struct row_type *type,
+                                   uint64_t index)
 {
     struct packed_pages *pages = array->pages;
     size_t number = (size_t)(index / PACKED_PAGE);
@@ -194,6 +203,8 @@ void *packed_access_old_row(const struct packed *array, const struct row_type *t
     return (unsigned char *)pages->items[number].bytes + index % PACKED_PAGE * type->size;
 }
 
+/* Compresses the older half of the plain rows in array->recent into pages, and moves the newer half
+ * to the front. */
 static void pack_older_half(struct packed *array, const struct row_type *type)
 {
     const size_t half = array->room / 2;
@@ -223,13 +234,15 @@ void packed_make_room(struct packed *array, const struct row_type *type)
         return;
     }
     array->room = array->room ? array->room * 2 : PACKED_FIRST;
-    size_t bytes = 0; /* make_room allocates twice the requested size */
-    void *rows =
-        make_room(array->lent ? NULL : array->recent, &bytes, array->room * type->size / 2, 1);
-    array->recent = array->lent ? memcpy(rows, array->recent, bytes / 2) : rows;
-    array->lent = false;
+    size_t bytes = 0;
+    /* Ask for half of the new size, because make_room allocates twice the requested size. */
+    void *rows = make_room(array->is_in_arena ? NULL : array->recent, &bytes,
+                           array->room * type->size / 2, 1);
+    array->recent = array->is_in_arena ? memcpy(rows, array->recent, bytes / 2) : rows;
+    array->is_in_arena = false;
 }
 
+/* Frees all pages except the first `count`. */
 static void drop_pages_from(struct packed_pages *pages, size_t count)
 {
     size_t kept = 0;
@@ -246,7 +259,8 @@ void packed_truncate(struct packed *array, const struct row_type *type, uint64_t
     must(count <= array->count);
     if (count < array->first) {
         uint64_t first = count - count % PACKED_PAGE;
-        memcpy(array->recent, packed_access_old_row(array, type, first), PACKED_PAGE * type->size);
+        memcpy(array->recent, packed_access_compressed_row(array, type, first),
+               PACKED_PAGE * type->size);
         drop_pages_from(array->pages, (size_t)(first / PACKED_PAGE));
         array->first = first;
     }
@@ -268,7 +282,7 @@ void packed_clear(struct packed *array)
 void packed_close(struct packed *array)
 {
     packed_clear(array);
-    if (!array->lent)
+    if (!array->is_in_arena)
         free(array->recent);
     *array = (struct packed){0};
 }

@@ -17,8 +17,8 @@ enum {
     /* The initial capacity in rows is small, because each of thousands of partitions has several
      * arrays. */
     PACKED_FIRST = 4,
-    PACKED_PAGE = 1024,
-    PACKED_RECENT = 4 * PACKED_PAGE
+    PACKED_PAGE = 1024,             /* rows per page; each page is compressed on its own */
+    PACKED_RECENT = 4 * PACKED_PAGE /* no row is compressed until the array has this many */
 };
 
 /* Describes the rows of an array. All calls on one array must pass the same type. */
@@ -39,20 +39,21 @@ struct packed {
     struct packed_pages *pages; /* the rows before `first` */
     uint32_t min_unpacked;      /* minimum number of latest rows that stay unpacked */
     bool keeps_all;             /* no row is ever erased or packed */
-    bool lent;                  /* `recent` belongs to an arena */
+    bool is_in_arena;           /* `recent` is an arena's memory, so it must not be freed */
 };
 
-/* Slow paths: packed_at calls packed_access_old_row to read a compressed row, and packed_add calls
- * packed_make_room when `recent` is full. */
-void *packed_access_old_row(const struct packed *array, const struct row_type *type,
-                            uint64_t index);
+/* Slow paths: packed_at calls packed_access_compressed_row to read a compressed row, and packed_add
+ * calls packed_make_room when `recent` is full. */
+void *packed_access_compressed_row(const struct packed *array, const struct row_type *type,
+                                   uint64_t index);
 void packed_make_room(struct packed *array, const struct row_type *type);
 
 /* Returns an empty array whose first rows are allocated in the arena, which must outlive it. */
 static inline struct packed packed_in_arena(struct arena *arena, const struct row_type *type)
 {
-    return (struct packed){
-        .recent = arena_alloc(arena, PACKED_FIRST, type->size), .room = PACKED_FIRST, .lent = true};
+    return (struct packed){.recent = arena_alloc(arena, PACKED_FIRST, type->size),
+                           .room = PACKED_FIRST,
+                           .is_in_arena = true};
 }
 
 /* Returns the row at `index`, which must be below `count`. The pointer is valid until the array
@@ -61,7 +62,7 @@ static inline void *packed_at(const struct packed *array, const struct row_type 
                               uint64_t index)
 {
     if (__builtin_expect(index < array->first, 0))
-        return packed_access_old_row(array, type, index);
+        return packed_access_compressed_row(array, type, index);
     return array->recent + (size_t)(index - array->first) * type->size;
 }
 
@@ -93,7 +94,7 @@ static inline const void *packed_next_row_address(const struct packed *array,
 
 /* Truncates the array to its first `count` rows. */
 void packed_truncate(struct packed *array, const struct row_type *type, uint64_t count);
-/* Drops all rows, and keeps the memory of the recent ones. */
+/* Removes all rows. Frees the compressed pages, but keeps the buffer for uncompressed rows. */
 void packed_clear(struct packed *array);
 void packed_close(struct packed *array);
 

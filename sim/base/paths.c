@@ -59,6 +59,7 @@ const char *path_basename(const char *path)
     return slash ? slash + 1 : path;
 }
 
+/* Returns the folder that contains `path`, such as "a/." for "a/b". */
 static struct joined_path folder_of(const char *path)
 {
     struct joined_path folder;
@@ -125,8 +126,10 @@ bool starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-static void add_embedded_below(struct paths *paths, const char *folder,
-                               bool (*is_wanted)(const char *path))
+/* Adds the paths that `is_wanted` accepts from a "built-in:" folder, whose files are compiled into
+ * raftsim. Includes subfolders. */
+static void add_built_in_files_below(struct paths *paths, const char *folder,
+                                     bool (*is_wanted)(const char *path))
 {
     struct text path = {0};
     for (const char *name = NULL; (name = embedded_next(folder, name)) != NULL;) {
@@ -138,12 +141,13 @@ static void add_embedded_below(struct paths *paths, const char *folder,
     text_close(&path);
 }
 
-/* Does not follow symbolic links to folders, because they may form a cycle. */
+/* Adds the files below `folder` that `is_wanted` accepts. Does not follow symbolic links to
+ * folders, because they may form a cycle. */
 bool paths_add_recursively(struct paths *paths, const char *folder,
                            bool (*is_wanted)(const char *path), struct error *error)
 {
     if (embedded_next(folder, NULL)) {
-        add_embedded_below(paths, folder, is_wanted);
+        add_built_in_files_below(paths, folder, is_wanted);
         return true;
     }
     struct paths inside = {0};

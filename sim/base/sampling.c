@@ -7,7 +7,8 @@
 #pragma STDC FP_CONTRACT OFF
 #endif
 
-/* Adds one run to the sums: `hits` of its `count` cases had the outcome of interest. */
+/* Adds one run to the sums. Of the run's `count` observations, `hits` had the outcome of
+ * interest. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
 {
     if (count == 0)
@@ -31,8 +32,8 @@ static double variance_of_hits(const struct run_hits *sums)
     return fmax(squares, 0) * runs / (runs - 1) * wider * wider;
 }
 
-/* Returns the effective sample size for the worst case, in which all cases within a run have the
- * same outcome (Kish 1965). */
+/* Returns the lowest possible effective sample size, which results if all observations within each
+ * run have the same outcome (Kish 1965). */
 static double min_effective_size(const struct run_hits *sums)
 {
     return (double)sums->count * ((double)sums->count / (double)sums->count_squares);
@@ -43,8 +44,8 @@ static bool can_estimate_variance(const struct run_hits *sums)
     return sums->runs > 1 && sums->hits > 0 && sums->hits < sums->count;
 }
 
-/* Returns the effective sample size: how many independent cases would estimate the hit rate equally
- * precisely. */
+/* Returns the effective sample size: how many independent observations would estimate the hit rate
+ * equally precisely. */
 static double effective_size(const struct run_hits *sums)
 {
     if (!can_estimate_variance(sums))
@@ -54,6 +55,7 @@ static double effective_size(const struct run_hits *sums)
     return fmin(fmax(effective, min_effective_size(sums)), count);
 }
 
+/* Returns the 95 % confidence interval for the fraction of observations that are hits. */
 struct confidence hit_rate_interval(const struct run_hits *sums)
 {
     if (sums->count == 0)
@@ -85,8 +87,9 @@ struct run_values {
     uint32_t count, above[LIMITS];
 };
 
-/* Begins estimating how strongly the values within a run are correlated. Stores the sample's p50,
- * p90 and p99, so that dependence_add can compare each value with them. */
+/* Begins estimating the effective sample size of `values`, which shrinks if the values within a run
+ * are correlated. Stores the sample's p50, p90 and p99, so that dependence_add can compare each
+ * value with them. */
 struct dependence dependence_open(struct sorted_values values, size_t run_count)
 {
     static const uint64_t percents[LIMITS] = {50, 90, 99};
@@ -129,11 +132,11 @@ uint64_t dependence_finish(struct dependence *dependence)
 }
 
 /* Finds the two ranks that bound a quantile's 95 % confidence interval. */
-bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                             struct ranks *ranks)
+bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t numerator,
+                             uint64_t denominator, struct ranks *ranks)
 {
     must(independent <= all);
-    if (!quantile_ranks(independent, share, of, TAIL_95, ranks))
+    if (!quantile_ranks(independent, numerator, denominator, TAIL_95, ranks))
         return false;
     ranks->low = (ranks->low - 1) * all / independent + 1;
     ranks->high = (ranks->high * all + independent - 1) / independent;

@@ -16,10 +16,10 @@ struct run_hits {
     uint64_t hit_squares, products, count_squares;
 };
 
-/* Adds one run in which `hits` out of `count` observed cases had the outcome of interest. A run
- * with no cases is ignored. */
+/* Adds one run in which `hits` out of `count` observations had the outcome of interest. A run with
+ * no observations is ignored. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count);
-/* Returns the confidence interval for the fraction of cases that are hits. */
+/* Returns the confidence interval for the fraction of observations that are hits. */
 struct confidence hit_rate_interval(const struct run_hits *sums);
 /* Returns the confidence interval for the expected total number of hits. Each run must have been
  * added with a count of 1. This is the Poisson interval if there is only one run, or if runs differ
@@ -50,9 +50,10 @@ void dependence_add(struct dependence *dependence, size_t run, double value);
 uint64_t dependence_finish(struct dependence *dependence);
 
 /* Finds the two ranks that bound a quantile's 95 % confidence interval. The quantile is the
- * fraction `share` / `of`, such as 99 / 100. `all` is the number of values, and `independent` is
- * the effective sample size. Returns false if that size is too small for an interval. */
-bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t share, uint64_t of,
-                             struct ranks *ranks);
+ * fraction `numerator` / `denominator`, such as 99 / 100. `all` is the number of values, and
+ * `independent` is the effective sample size. Returns false if that size is too small for an
+ * interval. */
+bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t numerator,
+                             uint64_t denominator, struct ranks *ranks);
 
 #endif

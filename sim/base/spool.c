@@ -64,6 +64,7 @@ void spool_make_room(struct spool *spool, struct spool_file *file)
     spool->count = 0;
 }
 
+/* Returns how many numbers the list holds, including those in the temporary file. */
 size_t spool_count(const struct spool *spool)
 {
     return spool->block_count * BLOCK_ITEMS + spool->count;

@@ -65,6 +65,7 @@ static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
     return smallest;
 }
 
+/* Returns the CPU quota of this process's cgroups in whole CPUs, or UINT32_MAX if there is none. */
 uint32_t system_cpu_limit(const char *root)
 {
     struct text path = {0};
@@ -116,6 +117,7 @@ static char *read_line_after_label(const char *path, const char *label, char *li
 }
 #endif
 
+/* Returns the whole machine's CPU time so far and its free memory, or zeros outside Linux. */
 struct system_load system_load(void)
 {
     struct system_load load = {0};
@@ -135,6 +137,7 @@ struct system_load system_load(void)
     return load;
 }
 
+/* Returns this process's peak resident memory (RSS), in bytes. */
 uint64_t system_peak_bytes(void)
 {
     struct rusage usage;
@@ -221,6 +224,7 @@ void system_die_with_parent(void)
 #endif
 }
 
+/* Starts a new session. On Linux, this process then also adopts its orphaned descendants. */
 void system_start_session_as_reaper(void)
 {
     setsid();

@@ -68,6 +68,7 @@ void progress_line(struct progress *progress, const char *format, ...)
     fputs(progress->rewrites ? " \033[K" : "\n", stderr);
 }
 
+/* Prints how many of `all` units are done and the estimated time left, if an update is due. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all)
 {
     if (!is_progress_update_due(progress))

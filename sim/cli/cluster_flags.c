@@ -9,6 +9,7 @@
 
 enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
 
+/* Parses --preset NAME into a pointer to that preset. */
 bool take_preset(void *field, const char *argument, struct error *error)
 {
     struct suggestion suggestion = {.word = argument};
@@ -19,11 +20,13 @@ bool take_preset(void *field, const char *argument, struct error *error)
                   suggest_hint(&suggestion).text);
 }
 
+/* Returns the file given with --settings, or NULL. */
 const char *settings_flag_file(const struct settings_flag *flag)
 {
     return *flag->deployed_item ? flag->deployed_item + strlen(SETTING_DEPLOYED) : NULL;
 }
 
+/* Returns false and sets `error` if a flag such as --nodes was given without --preset. */
 bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error)
 {
     const char *flag = flags->nodes      ? "nodes"
@@ -51,6 +54,8 @@ static const char *find_preset_argument(int argc, char **argv)
     return word;
 }
 
+/* Returns the index of the setting that a flag such as --election-timeout names in the preset's
+ * system, or system_setting_count() if `word` is no such flag. */
 static size_t setting_index_for_flag(const char *preset, const char *word)
 {
     const char *name = word + strspn(word, "-");
@@ -61,6 +66,8 @@ static size_t setting_index_for_flag(const char *preset, const char *word)
     return position;
 }
 
+/* Moves the simulated system's own flags, such as etcd's --election-timeout, from argv into
+ * `flags`. Fails if such a flag has an invalid value. */
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error)
 {
@@ -91,11 +98,13 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
 
 /* ---- the cluster ---- */
 
+/* Returns an origin that says that a value came from this command-line flag. */
 static struct starter_origin flag_origin(const char *flag)
 {
     return (struct starter_origin){STARTER_FROM_FLAG, .source = flag};
 }
 
+/* Returns an origin that says that a value came from this file. `line` may be 0. */
 static struct starter_origin file_origin(const char *file, uint32_t line)
 {
     return (struct starter_origin){STARTER_FROM_FILE, file, .line = line};
@@ -118,8 +127,8 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
     cJSON_AddStringToObject(raft, "preset", starter->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
-    /* If `may_be_empty` is set, pretend that the file was named on the command line. The reader
-     * refuses any other file that contains no known setting. */
+    /* The settings reader accepts a file without any known setting only if the file was named on
+     * the command line. So if `may_be_empty` is set, mark the file as coming from a flag. */
     static const char *const flag[] = {DEPLOYED_KEY};
     cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
     json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
@@ -161,15 +170,15 @@ static uint64_t count_from_file_or_default(struct described_cluster *cluster,
                                            enum starter_property property, enum shape_part part,
                                            uint64_t assumed)
 {
-    const struct shape_fact *fact = &cluster->found.shape.facts[part];
+    const struct shape_fact *stated = &cluster->found.shape.facts[part];
     struct starter_origin *origin = &cluster->starter.origins[property];
-    if (shape_is_known(fact)) {
-        *origin = file_origin(cluster->starter.file, fact->line);
-        return fact->value;
+    if (shape_is_known(stated)) {
+        *origin = file_origin(cluster->starter.file, stated->line);
+        return stated->value;
     }
-    if (fact->state != SHAPE_NOT_STATED)
-        origin->unclear = fact;
-    return fact->state == SHAPE_AT_LEAST ? max_u64(fact->value, assumed) : assumed;
+    if (stated->state != SHAPE_NOT_STATED)
+        origin->unclear = stated;
+    return stated->state == SHAPE_AT_LEAST ? max_u64(stated->value, assumed) : assumed;
 }
 
 static bool check_count_in_range(const struct starter_origin *origin, uint64_t count, uint64_t most,
@@ -330,7 +339,8 @@ static void build_reproducing_flags(struct described_cluster *cluster,
         append_flag_if_given(text, system_setting_name(starter->preset->name, i), flags->own[i]);
 }
 
-/* Copies the --objective flags among `changes` into the cluster's description. */
+/* Copies the --objective flags among the scenario overrides, `changes`, into the cluster's
+ * description. */
 static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
                                struct error *error)
 {
@@ -364,6 +374,7 @@ bool cluster_resolve_from_flags(struct described_cluster *cluster,
     return ok;
 }
 
+/* Frees the memory that cluster_resolve_from_flags allocated for `cluster`. */
 void described_cluster_close(struct described_cluster *cluster)
 {
     json_close(&cluster->deployed);

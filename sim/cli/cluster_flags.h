@@ -52,12 +52,12 @@ bool take_preset(void *field, const char *argument, struct error *error);
  * preset. */
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error);
-/* Refuses flags that describe a cluster if --preset is missing. */
+/* Returns false and sets `error` if a flag such as --nodes was given without --preset. */
 bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error);
 
-/* Describes the cluster for which a scenario is generated, and owns the memory that `starter`
- * points to. */
+/* Holds the cluster that the flags and the settings file describe, for generating scenarios. */
 struct described_cluster {
+    /* The description: sizes, settings and latencies. It points into the fields below. */
     struct starter starter;
     struct deployed_file found; /* what was read from the settings file */
     struct json deployed, objectives;

@@ -34,7 +34,7 @@ static void add_file_and_its_inputs(struct paths *files, const char *path)
 
 /* Adds every file that a flag's argument might name: the whole argument, the value in KEY=FILE, and
  * anything that looks like a path in a list or JSON value. */
-static void add_argument_files(struct paths *files, const char *argument)
+static void add_input_files_of_flag(struct paths *files, const char *argument)
 {
     const char *equals = strchr(argument, '=');
     add_file_and_its_inputs(files, argument);
@@ -48,7 +48,10 @@ static void add_argument_files(struct paths *files, const char *argument)
     free(parts);
 }
 
-static void add_operand_files(struct paths *files, const char *operand)
+/* Adds the files that an operand (a positional argument) may make a command read: the operand
+ * itself, the scenario or folder of scenarios that it names, and the files that those scenarios
+ * name. */
+static void add_input_files_of_operand(struct paths *files, const char *operand)
 {
     struct paths scenarios = {0}, misnamed = {0};
     struct error ignored; /* the command itself reports this error later */
@@ -65,6 +68,8 @@ static void add_operand_files(struct paths *files, const char *operand)
     free(file);
 }
 
+/* Returns true if `path` is an existing file that `add_files` lists for the command-line word
+ * `word`. */
 static bool refers_to_file(void (*add_files)(struct paths *, const char *), const char *word,
                            const char *path)
 {
@@ -78,16 +83,22 @@ static bool refers_to_file(void (*add_files)(struct paths *, const char *), cons
     return found;
 }
 
+/* Returns true if a flag's argument, such as FILE or KEY=FILE, names the existing file `path`,
+ * directly or through a scenario that uses the file. */
 bool argument_refers_to(const char *argument, const char *path)
 {
-    return refers_to_file(add_argument_files, argument, path);
+    return refers_to_file(add_input_files_of_flag, argument, path);
 }
 
+/* Returns true if an operand (a positional argument) names the existing file `path`, directly or
+ * through a scenario or a folder of scenarios. */
 bool operand_refers_to(const char *operand, const char *path)
 {
-    return refers_to_file(add_operand_files, operand, path);
+    return refers_to_file(add_input_files_of_operand, operand, path);
 }
 
+/* Returns "a results file", "a baseline" or "a scenario" if `path` is such a file, or else NULL.
+ * Callers use this to avoid overwriting these files by mistake. */
 const char *protected_file_kind(const char *path)
 {
     if (!path_is_regular(path))
@@ -124,7 +135,8 @@ int check_output_folder(struct out_folder *folder, const struct folder_flag *fla
     if (!folder->path)
         return STATUS_HELD;
     for (char **word = flag->flags; *word; word++)
-        (word < flag->operands ? add_argument_files : add_operand_files)(&folder->reserved, *word);
+        (word < flag->operands ? add_input_files_of_flag
+                               : add_input_files_of_operand)(&folder->reserved, *word);
     enum folder_check result = out_folder_check(folder, &error);
     if (result == FOLDER_READY)
         return STATUS_HELD;

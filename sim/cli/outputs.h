@@ -6,10 +6,10 @@
 #include "sim/base/json.h"
 #include "sim/show/folder/writer.h"
 
-/* Returns true if the argument, FILE or KEY=FILE, refers to `path`. If FILE is a scenario, the
- * files that it refers to count too, such as settings and samples. */
+/* Returns true if a flag's argument, FILE or KEY=FILE, names the existing file `path`. If FILE is a
+ * scenario, the files that the scenario names count too, such as settings and samples. */
 bool argument_refers_to(const char *argument, const char *path);
-/* Returns true if the operand refers to `path`. The operand may be a file, the name of a scenario
+/* Does the same for an operand (a positional argument), which may be a file, the name of a scenario
  * or a folder of scenarios. */
 bool operand_refers_to(const char *operand, const char *path);
 

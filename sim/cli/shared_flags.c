@@ -53,6 +53,7 @@ bool take_switch(void *field, const char *argument, struct error *error)
     return true;
 }
 
+/* Parses --format text or json into a bool, which is true for JSON. */
 bool take_text_or_json_format(void *field, const char *argument, struct error *error)
 {
     *(bool *)field = strcmp(argument, "json") == 0;
@@ -60,6 +61,7 @@ bool take_text_or_json_format(void *field, const char *argument, struct error *e
            refuse(error, "expected text or json, got '%.60s'", argument);
 }
 
+/* Parses --color auto, always or never into an enum colour_mode. */
 bool take_colour(void *field, const char *argument, struct error *error)
 {
     static const char *const names[] = {
@@ -72,11 +74,13 @@ bool take_colour(void *field, const char *argument, struct error *error)
     return refuse(error, "expected auto, always or never, got '%.60s'", argument);
 }
 
+/* Returns true if standard output should be coloured. */
 bool colour_wanted(enum colour_mode mode)
 {
     return mode == COLOUR_AUTO ? terminal_has_colours() : mode == COLOUR_ALWAYS;
 }
 
+/* Parses --format text, json or csv into an enum sweep_format. */
 bool take_sweep_format(void *field, const char *argument, struct error *error)
 {
     static const char *const names[] = {
@@ -89,6 +93,7 @@ bool take_sweep_format(void *field, const char *argument, struct error *error)
     return refuse(error, "expected text, json or csv, got '%.60s'", argument);
 }
 
+/* Parses a flag's argument, a whole number of at least 1, into the uint64_t at `field`. */
 bool take_count(void *field, const char *argument, struct error *error)
 {
     int64_t count;
@@ -98,7 +103,7 @@ bool take_count(void *field, const char *argument, struct error *error)
     return true;
 }
 
-/* Parses a range such as "1..10000", or a single seed such as "7". */
+/* Parses --seeds, a range such as "1..10000" or a single seed such as "7". */
 bool take_seeds(void *field, const char *argument, struct error *error)
 {
     struct seeds_flag *flag = field;
@@ -116,6 +121,7 @@ bool take_seeds(void *field, const char *argument, struct error *error)
            refuse(error, "expected seeds such as 1..10000, all below 2^53, got '%.60s'", argument);
 }
 
+/* Parses --runs N into a struct seeds_flag for the seeds 1 to N. */
 bool take_runs(void *field, const char *argument, struct error *error)
 {
     struct seeds_flag *flag = field;
@@ -125,6 +131,7 @@ bool take_runs(void *field, const char *argument, struct error *error)
     return take_count(&flag->last, argument, error);
 }
 
+/* Parses --seed, a number or a commit hash, into a struct seed_flag. */
 bool take_seed(void *field, const char *argument, struct error *error)
 {
     struct seed_flag *flag = field;
@@ -133,6 +140,7 @@ bool take_seed(void *field, const char *argument, struct error *error)
            refuse(error, "expected a number below 2^53 or a commit hash, got '%.60s'", argument);
 }
 
+/* Parses a flag's argument, a duration above 0 such as "5s", into a uint64_t of nanoseconds. */
 bool take_duration(void *field, const char *argument, struct error *error)
 {
     uint64_t *ns = field;
@@ -140,11 +148,14 @@ bool take_duration(void *field, const char *argument, struct error *error)
            (*ns > 0 || refuse(error, "expected a duration above 0"));
 }
 
+/* Returns the seed from --seed if that flag was given, or else the scenario's seed. */
 uint64_t seed_of(const struct seed_flag *flag, const struct scenario *scenario)
 {
     return flag->given ? flag->seed : scenario->seed;
 }
 
+/* Returns the seeds to run: those of --seeds or --runs, or else the scenario's, or else a default
+ * range. */
 struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scenario *scenario)
 {
     if (flag->given)
@@ -155,17 +166,20 @@ struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scen
                                SEEDS_RANGE};
 }
 
-static bool add_scenario_override(struct settings_flag *flag, const char *item, struct error *error)
+static bool add_scenario_override(struct settings_flag *flag, const char *override,
+                                  struct error *error)
 {
     if (flag->settings.count == SETTINGS_MAX)
         return refuse(error, "at most %d changes", SETTINGS_MAX);
-    flag->items[flag->settings.count++] = item;
+    flag->items[flag->settings.count++] = override;
     flag->settings.items = flag->items;
     return true;
 }
 
-static bool take_assignment(void *field, const char *argument, const char *form,
-                            struct error *error)
+/* Checks that `argument` has the form KEY=VALUE, and adds it to the scenario overrides. `form` is
+ * how the error message describes the expected form. */
+static bool add_key_value_override(void *field, const char *argument, const char *form,
+                                   struct error *error)
 {
     const char *equals = strchr(argument, '=');
     if (!equals || equals == argument)
@@ -189,7 +203,7 @@ bool take_setting(void *field, const char *argument, struct error *error)
     const struct settings_flag *flag = field;
     if (*flag->deployed_item && setting_has_key(argument, DEPLOYED_KEY))
         warn_of_override(argument, flag->deployed_item);
-    return take_assignment(field, argument, "PATH=VALUE", error);
+    return add_key_value_override(field, argument, "PATH=VALUE", error);
 }
 
 /* Parses a flag's metric name, and appends it to the list of requested metrics. */
@@ -212,9 +226,11 @@ bool take_metrics(void *field, const char *argument, struct error *error)
 /* Parses --matrix PATH=VALUES, which lists the values to try for one scenario key. */
 bool take_matrix(void *field, const char *argument, struct error *error)
 {
-    return take_assignment(field, argument, "PATH=VALUES, such as cluster.nodes=3,5,7", error);
+    return add_key_value_override(field, argument, "PATH=VALUES, such as cluster.nodes=3,5,7",
+                                  error);
 }
 
+/* Parses --max-events N, and adds that limit to the scenario overrides. */
 bool take_max_events(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
@@ -226,6 +242,8 @@ bool take_max_events(void *field, const char *argument, struct error *error)
     return again || add_scenario_override(flag, flag->max_events_item, error);
 }
 
+/* Parses --settings FILE, and adds a scenario override that names the file. The file is read later,
+ * with the scenario. */
 bool take_settings_file(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
@@ -241,36 +259,41 @@ bool take_settings_file(void *field, const char *argument, struct error *error)
     return add_scenario_override(flag, flag->deployed_item, error);
 }
 
+/* Handles --strict, by adding it to the scenario overrides. */
 bool take_strict_flag(void *field, const char *argument, struct error *error)
 {
     (void)argument;
     return add_scenario_override(field, SETTING_STRICT, error);
 }
 
+/* Handles --objective LIMIT, by adding it to the scenario overrides. LIMIT is parsed later, with
+ * the scenario. */
 bool take_objective(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
     int room = sizeof flag->objectives[0];
     if (flag->objective_count == OBJECTIVES_MAX)
         return refuse(error, "expected at most %d objectives", OBJECTIVES_MAX);
-    char *item = flag->objectives[flag->objective_count++];
-    if (snprintf(item, (size_t)room, SETTING_OBJECTIVE "%s", argument) >= room)
+    char *override = flag->objectives[flag->objective_count++];
+    if (snprintf(override, (size_t)room, SETTING_OBJECTIVE "%s", argument) >= room)
         return refuse(error, "the objective is too long: '%.60s...'", argument);
-    return add_scenario_override(flag, item, error);
+    return add_scenario_override(flag, override, error);
 }
 
 /* Collects all --accept flags into one list, which replaces the scenario's list. */
 bool take_accepted_rule(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
-    char *item = flag->accept_item;
-    size_t size = strlen(item), end = size ? size - 1 : 0, room = sizeof flag->accept_item - end;
+    char *override = flag->accept_item;
+    size_t size = strlen(override), end = size ? size - 1 : 0,
+           room = sizeof flag->accept_item - end;
     if (!invariant_find(argument))
         return refuse(error, "expected a safety rule (see raftsim list rules), got '%.60s'",
                       argument);
-    if ((size_t)snprintf(item + end, room, "%s\"%s\"]", size ? "," : "accept=[", argument) >= room)
+    if ((size_t)snprintf(override + end, room, "%s\"%s\"]", size ? "," : "accept=[", argument) >=
+        room)
         return refuse(error, "too many rules");
-    return size || add_scenario_override(flag, item, error);
+    return size || add_scenario_override(flag, override, error);
 }
 
 /* Handles --until-failover, which ends each run after its failover. */
@@ -287,8 +310,8 @@ static bool add_user_code_setting(struct settings_flag *flag, const char *prefix
 {
     if (flag->backend_count == BACKENDS_MAX)
         return refuse(error, "at most %d", BACKENDS_MAX);
-    char *item = flag->backends[flag->backend_count++];
-    if (snprintf(item, BACKEND_SIZE, "%s%s", prefix, argument) >= BACKEND_SIZE)
+    char *override = flag->backends[flag->backend_count++];
+    if (snprintf(override, BACKEND_SIZE, "%s%s", prefix, argument) >= BACKEND_SIZE)
         return refuse(error, "the path is too long: '%.60s...'", argument);
     if (strchr(file, ' ') && access(file, F_OK) != 0)
         return refuse(
@@ -298,9 +321,11 @@ static bool add_user_code_setting(struct settings_flag *flag, const char *prefix
             file, file);
     if (!backend_is_file(file))
         return refuse(error, "expected a path, got '%.60s'; did you mean ./%.60s?", file, file);
-    return add_scenario_override(flag, item, error);
+    return add_scenario_override(flag, override, error);
 }
 
+/* Parses --backend FILE or NAME=FILE, adds it to the scenario overrides, and loads the user's Raft
+ * implementation from FILE. */
 bool take_backend(void *field, const char *argument, struct error *error)
 {
     const char *equals = strchr(argument, '=');
@@ -328,6 +353,7 @@ bool take_elector(void *field, const char *argument, struct error *error)
            library_load_elector(argument, error);
 }
 
+/* Parses a flag's argument, a percentage such as "5%", into a double (0.05). */
 bool take_tolerance(void *field, const char *argument, struct error *error)
 {
     char *end;

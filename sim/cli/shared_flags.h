@@ -86,7 +86,7 @@ struct settings_flag {
              "(1s..4s:500ms) or a factor (1ms..64ms:x2). Repeat the flag to try all combinations", \
              take_matrix, at, REPEAT_ADDS)
 
-/* These flags change the scenario. `at` is the offset of a struct settings_flag. */
+/* These flags override parts of the scenario. `at` is the offset of a struct settings_flag. */
 #define FLAG_SET(at)                                                                               \
     FLAG_ROW("set", "PATH=VALUE",                                                                  \
              "change a key of the scenario, such as cluster.raft.pre_vote=true", take_setting, at, \
@@ -128,8 +128,8 @@ struct settings_flag {
 #define FLAGS_SCENARIO(at)                                                                         \
     FLAG_SET(at), FLAG_SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),       \
         FLAG_MAX_EVENTS(at)
-/* These flags decide what makes a run fail. A command has them only if its output lists the
- * violations that --accept allows. */
+/* These flags decide what makes a run fail. --accept lets a run pass despite a safety violation, so
+ * use this macro only in a command whose output still lists such violations. */
 #define FLAGS_VERDICT(at) FLAG_STRICT(at), FLAG_ACCEPT(at)
 
 /* These exit statuses mean the same in several commands. */
@@ -149,7 +149,7 @@ struct settings_flag {
 struct scenario_command {
     const struct usage *usage;
     void *flags;                     /* the struct that flags_read fills */
-    const struct settings *settings; /* the scenario changes inside `flags` */
+    const struct settings *settings; /* the part of `flags` that lists overrides, such as --set */
     int (*work)(const char *program, const struct scenario *scenario, const void *flags);
 };
 /* Reads the flags and the scenario, validates them, and calls command->work. Prints errors to

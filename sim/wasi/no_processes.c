@@ -1,5 +1,6 @@
-/* Replaces the files that start or inspect processes. A browser has one processor for raftsim, no
- * gnuplot, and no way to load a user's library or program. */
+/* Stubs for the WebAssembly build, which leaves out the source files that start or inspect
+ * processes. In a browser, raftsim has one CPU, no gnuplot, and no way to load a user's library or
+ * program. */
 #include "sim/backends/guard.h"
 #include "sim/backends/library.h"
 #include "sim/base/system.h"
@@ -27,11 +28,13 @@ int gnuplot_run(const char *folder, const char *script)
     return NO_GNUPLOT;
 }
 
+/* Stub that always fails, because a browser cannot run a user's elector. */
 bool library_load_elector(const char *file, struct error *error)
 {
     return refuse(error, "cannot run %.300s in a browser", file);
 }
 
+/* Stub that always fails for a user's Raft library, with the same message as for an elector. */
 bool library_load(const char *name, const char *file, struct error *error)
 {
     (void)name;
@@ -44,6 +47,7 @@ const struct raft_backend *library_find(const char *name)
     return NULL;
 }
 
+/* Stub: no library is ever loaded, so there is no name to return. */
 const char *library_name(const char *name)
 {
     (void)name;
@@ -56,22 +60,28 @@ const struct elector_rules *library_find_elector(const char *file)
     return NULL;
 }
 
+/* Stub: no user code ever runs inside raftsim's process in a browser. */
 bool library_shares_process(const struct raft_backend *backend)
 {
     (void)backend;
     return false;
 }
 
+/* Stub: no user's program ever runs, so there is no error output to collect. */
 void library_take_last_output(struct last_output *output)
 {
     (void)output;
 }
 
+/* Stub that does nothing. The native version first tries a run in a forked process, in case a
+ * user's library crashes. A browser loads no such library. */
 void guard_rehearse(void (*run)(void *context), void *context)
 {
     (void)run, (void)context;
 }
 
+/* Stub that does nothing. The native version checks whether a user's library damaged the
+ * process. */
 void guard_check_after_run(void)
 {
 }

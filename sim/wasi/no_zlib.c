@@ -1,5 +1,5 @@
-/* Replaces zlib. A picture's data never leaves the browser, so it is stored without compression
- * (RFC 1950, and section 3.2.4 of RFC 1951). */
+/* Implements the zlib functions that the WebAssembly build needs. A picture's data never leaves the
+ * browser, so it is stored without compression (RFC 1950, and section 3.2.4 of RFC 1951). */
 #include <stdint.h>
 #include <string.h>
 #include <zlib.h>

@@ -1,4 +1,5 @@
-/* Replaces sim/base/workers.c: does all jobs in this process, in their order. */
+/* The WebAssembly build uses this file instead of sim/base/workers.c. All jobs run in this process,
+ * in order. */
 #include "sim/base/workers.h"
 
 #include <stdlib.h>

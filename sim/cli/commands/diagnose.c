@@ -25,7 +25,8 @@ struct diagnose_flags {
     enum colour_mode colour;
 };
 
-static bool take_time(void *field, const char *argument, struct error *error)
+/* Parses the argument of --since or --until into a struct stamp. */
+static bool parse_time_flag(void *field, const char *argument, struct error *error)
 {
     return stamp_parse_user_time(argument, field) ||
            refuse(error, "expected a time, such as '2026-03-04 02:10' or 02:10, got '%.60s'",
@@ -36,8 +37,8 @@ static bool take_time(void *field, const char *argument, struct error *error)
 
 static const struct flag flags[] = {
     {"since", "TIME", "ignore events before this time, such as '2026-03-04 02:10' or 02:10",
-     take_time, .offset = AT(since)},
-    {"until", "TIME", "ignore events after this time", take_time, .offset = AT(until)},
+     parse_time_flag, .offset = AT(since)},
+    {"until", "TIME", "ignore events after this time", parse_time_flag, .offset = AT(until)},
     {"gone", NULL, "give recovery advice assuming that unreachable members are permanently lost",
      take_switch, .offset = AT(gone)},
     {"out", "FILE", "also write an HTML timeline of the incident", take_output, .offset = AT(page)},
@@ -161,7 +162,8 @@ static bool write_html_timeline(const struct incident *incident, const char *pat
     return written;
 }
 
-/* Returns true if no time window was given, or if a logged event falls within it. */
+/* Returns true if neither --since nor --until was given, or if a logged event falls between
+ * them. */
 static bool has_events_in_window(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -172,6 +174,7 @@ static bool has_events_in_window(const struct incident *incident)
     return !logs->since.grain_ns && !logs->until.grain_ns;
 }
 
+/* Sets `error` to say that no election event falls between --since and --until. Returns false. */
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     struct text window = {0};
@@ -182,6 +185,8 @@ static bool refuse_empty_window(const struct logs *logs, struct error *error)
     return false;
 }
 
+/* Reconstructs the cluster's history from the logs, prints the diagnosis, and writes the requested
+ * files. Returns the exit status. */
 static int explain_logs(const struct diagnose_flags *given, char **argv, struct logs *logs)
 {
     struct incident incident;
@@ -232,7 +237,8 @@ static bool check_output_is_not_log(const char *path, struct error *error)
            refuse(error, "the output file %.200s is a log, and would be overwritten", path);
 }
 
-static bool is_incident_replay(const cJSON *scenario)
+/* Returns true if the scenario has the name that `diagnose --scenario` gives to its output. */
+static bool is_written_by_diagnose(const cJSON *scenario)
 {
     const char *name = cJSON_GetStringValue(json_member(scenario, "name"));
     return name && strcmp(name, REPLAY_NAME) == 0;
@@ -248,7 +254,8 @@ static int run_diagnose_command(int argc, char **argv)
     struct error error;
     if (!check_output_is_not_log(given.page, &error) ||
         !check_output_is_not_log(given.scenario, &error) ||
-        (given.scenario && !check_scenario_output(given.scenario, is_incident_replay, &error))) {
+        (given.scenario &&
+         !check_scenario_output(given.scenario, is_written_by_diagnose, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         return STATUS_USAGE;
     }
@@ -259,8 +266,8 @@ static int run_diagnose_command(int argc, char **argv)
     bool read = true;
     for (int i = operands; read && i < argc; i++)
         read = log_reader_read(reader, argv[i], &error);
-    bool has_facts = log_reader_end(reader, read ? &error : &(struct error){""});
-    if (!read || !has_facts) {
+    bool has_parsed_lines = log_reader_end(reader, read ? &error : &(struct error){""});
+    if (!read || !has_parsed_lines) {
         if (read && logs.unread_count)
             (given.json ? diagnose_unread_json : diagnose_unread_page)(&logs, stdout);
         fflush(stdout);

@@ -90,9 +90,9 @@ struct prepared {
     const char *program;
     struct server server;
     struct live_plan plan;
-    struct text added;        /* extra scenario changes that a live run needs */
-    const char **items;       /* the user's changes, then those in `added` */
-    struct settings settings; /* refers to all of `items` */
+    struct text added;        /* overrides that a live run needs, separated by NULs */
+    const char **items;       /* the user's scenario overrides, then those in `added` */
+    struct settings settings; /* `items` and their count, to load `scenario` with */
     struct scenario scenario;
 };
 
@@ -121,7 +121,9 @@ static void append_flag_if_given(struct text *text, const char *name, const char
     text_shell(text, value);
 }
 
-static int check_keep_folder_is_usable(const struct prepared *prepared, const char *path)
+/* Checks that --keep can save a run's logs, faults and trace in the folder `path`. Returns 0 if so,
+ * or if `path` is NULL. Otherwise prints the reason and returns the exit status. */
+static int check_folder_for_saved_logs(const struct prepared *prepared, const char *path)
 {
     struct out_folder folder = {.path = path};
     keep_declare_files(&folder, &prepared->scenario);
@@ -146,16 +148,17 @@ static int check_seed_folders_are_usable(const struct prepared *prepared,
         char *rest;
         uint64_t seed = strtoull(name + strlen("seed-"), &rest, 10);
         if (seed - study->first_seed < study->runs && (!*rest || starts_with(rest, "-repeat-")))
-            status = check_keep_folder_is_usable(prepared, existing.items[i]);
+            status = check_folder_for_saved_logs(prepared, existing.items[i]);
     }
     paths_close(&existing);
     return status;
 }
 
+/* Runs the scenario once on real processes, prints the result, and returns the exit status. */
 static int run_once(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
-    int status = check_keep_folder_is_usable(prepared, given->keep.path);
+    int status = check_folder_for_saved_logs(prepared, given->keep.path);
     if (status != STATUS_HELD)
         return status;
     struct text replay_flags = {0};
@@ -206,6 +209,8 @@ static bool draw_comparison_chart(const struct drawing_wanted *chart,
     return drawn;
 }
 
+/* Compares the real runs with the simulation, prints the result, and draws the chart if one is
+ * wanted. Returns the exit status. */
 static int report_comparison(struct live_study *study, const struct live_flags *given,
                              const struct drawing_wanted *chart)
 {
