@@ -17,7 +17,7 @@ struct cursor {
     struct error *error;
 };
 
-/* A substring of the answer line. */
+/* A substring of the JSON line that the user's program answered with. */
 struct piece {
     const char *at;
     size_t size;
@@ -27,6 +27,7 @@ struct piece {
 
 typedef const char *name_of(uint32_t number);
 
+/* Returns the JSON name of an input kind, such as "receive", or NULL if there is no such kind. */
 const char *call_name(uint32_t input)
 {
     static const char *const calls[] = {
@@ -55,7 +56,8 @@ static const char *ability_name(uint32_t number)
     return number < INPUTS + countof(settings) ? settings[number - INPUTS] : NULL;
 }
 
-/* Returns the bit in the greeting's `takes` mask for optional feature `number`. */
+/* Returns the bit that marks optional feature `number` as supported in raftsim_library.takes.
+ * Features are numbered as in ability_name. */
 static uint32_t ability_bit(uint32_t number)
 {
     uint32_t input = RAFTSIM_CAMPAIGN + number;
@@ -364,16 +366,16 @@ static bool read_object(struct cursor *cursor, const char *const *keys, key_read
     return skip_char(cursor, '}') || syntax_error(cursor, "expected a comma or }");
 }
 
-/* Calls `item` for each value of a list. */
+/* Reads a JSON list, and calls `read_element` for each of its values. */
 static bool read_list(struct cursor *cursor, const char *key,
-                      bool (*item)(struct cursor *cursor, void *context), void *context)
+                      bool (*read_element)(struct cursor *cursor, void *context), void *context)
 {
     if (!skip_char(cursor, '['))
         return type_error(cursor, key, "a list");
     if (skip_char(cursor, ']'))
         return true;
     do
-        if (!item(cursor, context))
+        if (!read_element(cursor, context))
             return false;
     while (skip_char(cursor, ','));
     return skip_char(cursor, ']') || syntax_error(cursor, "expected a comma or ]");
@@ -387,58 +389,58 @@ static bool read_object_line(struct cursor *cursor, const char *const *keys, key
            (peek_char(cursor) == '\0' || syntax_error(cursor, "expected the end of the line"));
 }
 
-/* ---- the greeting ---- */
+/* ---- the answer to the "hello" call ---- */
 
 static bool read_supported_feature(struct cursor *cursor, void *context)
 {
-    struct program_greeting *greeting = context;
+    struct program_hello *hello = context;
     uint32_t number = 0;
     if (!read_enum_name(cursor, "takes", ability_name, &number))
         return false;
-    greeting->takes |= ability_bit(number);
+    hello->takes |= ability_bit(number);
     return true;
 }
 
 static bool read_requirement(struct cursor *cursor, void *context)
 {
-    struct program_greeting *greeting = context;
+    struct program_hello *hello = context;
     uint32_t need = 0;
     if (!read_enum_name(cursor, "needs", requirement_name, &need))
         return false;
-    greeting->needs |= 1u << need;
+    hello->needs |= 1u << need;
     return true;
 }
 
-static bool read_greeting_field(struct cursor *cursor, uint32_t key, void *context)
+static bool read_hello_field(struct cursor *cursor, uint32_t key, void *context)
 {
-    struct program_greeting *greeting = context;
+    struct program_hello *hello = context;
     struct piece name;
     if (key == 0)
-        return read_u64(cursor, "version", &greeting->version);
+        return read_u64(cursor, "version", &hello->version);
     if (key == 2)
-        return read_list(cursor, "takes", read_supported_feature, greeting);
+        return read_list(cursor, "takes", read_supported_feature, hello);
     if (key == 3)
-        return read_u32(cursor, "one_node", &greeting->one_node);
+        return read_u32(cursor, "one_node", &hello->one_node);
     if (key == 4)
-        return read_list(cursor, "needs", read_requirement, greeting);
+        return read_list(cursor, "needs", read_requirement, hello);
     if (peek_char(cursor) != '"')
         return type_error(cursor, "name", "a name");
     if (!read_raw_value(cursor, &name))
         return false;
     name = strip_quotes(name);
-    snprintf(greeting->name, sizeof greeting->name, "%.*s", name.size < 63 ? (int)name.size : 63,
+    snprintf(hello->name, sizeof hello->name, "%.*s", name.size < 63 ? (int)name.size : 63,
              name.at);
-    return scan_is_utf8(greeting->name) ||
-           syntax_error(cursor, "the name is not UTF-8, or too long");
+    return scan_is_utf8(hello->name) || syntax_error(cursor, "the name is not UTF-8, or too long");
 }
 
-bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
-                   struct error *error)
+/* Parses the line with which the user's Raft program answers the "hello" call. */
+bool hello_answer_parse(struct program_hello *hello, const char *line, size_t size,
+                        struct error *error)
 {
     static const char *const keys[] = {"version", "name", "takes", "one_node", "needs", NULL};
     struct cursor cursor = {line, line, line + size, error};
-    *greeting = (struct program_greeting){0};
-    return read_object_line(&cursor, keys, read_greeting_field, greeting);
+    *hello = (struct program_hello){0};
+    return read_object_line(&cursor, keys, read_hello_field, hello);
 }
 
 /* ---- an answer ---- */
@@ -586,8 +588,8 @@ static bool read_voter(struct cursor *cursor, void *context)
     return read_u32(cursor, "voters", &answer->voters[answer->voter_count++]);
 }
 
-/* Reads one line to log. A string that cannot be decoded, such as half of a surrogate pair, is
- * logged unchanged. */
+/* Reads one string of the answer's "log" list, and appends it to the diagnostic lines in `context`.
+ * A string that cannot be decoded, such as half of a surrogate pair, is appended as it is. */
 static bool read_log_line(struct cursor *cursor, void *context)
 {
     struct text *lines = context;
@@ -743,8 +745,10 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     }
 }
 
-bool answer_read(struct program_answer *answer, const char *line, size_t size,
-                 struct raftsim_state *state, struct error *error)
+/* Parses one JSON line from the user's Raft program into `answer`, and updates the fields of
+ * `state` that the line contains. */
+bool answer_parse(struct program_answer *answer, const char *line, size_t size,
+                  struct raftsim_state *state, struct error *error)
 {
     static const char *const keys[] = {[SAVE] = "save",
                                        [APPEND] = "append",

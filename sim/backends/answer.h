@@ -6,8 +6,8 @@
 #include "sim/backends/raftsim_node.h"
 #include "sim/base/text.h"
 
-/* One parsed answer. The arrays are reused for the next answer, and their items point into the
- * parsed line. */
+/* One parsed answer of the user's program. The arrays are reused for the next answer, and their
+ * elements point into the parsed line. */
 struct program_answer {
     bool saves, saves_commit, appends;
     uint32_t restores;
@@ -36,24 +36,27 @@ struct program_answer {
     uint32_t *voters;
     uint32_t apply_count, voter_count;
     size_t apply_room, voter_room;
-    struct text lines;      /* lines to log, each terminated by NUL */
+    struct text lines;      /* diagnostic log lines, each terminated by NUL */
     uint64_t wake, compact; /* 0 if the answer does not set them */
 };
 
 /* Parses the line into `answer`, and updates the fields of `state` that the line contains. Returns
  * false and sets `error` if the line is invalid. */
-bool answer_read(struct program_answer *answer, const char *line, size_t size,
-                 struct raftsim_state *state, struct error *error);
+bool answer_parse(struct program_answer *answer, const char *line, size_t size,
+                  struct raftsim_state *state, struct error *error);
 void answer_close(struct program_answer *answer);
 
-struct program_greeting {
+/* The program's answer to the "hello" call, which is the first call that it gets. */
+struct program_hello {
     uint64_t version;
-    uint32_t takes, needs; /* as in raftsim_library */
-    uint32_t one_node;     /* 1: each node needs its own process, which a crash kills */
+    /* Bit masks of the optional features that the program supports (`takes`), and of the guarantees
+     * that it requires (`needs`). The bits are those of raftsim_library. */
+    uint32_t takes, needs;
+    uint32_t one_node; /* 1: each node needs its own process, which a crash kills */
     char name[64];
 };
-bool greeting_read(struct program_greeting *greeting, const char *line, size_t size,
-                   struct error *error);
+bool hello_answer_parse(struct program_hello *hello, const char *line, size_t size,
+                        struct error *error);
 
 /* Each of these returns the JSON name of an input, a membership change or a message kind, or NULL
  * if the number is out of range. */

@@ -79,7 +79,7 @@ static bool read_bool(const cJSON *object, const char *key, bool *truth, struct 
     return !value || cJSON_IsBool(value) || value_error(key, value, "true or false", error);
 }
 
-/* Sets `first` to the first item of an optional list, or to NULL if the list is missing or
+/* Sets `first` to the first element of an optional list, or to NULL if the list is missing or
  * empty. */
 static bool first_of_optional_list(const cJSON *object, const char *key, const cJSON **first,
                                    struct error *error)
@@ -99,7 +99,7 @@ static bool parse_line(struct json *json, const struct answer_line *line, struct
                why.text);
 }
 
-/* ---- the greeting ---- */
+/* ---- the answer to the "hello" call ---- */
 
 static bool read_timeouts_and_intervals(struct elector_options *options, const cJSON *root,
                                         struct error *error)
@@ -131,7 +131,9 @@ static bool is_short_printable_name(const char *name, size_t size)
     return name && *name && strlen(name) < size;
 }
 
-static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, struct error *error)
+/* Reads the elector program's answer to the "hello" call: its name, its features, and how it
+ * detects dead brokers. */
+static bool read_hello_answer(struct elector_hello *hello, const cJSON *root, struct error *error)
 {
     static const struct elector_rules *const alike[] = {
         [ELECTOR_BY_PRODUCE] = &elector_chronik_2_2_3,
@@ -161,32 +163,32 @@ static bool read_greeting(struct elector_greeting *greeting, const cJSON *root, 
             return false;
         all_taken |= 1U << taken;
     }
-    if (!is_short_printable_name(cJSON_GetStringValue(name), sizeof greeting->name))
+    if (!is_short_printable_name(cJSON_GetStringValue(name), sizeof hello->name))
         return value_error("name", name, "up to 39 printable ASCII characters", error);
-    snprintf(greeting->name, sizeof greeting->name, "%s", name->valuestring);
-    greeting->takes_log_ends = all_taken & 2;
-    greeting->rules = (struct elector_rules){.name = greeting->name,
-                                             .liveness = alike[style]->liveness,
-                                             .options = alike[style]->options,
-                                             .epochs = alike[style]->epochs,
-                                             .controller = alike[style]->controller,
-                                             .proposes = true,
-                                             .ignores_operators = !(all_taken & 1)};
-    if (!read_bool(root, "local_fallback", &greeting->rules.local_fallback, error))
+    snprintf(hello->name, sizeof hello->name, "%s", name->valuestring);
+    hello->takes_log_ends = all_taken & 2;
+    hello->rules = (struct elector_rules){.name = hello->name,
+                                          .liveness = alike[style]->liveness,
+                                          .options = alike[style]->options,
+                                          .epochs = alike[style]->epochs,
+                                          .controller = alike[style]->controller,
+                                          .proposes = true,
+                                          .ignores_operators = !(all_taken & 1)};
+    if (!read_bool(root, "local_fallback", &hello->rules.local_fallback, error))
         return false;
-    if (greeting->rules.local_fallback && greeting->rules.epochs)
+    if (hello->rules.local_fallback && hello->rules.epochs)
         return refuse(
             error,
             "asked for \"local_fallback\", which needs the liveness \"produce\" or \"stream\"");
-    return read_timeouts_and_intervals(&greeting->rules.options, root, error);
+    return read_timeouts_and_intervals(&hello->rules.options, root, error);
 }
 
 /* Parses and validates the elector's answer to the "hello" call. */
-bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
-                           struct error *error)
+bool elector_hello_parse(struct elector_hello *hello, const struct answer_line *line,
+                         struct error *error)
 {
     struct json json;
-    bool ok = parse_line(&json, line, error) && read_greeting(greeting, json.root, error);
+    bool ok = parse_line(&json, line, error) && read_hello_answer(hello, json.root, error);
     json_close(&json);
     return ok;
 }
@@ -231,9 +233,9 @@ static bool read_isr(const struct reading *reading, const cJSON *object, uint32_
     const cJSON *list = optional_member(object, "isr");
     if (!cJSON_IsArray(list))
         return value_error("isr", list, "a list of brokers", reading->error);
-    for (const cJSON *item = list->child; item; item = item->next) {
+    for (const cJSON *element = list->child; element; element = element->next) {
         uint16_t broker;
-        if (!read_replica(reading, "isr", item, partition, &broker))
+        if (!read_replica(reading, "isr", element, partition, &broker))
             return false;
         *isr |= metadata_bit(reading->metadata->layout, partition, broker);
     }
@@ -263,14 +265,14 @@ static bool read_change(const struct reading *reading, const cJSON *object,
 static bool read_changes(const struct reading *reading, const cJSON *object,
                          struct metadata_command *command)
 {
-    const cJSON *item;
-    if (!first_of_optional_list(object, "changes", &item, reading->error))
+    const cJSON *element;
+    if (!first_of_optional_list(object, "changes", &element, reading->error))
         return false;
-    if (item)
+    if (element)
         command->changes = allocate((size_t)cJSON_GetArraySize(optional_member(object, "changes")),
                                     sizeof *command->changes);
-    for (; item; item = item->next)
-        if (!read_change(reading, item, &command->changes[command->change_count++]))
+    for (; element; element = element->next)
+        if (!read_change(reading, element, &command->changes[command->change_count++]))
             return false;
     return true;
 }
@@ -318,8 +320,9 @@ static bool read_command_fields(const struct reading *reading, const cJSON *obje
     must(false);
 }
 
-/* Infers from the current input why the elector proposed the command. For electors that track
- * broker heartbeats, own_elector.c infers the reason instead. */
+/* Infers why the user's elector proposed the command, from the input that the elector is answering,
+ * such as an operator's election request. Not used for an elector that detects dead brokers by
+ * their heartbeats; own_elector.c infers those reasons. */
 static enum metadata_reason infer_reason(const struct reading *reading,
                                          const struct metadata_command *command)
 {
@@ -360,28 +363,28 @@ static bool read_command(const struct reading *reading, const cJSON *object)
 static bool read_answer(const struct reading *reading, const cJSON *root)
 {
     const struct elector_answer *answer = reading->answer;
-    const cJSON *item;
+    const cJSON *element;
     if (!has_only_keys(root, NAMES("propose", "wake", "log"), reading->error) ||
-        !first_of_optional_list(root, "log", &item, reading->error))
+        !first_of_optional_list(root, "log", &element, reading->error))
         return false;
-    for (; item; item = item->next) {
-        if (!cJSON_IsString(item))
-            return value_error("log", item, "a list of texts", reading->error);
-        text_bytes(answer->log, item->valuestring, strlen(item->valuestring) + 1);
+    for (; element; element = element->next) {
+        if (!cJSON_IsString(element))
+            return value_error("log", element, "a list of texts", reading->error);
+        text_bytes(answer->log, element->valuestring, strlen(element->valuestring) + 1);
     }
     if ((optional_member(root, "wake") &&
          !read_number_member(root, "wake", NS_MAX, answer->wake_ns, reading->error)) ||
-        !first_of_optional_list(root, "propose", &item, reading->error))
+        !first_of_optional_list(root, "propose", &element, reading->error))
         return false;
-    for (; item; item = item->next)
-        if (!read_command(reading, item))
+    for (; element; element = element->next)
+        if (!read_command(reading, element))
             return false;
     return true;
 }
 
 /* Parses and validates one answer of the elector. An invalid answer yields no commands. */
-bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,
-                         struct error *error)
+bool elector_answer_parse(const struct elector_answer *answer, const struct answer_line *line,
+                          struct error *error)
 {
     struct json json;
     if (line->size == 2 && memcmp(line->bytes, "{}", 2) == 0)

@@ -8,15 +8,17 @@
 
 enum { ELECTOR_PROTOCOL = 1 };
 
-struct elector_greeting {
+/* The elector program's answer to the "hello" call, which is the first call that it gets. */
+struct elector_hello {
     struct elector_rules rules; /* filled in except for the function pointers */
     char name[40];
     bool takes_log_ends;
 };
 
-bool elector_greeting_read(struct elector_greeting *greeting, const struct answer_line *line,
-                           struct error *error);
+bool elector_hello_parse(struct elector_hello *hello, const struct answer_line *line,
+                         struct error *error);
 
+/* The context for parsing one answer of the elector program, and where to store the results. */
 struct elector_answer {
     const struct elector_config *config;
     const struct elector_input *input;
@@ -25,7 +27,7 @@ struct elector_answer {
     struct text *log;              /* receives the answer's log lines */
 };
 
-bool elector_answer_read(const struct elector_answer *answer, const struct answer_line *line,
-                         struct error *error);
+bool elector_answer_parse(const struct elector_answer *answer, const struct answer_line *line,
+                          struct error *error);
 
 #endif

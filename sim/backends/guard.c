@@ -24,50 +24,54 @@
  * limit is safe even on a busy machine. */
 enum { STACK_SIZE = 65536, WATCHDOG_TICKS_MAX = 30 };
 
-/* A worker process rehearses its first FIRST_RUNS runs in a forked copy, so that user code cannot
- * kill the worker during its first job. A job has at most four runs: two compared runs, an extended
- * rerun, and a run that collects evidence for the report. */
+/* A worker process does a trial run in a forked child before each of its first FIRST_RUNS runs, so
+ * that user code cannot kill the worker during its first job. If a worker dies in its first job,
+ * that job is lost, whereas a later job is given to a new worker. A job has at most four runs: two
+ * compared runs, a run that continues past its duration, and a run that collects evidence for the
+ * report. */
 enum { FIRST_RUNS = 4 };
 
 enum { EXITED = -1, FORKED = -2 };
 
 static const int fatal_signals[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 
-/* The outcome of a trial run in a forked copy of the process. The copy writes it into memory shared
- * with its parent. */
+/* The outcome of a trial run in a forked child process. The child writes it into memory shared with
+ * its parent. */
 struct report {
     uint64_t call; /* id of the last call that began */
     bool inside;   /* that call has not returned */
-    bool finished; /* the copy ran to completion */
+    bool finished; /* the child ran to completion */
     bool changed;  /* a call changed process state, such as a descriptor */
     int why;       /* the signal, EXITED or FORKED; 0 if none was caught */
     char words[80];
 };
 
-/* The guard is stored just above the alternate signal stack, so that signal handlers can find it
- * without a global variable. */
+/* The state for catching crashes, exits and hangs in user code. It is stored just above the
+ * alternate signal stack, so that signal handlers can find it without a global variable. */
 struct guard {
     sigjmp_buf return_point;
     volatile sig_atomic_t calling;
     int why; /* the signal, EXITED or FORKED */
     volatile uint32_t calls;
-    uint32_t seen, ticks;   /* the last call the watchdog saw, and for how many ticks */
-    pid_t process;          /* the process whose watchdog timer is running */
-    pid_t root;             /* the main process, which rehearses all its runs */
-    uint32_t rehearsals;    /* how many runs this worker has rehearsed; 0 in the root */
-    atomic_bool *any_ended; /* user code killed a process, so rehearse every run */
-    bool unrehearsed;       /* the latest run was not rehearsed */
-    /* `copy` is true in a forked copy. If `checks_each_call` is set, the process-wide state is
-     * compared with `around` after each call. */
-    bool copy, checks_each_call;
-    struct report *shared;      /* shared with the copy while one is running */
-    struct report report;       /* the report of the last copy */
+    uint32_t seen, ticks; /* the last call the watchdog saw, and for how many ticks */
+    pid_t process;        /* the process whose watchdog timer is running */
+    pid_t root;           /* the main process, which tries every run in a forked child first */
+    uint32_t trial_runs;  /* how many trial runs this worker has forked, up to FIRST_RUNS */
+    /* Shared by all processes. Set once user code has crashed or changed a process; from then on,
+     * every run is first tried in a forked child. */
+    atomic_bool *any_ended;
+    bool skipped_trial; /* the latest run was not first tried in a forked child */
+    /* `in_child` is true in the forked child that does a trial run. If `checks_each_call` is set,
+     * the child compares the process-wide state with `around` after each call. */
+    bool in_child, checks_each_call;
+    struct report *shared;      /* shared with the forked child while one is running */
+    struct report report;       /* the report of the last forked child */
     struct surroundings around; /* process-wide state before the run */
-    uint64_t fatal_call;        /* id of the call that ended the copy, or 0 */
+    uint64_t fatal_call;        /* id of the call that ended the forked child, or 0 */
     struct process_resource *kept;
     struct sigaction before[countof(fatal_signals)];
     char words[80];
-    char last_output[400]; /* the last line that the copy wrote to stderr; or "" */
+    char last_output[400]; /* the last line that the forked child wrote to stderr, or "" */
     bool repeated;         /* a `last_output` was already printed to stderr */
 };
 
@@ -80,13 +84,13 @@ static struct guard *current_guard(void)
     return (struct guard *)(void *)((char *)stack.ss_sp + STACK_SIZE);
 }
 
-/* Abandons the running call into user code: jumps back to guard_call, or exits if this process is a
- * forked copy. */
+/* Abandons the running call into user code: jumps back to guard_call, or exits if this process is
+ * the forked child of a trial run. */
 static void abort_call(struct guard *guard, int why)
 {
     guard->why = why;
     guard->calling = 0;
-    if (guard->copy) {
+    if (guard->in_child) {
         guard->shared->why = why;
         _exit(1);
     }
@@ -195,7 +199,8 @@ struct process_resource *guard_resources(void)
     return guard ? guard->kept : NULL;
 }
 
-/* Returns this process's guard. Creates it and starts its watchdog timer if needed. */
+/* Returns this process's guard, which catches crashes, exits and hangs in user code. Creates the
+ * guard and starts its watchdog timer if needed. */
 struct guard *guard_of_process(void)
 {
     struct guard *guard = current_guard();
@@ -222,11 +227,12 @@ static const char *describe_failure(struct guard *guard)
     return words;
 }
 
-/* ---- in a copy of the process ---- */
+/* ---- in the forked child that does a trial run ---- */
 
-/* Discards the forked copy's standard output, because the real run prints the same output. Saves
- * standard error in `stderr_file`. The real run skips a call that killed the copy, so only the copy
- * can show that call's error message. */
+/* Redirects the output of the forked child that does a trial run. Standard output is discarded,
+ * because the real run prints the same text afterwards. Standard error is saved in `stderr_file`:
+ * if a call kills the child, the real run never makes that call, so this is the only record of its
+ * error message. */
 static void redirect_output(FILE *stderr_file)
 {
     int silent = open("/dev/null", O_WRONLY);
@@ -251,7 +257,7 @@ _Noreturn static void run_in_child_and_exit(struct guard *guard, void (*act)(voi
 {
     system_die_with_parent();
     redirect_output(stderr_file);
-    guard->copy = true;
+    guard->in_child = true;
     capture_process_state(&guard->around);
     act(context);
     exit_if_process_state_changed(guard);
@@ -259,11 +265,12 @@ _Noreturn static void run_in_child_and_exit(struct guard *guard, void (*act)(voi
     _exit(0);
 }
 
-/* ---- the outcome of the copy ---- */
+/* ---- the outcome of the forked child ---- */
 
-/* Describes how the copy ended. Returns NULL if raftsim's own code exited; the real run will then
- * reach the same error and report it. */
-static const char *describe_copy_exit(struct guard *guard, int status)
+/* Describes how the forked child of a trial run ended, such as "called _exit()". Returns NULL if
+ * the child exited outside user code, because raftsim itself hit an error. The parent process will
+ * then hit the same error when it does the run, and report it. */
+static const char *describe_child_exit(struct guard *guard, int status)
 {
     const struct report *report = &guard->report;
     char *words = guard->words;
@@ -285,8 +292,8 @@ static const char *describe_copy_exit(struct guard *guard, int status)
     return words;
 }
 
-/* Stores the last line of the copy's standard error. It usually gives the reason for the failure,
- * such as "mine.c:12: Assertion `x' failed." */
+/* Stores the last line that the forked child wrote to standard error. That line usually gives the
+ * reason for the failure, such as "mine.c:12: Assertion `x' failed." */
 static void store_last_line(struct guard *guard, FILE *stderr_file)
 {
     char line[sizeof guard->last_output];
@@ -304,10 +311,10 @@ static void store_last_line(struct guard *guard, FILE *stderr_file)
     guard->repeated = true;
 }
 
-/* Calls `act` in a forked copy of this process and waits for it. Returns a description of how the
- * copy failed, or NULL. */
-static const char *run_in_forked_copy(struct guard *guard, void (*act)(void *context),
-                                      void *context)
+/* Calls `act` in a forked child process and waits for the child. Returns a description of how the
+ * child failed, or NULL. */
+static const char *run_in_forked_child(struct guard *guard, void (*act)(void *context),
+                                       void *context)
 {
     int status = 0;
     FILE *stderr_file = tmpfile();
@@ -315,10 +322,10 @@ static const char *run_in_forked_copy(struct guard *guard, void (*act)(void *con
                          MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(guard->shared != MAP_FAILED);
     fflush(NULL);
-    pid_t copy = fork();
-    if (copy == 0)
+    pid_t child = fork();
+    if (child == 0)
         run_in_child_and_exit(guard, act, context, stderr_file);
-    while (copy > 0 && waitpid(copy, &status, 0) < 0 && errno == EINTR)
+    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR)
         ;
     guard->report = *guard->shared;
     munmap(guard->shared, sizeof *guard->shared);
@@ -327,7 +334,7 @@ static const char *run_in_forked_copy(struct guard *guard, void (*act)(void *con
         store_last_line(guard, stderr_file);
     if (stderr_file)
         fclose(stderr_file);
-    return copy < 0 || guard->report.finished ? NULL : describe_copy_exit(guard, status);
+    return child < 0 || guard->report.finished ? NULL : describe_child_exit(guard, status);
 }
 
 struct attempt {
@@ -344,28 +351,29 @@ static void call_action_under_guard(void *context)
 
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context)
 {
-    return run_in_forked_copy(guard, call_action_under_guard,
-                              &(struct attempt){guard, act, context});
+    return run_in_forked_child(guard, call_action_under_guard,
+                               &(struct attempt){guard, act, context});
 }
 
-/* Tries the run in a forked copy first, to find a call into user code that would kill or damage
- * this process. A worker rehearses only its first FIRST_RUNS runs, unless user code has already
- * killed or damaged some process. */
+/* Tries the run in a forked child first, to find a call into user code that would kill this process
+ * or change its state, such as by closing stderr. A worker process does this only for its first
+ * FIRST_RUNS runs, unless user code has already crashed or changed some process. */
 void guard_rehearse(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
-    if (!guard || guard->copy)
+    if (!guard || guard->in_child)
         return;
     guard->fatal_call = 0;
-    guard->unrehearsed = guard->rehearsals >= FIRST_RUNS && !*guard->any_ended;
-    if (guard->unrehearsed)
+    guard->skipped_trial = guard->trial_runs >= FIRST_RUNS && !*guard->any_ended;
+    if (guard->skipped_trial)
         return;
-    guard->rehearsals += guard->root != getpid() && guard->rehearsals < FIRST_RUNS;
-    const char *ended = run_in_forked_copy(guard, run, context);
+    guard->trial_runs += guard->root != getpid() && guard->trial_runs < FIRST_RUNS;
+    const char *ended = run_in_forked_child(guard, run, context);
     capture_process_state(&guard->around);
-    if (ended && guard->report.changed) { /* rerun to find the call that changed it */
+    /* Run again to find which call changed the process-wide state. */
+    if (ended && guard->report.changed) {
         guard->checks_each_call = true;
-        ended = run_in_forked_copy(guard, run, context);
+        ended = run_in_forked_child(guard, run, context);
         guard->checks_each_call = false;
     }
     if (!ended)
@@ -374,26 +382,29 @@ void guard_rehearse(void (*run)(void *context), void *context)
     *guard->any_ended = true;
 }
 
-/* Exits the worker, so that a new one repeats its job with a rehearsal. */
+/* Exits this worker process. A new worker then repeats the job, and tries each run in a forked
+ * child first. */
 _Noreturn static void restart_worker(struct guard *guard)
 {
     *guard->any_ended = true;
     _exit(WORKER_AGAIN);
 }
 
-/* Exits a worker if the run changed process-wide state, such as file descriptors. */
+/* Exits this worker process if the last run changed process-wide state, such as file descriptors.
+ * Does nothing in the main process. */
 void guard_check_after_run(void)
 {
     struct guard *guard = current_guard();
-    if (!guard || guard->copy || guard->root == getpid() ||
+    if (!guard || guard->in_child || guard->root == getpid() ||
         !describe_process_state_change(&guard->around, guard->words, sizeof guard->words))
         return;
-    if (guard->unrehearsed)
+    if (guard->skipped_trial)
         restart_worker(guard);
     _exit(1);
 }
 
-/* Returns the last stderr line of call `id` if that call killed the forked copy, or else "". */
+/* If the call into user code with this `id` killed the forked child of the trial run, returns the
+ * child's last line of stderr. Otherwise returns "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id)
 {
     const char *line = id == guard->fatal_call ? guard->last_output : "";
@@ -417,7 +428,7 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
 {
     if (id == guard->fatal_call)
         return guard->words;
-    if (guard->copy) {
+    if (guard->in_child) {
         guard->shared->call = id;
         guard->shared->inside = true;
     }
@@ -428,7 +439,9 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
             sigaddset(&all, fatal_signals[i]);
         sigaddset(&all, SIGALRM);
         sigprocmask(SIG_UNBLOCK, &all, NULL);
-        if (guard->unrehearsed) /* repeat with a rehearsal, which captures stderr */
+        /* Have a new worker repeat the run in a forked child, which captures the failed call's
+         * stderr. */
+        if (guard->skipped_trial)
             restart_worker(guard);
         if (guard->why == EXITED) /* an atexit handler runs only once */
             must(atexit(on_process_exit) == 0);
@@ -438,7 +451,7 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
     guard->calling = 1;
     call(context);
     guard->calling = 0;
-    if (guard->copy) {
+    if (guard->in_child) {
         if (guard->checks_each_call)
             exit_if_process_state_changed(guard);
         guard->shared->inside = false;

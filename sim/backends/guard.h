@@ -1,6 +1,6 @@
 /* Protects raftsim from a user's code. A crash, an exit or an endless loop in a guarded call
- * becomes an error message. To catch failures that the process would not survive, a run is first
- * rehearsed in a forked copy of the process. */
+ * becomes an error message. To catch failures that the process would not survive, raftsim first
+ * does a trial run in a forked child process. */
 #ifndef SIM_BACKENDS_GUARD_H
 #define SIM_BACKENDS_GUARD_H
 
@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Each process has one guard. The guard survives a fork, but its watchdog timer does not, so a
- * child must call guard_of_process again. */
+/* The state for catching crashes and hangs in user code. Each process has one guard. The guard
+ * survives a fork, but its watchdog timer does not, so a child must call guard_of_process again. */
 struct guard;
 struct guard *guard_of_process(void);
 
@@ -20,21 +20,23 @@ struct guard *guard_of_process(void);
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context),
                        void *context);
 
-/* Rehearses a whole run, `run(context)`, in a forked copy of this process. If a guarded call kills
- * the copy (_exit, SIGKILL) or damages it, such as by closing stderr, guard_call later reports that
- * failure instead of making the call.
+/* Does a trial run, `run(context)`, in a forked child process. A guarded call may kill that child
+ * (_exit, SIGKILL) or change its process-wide state, such as by closing stderr. When the real run
+ * reaches that call, guard_call reports the failure instead of making the call.
  *
- * To save time, a worker process rehearses only its first few runs. If it dies in a later run, a
- * new worker repeats the job. After any such failure, all workers rehearse every run. */
+ * Worker processes run many seeds in parallel. To save time, each worker does a trial only for its
+ * first few runs. If a worker dies in a later run, a new worker repeats that run with a trial. Once
+ * user code has crashed or changed any process, all workers do a trial for every run. */
 void guard_rehearse(void (*run)(void *context), void *context);
-/* If call `id` killed the rehearsal, returns the last line that it wrote to stderr. Otherwise
- * returns "". */
+/* If the guarded call with this `id` killed the trial run's process, returns the last line that the
+ * process wrote to stderr. Otherwise returns "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id);
-/* Calls `act(context)` only in a copy of this process. Returns NULL if the call returned, or else a
+/* Calls `act(context)` only in a forked child process. Returns NULL if the call returned, or else a
  * message that says how it failed. */
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context);
-/* Call this after a run. In a worker, it exits if the run changed the process's descriptors,
- * directory, locale or signal handlers, so that the job is repeated with a rehearsal. */
+/* Call this after each run. In a worker process (one of those that run seeds in parallel), checks
+ * whether the run changed the process's descriptors, directory, locale or signal handlers. If so,
+ * the worker exits, and a new worker repeats the run with a trial run first. */
 void guard_check_after_run(void);
 
 /* A resource that lasts as long as the process, such as a loaded library (library.h). Embed it as

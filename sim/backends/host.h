@@ -6,14 +6,15 @@
 #include "sim/backends/raftsim_node.h"
 
 /* Returns a backend that runs the library. The library must outlive the backend. */
-struct raft_backend host_backend(const struct raftsim_library *library);
+struct raft_backend backend_from_library(const struct raftsim_library *library);
 
 /* Returns the library that a node runs. `sim` is the pointer that the library's `open` received.
  * Only libraries built into raftsim can call this and the following functions. */
 const struct raftsim_library *host_library(const void *sim);
-/* Marks the node as failed. `what` describes its mistake, such as "answered with two lines". */
+/* Marks the node as failed because raftsim found a mistake. `what` describes the mistake, such as
+ * "answered with more than one line". */
 void host_mark_failed(void *sim, const char *what);
-/* Calls `failed(node)` when the node fails for any reason, including a hang. */
-void host_set_failure_callback(void *sim, void (*failed)(void *node), void *node);
+/* Calls `failed(context)` when the node fails for any reason, including a hang. */
+void host_set_failure_callback(void *sim, void (*failed)(void *context), void *context);
 
 #endif

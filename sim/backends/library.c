@@ -16,10 +16,13 @@
 #include "sim/backends/program.h"
 #include "sim/base/paths.h"
 
+/* A user's Raft backend or elector that was loaded from a file. */
 struct loaded {
     struct process_resource kept; /* must be first, for casts */
     char *name;
-    const struct raftsim_library *program; /* NULL for a shared object, which stays loaded */
+    /* The wrapper of a Raft backend that runs as a separate program, which must be closed at exit.
+     * NULL for an elector or a shared library. */
+    const struct raftsim_library *program;
     struct raft_backend backend;
     const struct elector_rules *elector; /* NULL for a Raft backend */
 };
@@ -109,14 +112,14 @@ bool library_load(const char *name, const char *file, struct error *error)
     *loaded = (struct loaded){{.close = unload_backend_or_elector},
                               copy_text(name),
                               program ? library : NULL,
-                              .backend = host_backend(library)};
+                              .backend = backend_from_library(library)};
     loaded->backend.build = build;
     guard_add_resource(&loaded->kept);
     return true;
 }
 
-/* Returns true if user code may run inside raftsim's own process: the backend is user-supplied, and
- * some shared library is loaded. */
+/* Returns true if user code may run inside raftsim's own process: this backend is user-supplied,
+ * and at least one loaded backend, not necessarily this one, is a shared library. */
 bool library_shares_process(const struct raft_backend *backend)
 {
     for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;

@@ -16,8 +16,9 @@ bool library_load(const char *name, const char *file, struct error *error);
 const struct raft_backend *library_find(const char *name);
 /* Returns a copy of the name that lasts until exit, or NULL if no such backend is loaded. */
 const char *library_name(const char *name);
-/* Returns true if user code may run inside raftsim's own process: the backend is user-supplied, and
- * some shared library is loaded. Each run must then be tried in a fork first (guard.h). */
+/* Returns true if user code may run inside raftsim's own process: this backend is user-supplied,
+ * and at least one loaded backend, not necessarily this one, is a shared library. Such code could
+ * kill raftsim, so each run must then be tried in a forked child first (guard.h). */
 bool library_shares_process(const struct raft_backend *backend);
 
 /* Loads the program of a partition elector (--elector), as library_load does for a backend. */

@@ -16,17 +16,17 @@ enum { ANSWER_MAX = 64 << 20, READ_SIZE = 65536, QUOTE_SIZE = 64 };
  * the first worker that needs the program takes over the instance that the parent process
  * started. */
 struct lease {
-    atomic_int user;
-    atomic_bool asked; /* a request got no valid answer, so no more may be sent */
-    atomic_bool ended; /* the program has closed its output */
+    atomic_int user;        /* the pid of that raftsim process */
+    atomic_bool unanswered; /* a request has no valid answer yet, so no more may be sent */
+    atomic_bool ended;      /* the program has closed its output */
 };
 
 /* Writes the whole request line to the program. Returns false if the program has closed its
  * input. */
-static bool write_question(const struct program_link *link, const struct text *question)
+static bool write_request(const struct program_link *link, const struct text *request)
 {
-    const char *at = text_of(question);
-    size_t left = question->count;
+    const char *at = text_of(request);
+    size_t left = request->count;
     while (left > 0) {
         ssize_t size = write(link->child.to, at, left);
         if (size < 0 && errno == EINTR)
@@ -101,22 +101,22 @@ static bool read_answer_line(const struct program_link *link, struct answer_line
     }
 }
 
-/* Sends one line to the program, and reads its one-line answer. */
-bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
-              struct error *error)
+/* Sends one line to the user's program over its pipe, and reads its one-line answer. */
+bool link_send_and_receive(const struct program_link *link, struct text *request,
+                           struct answer_line *answer, struct error *error)
 {
-    if (link->lease->asked)
+    if (link->lease->unanswered)
         return refuse(error, "was not called, because it had failed in an earlier call");
-    link->lease->asked = true;
-    text_bytes(question, "\n", 1);
+    link->lease->unanswered = true;
+    text_bytes(request, "\n", 1);
     /* Read even if the write fails. An exiting program races with our write, and the reported error
      * must be the same either way. */
-    bool sent = write_question(link, question);
+    bool sent = write_request(link, request);
     if (!read_answer_line(link, answer, error))
         return false;
     if (!sent)
         return refuse(error, "closed its standard input");
-    link->lease->asked = false;
+    link->lease->unanswered = false;
     return true;
 }
 
@@ -124,18 +124,20 @@ bool link_ask(const struct program_link *link, struct text *question, struct ans
 void link_mark_failed(const struct program_link *link)
 {
     if (link->lease)
-        link->lease->asked = true;
+        link->lease->unanswered = true;
 }
 
-void link_capture_stderr(const struct program_link *link, struct last_output *output)
+/* Copies the end of the program's standard error into `output`. Does nothing if `output` already
+ * holds text, or if the program is not reserved for this process. */
+void link_copy_stderr_tail(const struct program_link *link, struct last_output *output)
 {
     if (!output->text[0] && link->lease && link->lease->user == getpid())
         child_last_output(&link->child, link->lease->ended, output);
 }
 
-/* Claims the running program for this process, and returns true on success. The program can be
- * taken over from a process that has exited, or from the parent process, which is idle while its
- * workers run. */
+/* Reserves the user's program for this raftsim process, and returns true on success. The program
+ * can be taken over from a process that has exited, or from the parent process, which is idle while
+ * its workers run. */
 static bool acquire_lease(const struct program_link *link)
 {
     int user = link->lease->user;
@@ -144,18 +146,20 @@ static bool acquire_lease(const struct program_link *link)
            (free && atomic_compare_exchange_strong(&link->lease->user, &user, getpid()));
 }
 
+/* Closes the pipes to the user's program. Also ends the program if this process started it. */
 void link_end(struct program_link *link)
 {
-    child_end(&link->child);
+    child_close_and_wait(&link->child);
     if (link->lease)
         munmap(link->lease, sizeof *link->lease);
     link->lease = NULL;
 }
 
-/* Returns true if the program can take a request, and if so claims the program for this process. */
-bool link_is_ready(const struct program_link *link)
+/* Reserves the user's program, so that no other raftsim process sends it requests. Returns false if
+ * the program is not running, has failed, or is reserved by another process. */
+bool link_try_reserve(const struct program_link *link)
 {
-    return link->lease && !link->lease->asked && acquire_lease(link);
+    return link->lease && !link->lease->unanswered && acquire_lease(link);
 }
 
 /* Starts a new process of the program, after ending the previous one. */

@@ -1,5 +1,5 @@
-/* Talks to a user's program over pipes: raftsim writes one line, the question, and reads one line,
- * the answer. */
+/* Talks to a user's program over pipes: raftsim writes a one-line request, and reads a one-line
+ * answer. */
 #ifndef SIM_BACKENDS_LINK_H
 #define SIM_BACKENDS_LINK_H
 
@@ -8,32 +8,36 @@
 #include "sim/backends/child.h"
 #include "sim/base/text.h"
 
-/* A connection to a program's process. {0} means that there is no process. */
+/* The pipes to a running instance of a user's program. {0} means that none is running. */
 struct program_link {
     struct child child;
-    struct lease *lease; /* which process uses the program; in shared memory */
+    /* Records which of raftsim's forked processes may send requests to the user's program. It is in
+     * memory that those processes share. */
+    struct lease *lease;
 };
 
-/* An answer, without its line break. */
+/* A line that the program answered with, without its line break. */
 struct answer_line {
     char *bytes;
     size_t size, room;
 };
 
-/* Returns true if the program is running, has answered every request, and is not in use by another
- * worker. In that case, also claims the program for the calling process. */
-bool link_is_ready(const struct program_link *link);
+/* Reserves the user's program for the calling process, and returns true on success. Fails if the
+ * program is not running, has failed to answer a request, or is in use by another raftsim
+ * process. */
+bool link_try_reserve(const struct program_link *link);
 /* Ends the link's current process, if any, and starts a new one. */
 bool link_start(struct program_link *link, const char *file, struct error *error);
-/* Appends a newline to the request in `question`, sends the request and reads the answer. Returns
- * false and sets `error` if the program does not answer with exactly one line. */
-bool link_ask(const struct program_link *link, struct text *question, struct answer_line *answer,
-              struct error *error);
+/* Appends a newline to `request`, sends it to the program and reads the answer. Returns false and
+ * sets `error` if the program does not answer with exactly one line. */
+bool link_send_and_receive(const struct program_link *link, struct text *request,
+                           struct answer_line *answer, struct error *error);
 /* Call this for a rejected answer. If it contains stray output, such as a debug print, replaces
  * `error` with a message that quotes that line. */
 void link_report_stray_line(const struct answer_line *answer, struct error *error);
-/* Copies the program's standard error into `output`, unless an earlier failure has filled it. */
-void link_capture_stderr(const struct program_link *link, struct last_output *output);
+/* Copies the end of the program's standard error into `output`, unless `output` already holds text
+ * from an earlier failure. */
+void link_copy_stderr_tail(const struct program_link *link, struct last_output *output);
 /* Marks the process as unusable after an invalid answer, so that the next run starts a new one. */
 void link_mark_failed(const struct program_link *link);
 void link_end(struct program_link *link);
@@ -44,32 +48,34 @@ struct node_numbers {
     size_t count, room;
 };
 
-/* Allocates the lowest free number. Reusing numbers lets the program drop the state of old
- * nodes. */
+/* Allocates the lowest free number. A user's program keeps its state per node number, so a new node
+ * that reuses a number replaces the state of an old node. That bounds the program's memory. */
 size_t node_number_allocate(struct node_numbers *numbers);
 
-/* ---- building questions without printf, which would dominate the run time ---- */
+/* ---- building JSON requests without printf, which would dominate the run time ---- */
 
-static inline void question_add(struct text *text, const char *words)
+/* Appends `words` to the JSON request in `text`. */
+static inline void request_add(struct text *text, const char *words)
 {
     text_bytes(text, words, strlen(words));
 }
 
-static inline void question_add_number(struct text *text, const char *before, uint64_t value)
+/* Appends the string `before`, such as a JSON key, and then `value` in decimal. */
+static inline void request_add_number(struct text *text, const char *before, uint64_t value)
 {
     char digits[20];
     size_t at = sizeof digits;
     do
         digits[--at] = (char)('0' + value % 10);
     while (value /= 10);
-    question_add(text, before);
+    request_add(text, before);
     text_bytes(text, digits + at, sizeof digits - at);
 }
 
-static inline void question_add_bool(struct text *text, const char *before, bool truth)
+static inline void request_add_bool(struct text *text, const char *before, bool truth)
 {
-    question_add(text, before);
-    question_add(text, truth ? "true" : "false");
+    request_add(text, before);
+    request_add(text, truth ? "true" : "false");
 }
 
 #endif

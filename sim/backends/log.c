@@ -13,7 +13,7 @@ _Static_assert(RAFTSIM_ADD_VOTER == (int)RAFT_ADD_VOTER &&
 
 /* ---- payloads, by entry id ---- */
 
-static void store_payload(struct hosted_log *log, uint64_t id, const void *data, uint32_t size)
+static void store_payload(struct library_log *log, uint64_t id, const void *data, uint32_t size)
 {
     if (map_find(&log->payload_at, id, 0))
         return;
@@ -26,14 +26,14 @@ static void store_payload(struct hosted_log *log, uint64_t id, const void *data,
         memcpy(payload->data, data, size);
 }
 
-static const struct payload *payload_of(const struct hosted_log *log, uint64_t id)
+static const struct payload *payload_of(const struct library_log *log, uint64_t id)
 {
     const uint64_t *at = map_find(&log->payload_at, id, 0);
     must(at != NULL);
     return &log->payloads[*at];
 }
 
-static void clear_payloads(struct hosted_log *log)
+static void clear_payloads(struct library_log *log)
 {
     for (size_t i = 0; i < log->payload_count; i++)
         free(log->payloads[i].data);
@@ -71,7 +71,7 @@ static bool encode_changes_as_id(const struct raftsim_entry *entry, uint64_t *id
 
 /* ---- entries ---- */
 
-static void push_entry(struct hosted_log *log, struct raft_entry entry)
+static void push_entry(struct library_log *log, struct raft_entry entry)
 {
     log->entries = make_room(log->entries, &log->room, (size_t)log->last + 2, sizeof *log->entries);
     log->entries[++log->last] = entry;
@@ -82,7 +82,7 @@ static void push_entry(struct hosted_log *log, struct raft_entry entry)
     log->changes[log->change_count++] = log->last;
 }
 
-void hosted_log_load(struct hosted_log *log, const struct raft_durable *durable)
+void library_log_load(struct library_log *log, const struct raft_durable *durable)
 {
     must(durable->first == 1);
     log->entries = make_room(log->entries, &log->room, 1, sizeof *log->entries);
@@ -94,7 +94,7 @@ void hosted_log_load(struct hosted_log *log, const struct raft_durable *durable)
         clear_payloads(log);
 }
 
-void hosted_log_close(struct hosted_log *log)
+void library_log_close(struct library_log *log)
 {
     clear_payloads(log);
     map_close(&log->payload_at);
@@ -103,7 +103,7 @@ void hosted_log_close(struct hosted_log *log)
     free(log->entries);
 }
 
-void hosted_log_truncate(struct hosted_log *log, uint64_t from)
+void library_log_truncate(struct library_log *log, uint64_t from)
 {
     must(from >= 1 && from <= log->last + 1);
     log->last = from - 1;
@@ -111,7 +111,7 @@ void hosted_log_truncate(struct hosted_log *log, uint64_t from)
         log->change_count--;
 }
 
-bool hosted_log_append(struct hosted_log *log, const struct raftsim_entry *from)
+bool library_log_append(struct library_log *log, const struct raftsim_entry *from)
 {
     struct raft_entry entry = {.term = from->term};
     if (from->kind != RAFTSIM_EMPTY && from->size > 0 && !from->data)
@@ -142,7 +142,7 @@ bool hosted_log_append(struct hosted_log *log, const struct raftsim_entry *from)
     return true;
 }
 
-struct raftsim_entry hosted_log_entry(const struct hosted_log *log, uint64_t index)
+struct raftsim_entry library_log_entry(const struct library_log *log, uint64_t index)
 {
     const struct raft_entry *entry = &log->entries[index];
     if (entry->id == 0)
@@ -156,9 +156,9 @@ struct raftsim_entry hosted_log_entry(const struct hosted_log *log, uint64_t ind
 
 /* Returns the membership as of entry `index`. Sets `from` to the index of the last membership
  * change at or before `index`, or to 0 if there is none. */
-struct raft_members hosted_log_members(const struct hosted_log *log,
-                                       const struct raft_members *first, uint64_t index,
-                                       uint64_t *from)
+struct raft_members library_log_members(const struct library_log *log,
+                                        const struct raft_members *first, uint64_t index,
+                                        uint64_t *from)
 {
     struct raft_members members = *first;
     struct raft_set fresh = {{0}};
@@ -173,7 +173,8 @@ struct raft_members hosted_log_members(const struct hosted_log *log,
 
 /* ---- the log in a snapshot: all entries, then size and bytes of each payload ---- */
 
-size_t hosted_log_packed_size(const struct hosted_log *log, uint64_t index)
+/* Returns how many bytes library_log_pack writes for the log entries from 1 to `index`. */
+size_t library_log_packed_size(const struct library_log *log, uint64_t index)
 {
     size_t size = (size_t)index * sizeof *log->entries;
     for (uint64_t i = 1; i <= index; i++)
@@ -182,7 +183,8 @@ size_t hosted_log_packed_size(const struct hosted_log *log, uint64_t index)
     return size;
 }
 
-void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char *to)
+/* Serialises the log entries from 1 to `index` into `to`, to be sent along with a snapshot. */
+void library_log_pack(const struct library_log *log, uint64_t index, unsigned char *to)
 {
     memcpy(to, log->entries + 1, (size_t)index * sizeof *log->entries);
     to += (size_t)index * sizeof *log->entries;
@@ -196,9 +198,10 @@ void hosted_log_pack(const struct hosted_log *log, uint64_t index, unsigned char
     }
 }
 
-/* Replaces the log with a snapshot's packed entries. Returns the first index that changed, or
- * `index` + 1. */
-uint64_t hosted_log_unpack(struct hosted_log *log, uint64_t index, const unsigned char *from)
+/* Replaces the log with the entries from 1 to `index`, which library_log_pack serialised into
+ * `from`. Returns the first index at which the old log differed, or `index` + 1 if it already had
+ * all those entries. */
+uint64_t library_log_unpack(struct library_log *log, uint64_t index, const unsigned char *from)
 {
     const unsigned char *payload = from + (size_t)index * sizeof *log->entries;
     uint64_t differs = 0;
@@ -215,10 +218,10 @@ uint64_t hosted_log_unpack(struct hosted_log *log, uint64_t index, const unsigne
             log->entries[i].id == entry.id)
             continue;
         if (!differs)
-            hosted_log_truncate(log, differs = i);
+            library_log_truncate(log, differs = i);
         push_entry(log, entry);
     }
     if (!differs)
-        hosted_log_truncate(log, differs = index + 1);
+        library_log_truncate(log, differs = index + 1);
     return differs;
 }

@@ -15,79 +15,87 @@
  * lists them in "takes". */
 enum { PROTOCOL = 1 };
 
+/* A user's Raft program, wrapped so that it looks like a library. */
 struct program {
     struct raftsim_library library; /* must be first, for casts */
     char *file;
-    struct program_greeting greeting;
-    struct program_link
-        shared; /* runs all nodes, one run after another, unless each has its own process */
+    struct program_hello hello;
+    /* The process that hosts all nodes, and is reused for later runs. It hosts no nodes if the
+     * program asks for one process per node. */
+    struct program_link shared;
     struct node_numbers numbers;
-    struct text question;
+    struct text request;
     struct answer_line line;
     struct program_answer answer;
     struct error error;
-    struct last_output last_output; /* stderr of a failure, until a run collects it */
+    /* the program's stderr when it failed, until a run collects it */
+    struct last_output last_output;
 };
 
 struct node {
     struct program *program;
     const struct raftsim_host *host;
     void *sim;
-    size_t number; /* unique even when `run --verify` runs two clusters side by side */
-    struct program_link own;
+    /* Identifies the node in requests. Unlike a node id, the number is unique even when `run
+     * --verify` runs two clusters side by side. */
+    size_t number;
+    struct program_link own; /* the node's own process, if the program asks for one per node */
     struct raftsim_state state;
     struct raftsim_progress *progress; /* the array that state.progress points to */
     size_t progress_room;
-    /* `shown_applied` is the last "applied" value in an answer. `highest_applied` is the highest
-     * applied index so far; for an answer without "applied", it uses the commit index. */
+    /* `shown_applied` is the last "applied" value that the program reported. `highest_applied` is
+     * the highest applied index so far, whether reported or guessed from the commit index. */
     uint64_t shown_applied, highest_applied;
 };
 
 static struct program_link *link_of(struct node *node)
 {
-    return node->program->greeting.one_node ? &node->own : &node->program->shared;
+    return node->program->hello.one_node ? &node->own : &node->program->shared;
 }
 
-/* Sends the request in program->question. The answer stays in program->line until the next call. */
+/* Sends program->request to the user's program. The answer stays in program->line until the next
+ * call. */
 static bool ask_program(struct program *program, const struct program_link *link)
 {
-    return link_ask(link, &program->question, &program->line, &program->error);
+    return link_send_and_receive(link, &program->request, &program->line, &program->error);
 }
 
 /* ---- the program ---- */
 
-static void begin_question(struct program *program, const char *call)
+/* Starts a new JSON request to the user's program, with the name of the call. */
+static void begin_request(struct program *program, const char *call)
 {
-    text_clear(&program->question);
-    question_add(&program->question, "{\"call\":\"");
-    question_add(&program->question, call);
-    question_add(&program->question, "\"");
+    text_clear(&program->request);
+    request_add(&program->request, "{\"call\":\"");
+    request_add(&program->request, call);
+    request_add(&program->request, "\"");
 }
 
+/* Sends the "hello" call, and stores the name and features that the program answers with. */
 static bool exchange_hello(struct program *program, const struct program_link *link)
 {
-    struct program_greeting *greeting = &program->greeting;
-    begin_question(program, "hello");
-    question_add_number(&program->question, ",\"version\":", PROTOCOL);
-    question_add(&program->question, "}");
+    struct program_hello *hello = &program->hello;
+    begin_request(program, "hello");
+    request_add_number(&program->request, ",\"version\":", PROTOCOL);
+    request_add(&program->request, "}");
     if (!ask_program(program, link))
         return false;
-    if (!greeting_read(greeting, program->line.bytes, program->line.size, &program->error)) {
+    if (!hello_answer_parse(hello, program->line.bytes, program->line.size, &program->error)) {
         link_report_stray_line(&program->line, &program->error);
         return false;
     }
-    if (greeting->version != PROTOCOL)
+    if (hello->version != PROTOCOL)
         return refuse(&program->error, "answered \"hello\" with version %" PRIu64 " instead of %d",
-                      greeting->version, PROTOCOL);
-    program->library.name = greeting->name;
-    program->library.takes = greeting->takes;
-    program->library.needs = greeting->needs;
-    return *greeting->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
+                      hello->version, PROTOCOL);
+    program->library.name = hello->name;
+    program->library.takes = hello->takes;
+    program->library.needs = hello->needs;
+    return *hello->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
 static bool ensure_started(struct program *program, struct program_link *link)
 {
-    return link_is_ready(link) ||
+    return link_try_reserve(link) ||
            (link_start(link, program->file, &program->error) && exchange_hello(program, link));
 }
 
@@ -107,10 +115,9 @@ static void copy_progress(struct node *node, const struct program_answer *answer
     }
 }
 
-/* Updates the node's applied index. If the answer has no "applied" key, assumes that all committed
- * entries are applied. That guess may be too high, so a later "applied" below the guess does not
- * lower the index. The index decreases only if the program reports a lower "applied" than it did
- * before. */
+/* Updates the node's applied index from the answer. Without an "applied" key, the commit index
+ * serves as a guess. A guess may be too high, so the index decreases only if the program reports
+ * less than it last reported. */
 static void update_applied(struct node *node, const struct program_answer *answer)
 {
     uint64_t applied = answer->shows_applied ? node->state.applied : node->state.commit;
@@ -152,17 +159,17 @@ static void carry_out_answer(struct node *node)
         node->host->wake(node->sim, answer->wake);
 }
 
-/* Finishes the request and sends it to the program. Then carries out the answer, or marks the node
- * as failed. */
-static void send_question(struct node *node)
+/* Finishes the JSON request and sends it to the user's program. Then performs the writes and sends
+ * that the answer asks for. Marks the node as failed if there is no valid answer. */
+static void send_request_and_handle_answer(struct node *node)
 {
     struct program *program = node->program;
-    question_add_number(&program->question,
-                        ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
-    question_add(&program->question, "}");
+    request_add_number(&program->request,
+                       ",\"random\":", node->host->random_between(node->sim, 0, WHOLE_MAX));
+    request_add(&program->request, "}");
     if (ask_program(program, link_of(node))) {
-        if (answer_read(&program->answer, program->line.bytes, program->line.size, &node->state,
-                        &program->error)) {
+        if (answer_parse(&program->answer, program->line.bytes, program->line.size, &node->state,
+                         &program->error)) {
             carry_out_answer(node);
             return;
         }
@@ -174,52 +181,52 @@ static void send_question(struct node *node)
 
 static void add_changes(struct text *text, const struct raftsim_change *changes, uint32_t count)
 {
-    question_add(text, "[");
+    request_add(text, "[");
     for (uint32_t i = 0; i < count; i++) {
-        question_add(text, i > 0 ? ",[\"" : "[\"");
-        question_add(text, change_name(changes[i].kind));
-        question_add_number(text, "\",", changes[i].node);
-        question_add(text, "]");
+        request_add(text, i > 0 ? ",[\"" : "[\"");
+        request_add(text, change_name(changes[i].kind));
+        request_add_number(text, "\",", changes[i].node);
+        request_add(text, "]");
     }
-    question_add(text, "]");
+    request_add(text, "]");
 }
 
 static void add_entry(struct text *text, const struct raftsim_entry *entry)
 {
     uint64_t command;
-    question_add_number(text, "[", entry->term);
-    question_add(text, ",");
+    request_add_number(text, "[", entry->term);
+    request_add(text, ",");
     if (entry->kind == RAFTSIM_OWN) {
         text_bytes(text, entry->data, entry->size);
     } else if (entry->kind == RAFTSIM_MEMBERS) {
-        question_add(text, "\"members\",");
+        request_add(text, "\"members\",");
         add_changes(text, entry->data, entry->size / (uint32_t)sizeof(struct raftsim_change));
     } else if (entry->kind == RAFTSIM_COMMAND) {
         memcpy(&command, entry->data, sizeof command);
-        question_add_number(text, "", command);
+        request_add_number(text, "", command);
     } else {
-        question_add(text, "null");
+        request_add(text, "null");
     }
-    question_add(text, "]");
+    request_add(text, "]");
 }
 
 static void add_id_list(struct text *text, const char *before, const uint32_t *ids, uint32_t count)
 {
-    question_add(text, before);
+    request_add(text, before);
     for (uint32_t i = 0; i < count; i++)
-        question_add_number(text, i > 0 ? "," : "", ids[i]);
-    question_add(text, "]");
+        request_add_number(text, i > 0 ? "," : "", ids[i]);
+    request_add(text, "]");
 }
 
 static void add_start_fields(struct text *text, const struct raftsim_start *start, uint32_t takes)
 {
-    question_add_number(text, ",\"id\":", start->id);
-    question_add_number(text, ",\"now\":", start->now_ns);
-    question_add_number(text, ",\"term\":", start->term);
-    question_add_number(text, ",\"vote\":", start->vote);
-    question_add(text, ",\"log\":[");
+    request_add_number(text, ",\"id\":", start->id);
+    request_add_number(text, ",\"now\":", start->now_ns);
+    request_add_number(text, ",\"term\":", start->term);
+    request_add_number(text, ",\"vote\":", start->vote);
+    request_add(text, ",\"log\":[");
     for (uint64_t i = 0; i < start->entry_count; i++) {
-        question_add(text, i > 0 ? "," : "");
+        request_add(text, i > 0 ? "," : "");
         add_entry(text, &start->entries[i]);
     }
     add_id_list(text, "],\"voters\":[", start->voters, start->voter_count);
@@ -228,35 +235,35 @@ static void add_start_fields(struct text *text, const struct raftsim_start *star
     if (start->outgoing_count > 0)
         add_id_list(text, ",\"outgoing\":[", start->outgoing, start->outgoing_count);
     if (start->snapshot_index > 0) {
-        question_add_number(text, ",\"snapshot\":[", start->snapshot_index);
-        question_add_number(text, ",", start->snapshot_term);
-        question_add(text, "]");
+        request_add_number(text, ",\"snapshot\":[", start->snapshot_index);
+        request_add_number(text, ",", start->snapshot_term);
+        request_add(text, "]");
     }
-    question_add_number(text, ",\"election_min\":", start->election_min_ns);
-    question_add_number(text, ",\"election_max\":", start->election_max_ns);
-    question_add_number(text, ",\"heartbeat\":", start->heartbeat_ns);
-    question_add_number(text, ",\"tick\":", start->tick_ns);
-    question_add_number(text, ",\"tick_phase\":", start->tick_phase_ns);
-    question_add_bool(text, ",\"pre_vote\":", start->pre_vote);
-    question_add_bool(text, ",\"check_quorum\":", start->check_quorum);
+    request_add_number(text, ",\"election_min\":", start->election_min_ns);
+    request_add_number(text, ",\"election_max\":", start->election_max_ns);
+    request_add_number(text, ",\"heartbeat\":", start->heartbeat_ns);
+    request_add_number(text, ",\"tick\":", start->tick_ns);
+    request_add_number(text, ",\"tick_phase\":", start->tick_phase_ns);
+    request_add_bool(text, ",\"pre_vote\":", start->pre_vote);
+    request_add_bool(text, ",\"check_quorum\":", start->check_quorum);
     if (start->commit > start->snapshot_index)
-        question_add_number(text, ",\"commit\":", start->commit);
+        request_add_number(text, ",\"commit\":", start->commit);
     if (takes >> RAFTSIM_APPEND_LIMITS & 1) {
-        question_add_number(text, ",\"max_entries\":", start->max_entries);
-        question_add_number(text, ",\"max_inflight\":", start->max_inflight);
+        request_add_number(text, ",\"max_entries\":", start->max_entries);
+        request_add_number(text, ",\"max_inflight\":", start->max_inflight);
     }
     if (takes >> RAFTSIM_SNAPSHOTS & 1) {
-        question_add_number(text, ",\"snapshot_every\":", start->snapshot_every);
-        question_add_number(text, ",\"snapshot_keep\":", start->snapshot_keep);
+        request_add_number(text, ",\"snapshot_every\":", start->snapshot_every);
+        request_add_number(text, ",\"snapshot_keep\":", start->snapshot_keep);
     }
     if (takes >> RAFTSIM_STEP_DOWN_ON_REMOVAL & 1)
-        question_add_bool(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
+        request_add_bool(text, ",\"step_down_on_removal\":", start->step_down_on_removal);
 }
 
-static void capture_stderr(void *self)
+static void save_stderr_of_failed_node(void *self)
 {
     struct node *node = self;
-    link_capture_stderr(link_of(node), &node->program->last_output);
+    link_copy_stderr_tail(link_of(node), &node->program->last_output);
 }
 
 static void *open_node(const struct raftsim_host *host, void *sim,
@@ -269,29 +276,29 @@ static void *open_node(const struct raftsim_host *host, void *sim,
                           .sim = sim,
                           .number = node_number_allocate(&program->numbers),
                           .state = {.term = start->term, .vote = start->vote}};
-    host_set_failure_callback(sim, capture_stderr, node);
+    host_set_failure_callback(sim, save_stderr_of_failed_node, node);
     if (!ensure_started(program, link_of(node))) {
         link_mark_failed(link_of(node));
         host_mark_failed(sim, program->error.text);
         return node;
     }
-    begin_question(program, "start");
-    question_add_number(&program->question, ",\"node\":", node->number);
-    add_start_fields(&program->question, start, program->library.takes);
-    send_question(node);
+    begin_request(program, "start");
+    request_add_number(&program->request, ",\"node\":", node->number);
+    add_start_fields(&program->request, start, program->library.takes);
+    send_request_and_handle_answer(node);
     return node;
 }
 
 static void add_message(struct text *text, const struct raftsim_message *message)
 {
-    question_add_number(text, ",\"from\":", message->peer);
-    question_add(text, ",\"kind\":\"");
-    question_add(text, message_name(message->kind));
-    question_add_number(text, "\",\"term\":", message->term);
-    question_add_number(text, ",\"index\":", message->index);
-    question_add_bool(text, ",\"reject\":", message->reject);
+    request_add_number(text, ",\"from\":", message->peer);
+    request_add(text, ",\"kind\":\"");
+    request_add(text, message_name(message->kind));
+    request_add_number(text, "\",\"term\":", message->term);
+    request_add_number(text, ",\"index\":", message->index);
+    request_add_bool(text, ",\"reject\":", message->reject);
     if (message->size > 0) {
-        question_add(text, ",\"body\":");
+        request_add(text, ",\"body\":");
         text_bytes(text, message->body, message->size);
     }
 }
@@ -299,20 +306,20 @@ static void add_message(struct text *text, const struct raftsim_message *message
 static void step_node(void *self, const struct raftsim_input *input)
 {
     struct node *node = self;
-    struct text *question = &node->program->question;
+    struct text *request = &node->program->request;
     bool change = input->kind == RAFTSIM_CHANGE || input->kind == RAFTSIM_JOINT_CHANGE;
-    begin_question(node->program, call_name(input->kind));
-    question_add_number(question, ",\"node\":", node->number);
-    question_add_number(question, ",\"now\":", input->now_ns);
+    begin_request(node->program, call_name(input->kind));
+    request_add_number(request, ",\"node\":", node->number);
+    request_add_number(request, ",\"now\":", input->now_ns);
     if (change) {
-        question_add(question, ",\"changes\":");
-        add_changes(question, input->changes, input->change_count);
+        request_add(request, ",\"changes\":");
+        add_changes(request, input->changes, input->change_count);
     } else if (input->kind == RAFTSIM_RECEIVE) {
-        add_message(question, input->message);
+        add_message(request, input->message);
     } else if (input->kind != RAFTSIM_TIME && input->kind != RAFTSIM_CAMPAIGN) {
-        question_add_number(question, ",\"value\":", input->value);
+        request_add_number(request, ",\"value\":", input->value);
     }
-    send_question(node);
+    send_request_and_handle_answer(node);
 }
 
 static void get_node_state(const void *self, struct raftsim_state *state)
@@ -332,17 +339,19 @@ static void crash_node(void *self)
 
 /* ---- opening and closing a program ---- */
 
-struct first_greeting {
+struct first_start {
     struct program *program;
     bool ok;
 };
 
 static void start_first_process(void *context)
 {
-    struct first_greeting *first = context;
+    struct first_start *first = context;
     first->ok = ensure_started(first->program, &first->program->shared);
 }
 
+/* Starts a user's Raft program, and returns a raftsim_library that forwards each step to that
+ * program as JSON. Returns NULL and sets `error` on failure. */
 const struct raftsim_library *program_open(const char *file, struct error *error)
 {
     struct program *program = allocate(1, sizeof *program);
@@ -352,7 +361,7 @@ const struct raftsim_library *program_open(const char *file, struct error *error
                                             .state = get_node_state,
                                             .crash = crash_node},
                                 .file = copy_text(file)};
-    struct first_greeting first = {program, false};
+    struct first_start first = {program, false};
     const char *ended = guard_call(guard_of_process(), 1, start_first_process, &first);
     if (!ended && first.ok)
         return &program->library;
@@ -372,7 +381,7 @@ void program_close(const struct raftsim_library *library)
     struct program *program = (struct program *)(uintptr_t)library;
     link_end(&program->shared);
     answer_close(&program->answer);
-    text_close(&program->question);
+    text_close(&program->request);
     free(program->numbers.taken);
     free(program->line.bytes);
     free(program->file);

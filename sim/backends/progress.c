@@ -5,7 +5,9 @@
 
 #include "sim/base/base.h"
 
-void hosted_progress_open(struct hosted_progress *progress, uint32_t nodes)
+/* Resets the followers' recorded next and match indexes when a node starts. `nodes` is the highest
+ * node id. */
+void library_progress_open(struct library_progress *progress, uint32_t nodes)
 {
     progress->shown =
         make_room(progress->shown, &progress->shown_room, nodes + 1u, sizeof *progress->shown);
@@ -15,7 +17,7 @@ void hosted_progress_open(struct hosted_progress *progress, uint32_t nodes)
     progress->step = 1;
 }
 
-void hosted_progress_close(struct hosted_progress *progress)
+void library_progress_close(struct library_progress *progress)
 {
     free(progress->shown);
     free(progress->changed);
@@ -23,8 +25,8 @@ void hosted_progress_close(struct hosted_progress *progress)
 
 /* Lists in `view` the followers whose next or match index has changed. Lists all followers after a
  * new term or a membership change, because the leader may then have reset their progress. */
-void hosted_progress_update(struct hosted_progress *progress, const struct raftsim_state *state,
-                            uint32_t leader, struct raft_view *view)
+void library_progress_update(struct library_progress *progress, const struct raftsim_state *state,
+                             uint32_t leader, struct raft_view *view)
 {
     bool anew = view->term != progress->term || view->configured != progress->configured;
     progress->step += anew ? 2 : 1;
