@@ -12,54 +12,58 @@
 
 /* ---- one value ---- */
 
-/* Returns `value` as a number that the file states, with the key and line of `mention` as its
- * source. */
-struct shape_fact value_from_mention(const struct mention *mention, uint32_t value)
+/* Wraps `value` with its source: the key and line at which `occurrence` appears in the settings
+ * file. The result is marked SHAPE_STATED. */
+struct shape_fact count_with_source(const struct occurrence *occurrence, uint32_t value)
 {
-    struct shape_fact fact = {.state = SHAPE_STATED, .value = value, .line = mention->line};
-    escape_into(fact.key, sizeof fact.key, mention->word);
-    fact.hash = name_hash(mention->value ? mention->value : "");
-    for (const struct entry *item = mention->items; item; item = item->next)
-        fact.hash += name_hash(word_of(item));
-    return fact;
+    struct shape_fact count = {.state = SHAPE_STATED, .value = value, .line = occurrence->line};
+    escape_into(count.key, sizeof count.key, occurrence->word);
+    count.hash = name_hash(occurrence->value ? occurrence->value : "");
+    for (const struct entry *item = occurrence->items; item; item = item->next)
+        count.hash += name_hash(word_of(item));
+    return count;
 }
 
-struct shape_fact mark_value_unreadable(struct shape_fact fact, const char *format, ...)
+/* Returns a copy of `count` that has no value, and has the formatted reason in `why`. */
+struct shape_fact mark_value_unreadable(struct shape_fact count, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(fact.why, sizeof fact.why, format, arguments);
+    vsnprintf(count.why, sizeof count.why, format, arguments);
     va_end(arguments);
-    fact.hash += name_hash(fact.why);
-    fact.state = SHAPE_UNREADABLE;
-    fact.value = 0;
-    return fact;
+    count.hash += name_hash(count.why);
+    count.state = SHAPE_UNREADABLE;
+    count.value = 0;
+    return count;
 }
 
-static struct shape_fact unreadable_value_for(const struct outline_walk *walk,
-                                              const struct mention *mention)
+/* Returns a count that has no value. Its `why` says whether the setting depends on a template,
+ * depends on a variable, or just cannot be counted. */
+static struct shape_fact explain_unreadable_count(const struct outline_walk *walk,
+                                                  const struct occurrence *occurrence)
 {
-    const char *value = mention->value ? mention->value : "$";
-    bool template = strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[mention->line];
-    return mark_value_unreadable(value_from_mention(mention, 0), "%s",
+    const char *value = occurrence->value ? occurrence->value : "$";
+    bool template =
+        strstr(value, TEMPLATE_EXPRESSION) || walk->outline->conditional[occurrence->line];
+    return mark_value_unreadable(count_with_source(occurrence, 0), "%s",
                                  template             ? "depends on a template"
                                  : strchr(value, '$') ? "depends on a variable"
                                                       : "has a value that raftsim cannot count");
 }
 
-/* Parses the key's value as a count. The result is marked unreadable if it is not a plain
- * number. */
-struct shape_fact number_from_mention(const struct outline_walk *walk,
-                                      const struct mention *mention)
+/* Parses the value of a setting, as in "replicas: 3", as a count. The count is marked unreadable if
+ * the value is not a plain number. An empty or null value counts as not stated. */
+struct shape_fact parse_setting_as_count(const struct outline_walk *walk,
+                                         const struct occurrence *occurrence)
 {
     enum { DIGITS_MAX = 5 };
-    const char *value = mention->value;
+    const char *value = occurrence->value;
     if (value && (!*value || is_one_of("null ~", value)))
         return (struct shape_fact){0};
     if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
-        walk->outline->conditional[mention->line])
-        return unreadable_value_for(walk, mention);
-    return value_from_mention(mention, (uint32_t)strtoul(value, NULL, 10));
+        walk->outline->conditional[occurrence->line])
+        return explain_unreadable_count(walk, occurrence);
+    return count_with_source(occurrence, (uint32_t)strtoul(value, NULL, 10));
 }
 
 static unsigned roles_named_in(const char *text)
@@ -70,10 +74,12 @@ static unsigned roles_named_in(const char *text)
            (strstr(text, "broker") ? SERVER_IS_BROKER : 0U);
 }
 
-unsigned roles_from_mention(const struct mention *mention)
+/* Returns the Kafka roles (controller, broker) that a setting such as process.roles names, as
+ * SERVER_* bits. */
+unsigned kafka_roles_in_setting(const struct occurrence *occurrence)
 {
-    unsigned roles = roles_named_in(mention->value);
-    for (const struct entry *item = mention->items; item; item = item->next)
+    unsigned roles = roles_named_in(occurrence->value);
+    for (const struct entry *item = occurrence->items; item; item = item->next)
         roles |= roles_named_in(word_of(item));
     return roles;
 }
@@ -108,18 +114,21 @@ static bool is_voter(const struct entry *member)
            (!member->key || member->kind == ENTRY_MAP);
 }
 
-/* Adds the members that this key lists to `members`, and returns the new total. The result is
- * marked unreadable if the list depends on a variable or a template. */
+/* Adds the members in a list such as initial-cluster to the set `members`. The result's `value` is
+ * the new size of that set. If the list depends on a variable or a template, the result has no
+ * value and is marked unreadable. */
 static struct shape_fact count_listed_members(const struct outline_walk *walk,
                                               const struct clue *clue, struct map *members)
 {
-    const struct mention *mention = &clue->mention;
+    const struct occurrence *occurrence = &clue->occurrence;
     const bool *conditional = walk->outline->conditional;
-    bool literal = !conditional[mention->line] && (mention->value || mention->form == FORM_KEY);
-    if (literal && mention->value)
-        literal = add_member_names(mention->value, members) &&
-                  (clue->key->kind == CLUE_JOIN || !*mention->value || strchr(mention->value, ':'));
-    for (const struct entry *item = mention->items; literal && item; item = item->next) {
+    bool literal =
+        !conditional[occurrence->line] && (occurrence->value || occurrence->form == FORM_KEY);
+    if (literal && occurrence->value)
+        literal =
+            add_member_names(occurrence->value, members) &&
+            (clue->key->kind == CLUE_JOIN || !*occurrence->value || strchr(occurrence->value, ':'));
+    for (const struct entry *item = occurrence->items; literal && item; item = item->next) {
         literal = !conditional[item->line];
         if (literal && item->kind == ENTRY_TEXT && !item->key)
             literal = add_member_names(item->value.text, members);
@@ -127,8 +136,8 @@ static struct shape_fact count_listed_members(const struct outline_walk *walk,
             map_put(members, members->count, 1, 0);
     }
     if (!literal)
-        return unreadable_value_for(walk, mention);
-    return members->count ? value_from_mention(mention, (uint32_t)members->count)
+        return explain_unreadable_count(walk, occurrence);
+    return members->count ? count_with_source(occurrence, (uint32_t)members->count)
                           : (struct shape_fact){0};
 }
 
@@ -141,21 +150,21 @@ static struct shape_fact contradiction_between(struct shape_fact a, struct shape
                                  b.value);
 }
 
-/* Merges a second statement of the same number into `fact`. If the two disagree, `fact` becomes
- * unreadable. */
-static void merge_stated_value(struct shape_fact *fact, struct shape_fact next)
+/* Merges `next` into `count`, when a file states one quantity (such as the number of voters) more
+ * than once. If the two values differ, `count` loses its value and records the contradiction. */
+static void merge_stated_value(struct shape_fact *count, struct shape_fact next)
 {
-    if (fact->state == SHAPE_UNREADABLE)
-        fact->hash += next.hash;
-    else if (next.state == SHAPE_UNREADABLE || (next.value && !fact->state))
-        *fact = next;
-    else if (next.value && next.value != fact->value)
-        *fact = contradiction_between(*fact, next);
+    if (count->state == SHAPE_UNREADABLE)
+        count->hash += next.hash;
+    else if (next.state == SHAPE_UNREADABLE || (next.value && !count->state))
+        *count = next;
+    else if (next.value && next.value != count->value)
+        *count = contradiction_between(*count, next);
 }
 
 enum { ALL_SERVERS, ONLY_VOTERS };
 
-/* What all keys of the file together say about the cluster's size and layout. */
+/* What all keys of the file together say about the cluster's voters, roles and zones. */
 struct evidence {
     struct shape_fact members, expected, join, doubt, roles, zones;
     struct map joined;
@@ -169,90 +178,99 @@ struct evidence {
     bool has_server, lists_differ;
 };
 
-static void apply_member_list_key(const struct outline_walk *walk, const struct clue *clue,
-                                  struct evidence *evidence)
+/* Counts the members in a list such as initial-cluster, and merges that count into `evidence`. */
+static void merge_member_list_count(const struct outline_walk *walk, const struct clue *clue,
+                                    struct evidence *evidence)
 {
     struct map members = {0};
-    struct shape_fact fact = count_listed_members(walk, clue, &members);
-    if (fact.value && fact.value < 3 && clue->key->note)
-        snprintf(fact.why, sizeof fact.why, "%s", clue->key->note);
+    struct shape_fact count = count_listed_members(walk, clue, &members);
+    if (count.value && count.value < 3 && clue->key->note)
+        snprintf(count.why, sizeof count.why, "%s", clue->key->note);
     evidence->lists_differ |=
-        fact.value && evidence->members.value && fact.value != evidence->members.value;
-    merge_stated_value(&evidence->members, fact);
+        count.value && evidence->members.value && count.value != evidence->members.value;
+    merge_stated_value(&evidence->members, count);
     map_close(&members);
 }
 
-static uint64_t container_of(const struct outline_walk *walk, const struct mention *mention)
+/* Returns the index in walk->scopes of the container that holds the setting, or 0 if none does. */
+static uint64_t container_of(const struct outline_walk *walk, const struct occurrence *occurrence)
 {
-    const struct owner *owner = owners_nearest(&walk->owners, mention->owner, OWNER_PROGRAM);
-    return owner ? (uint64_t)(owner - walk->owners.items) : 0;
+    const struct config_scope *scope =
+        scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_PROGRAM);
+    return scope ? (uint64_t)(scope - walk->scopes.items) : 0;
 }
 
-static void apply_zone_key(const struct outline_walk *walk, const struct clue *clue,
-                           struct evidence *evidence)
+/* Adds one server to the zone that a key such as broker.rack names. If the key gives no literal
+ * zone name, marks the number of zones as unreadable. */
+static void count_server_in_zone(const struct outline_walk *walk, const struct clue *clue,
+                                 struct evidence *evidence)
 {
-    const struct mention *mention = &clue->mention;
+    const struct occurrence *occurrence = &clue->occurrence;
     if (clue->key->note) {
         evidence->zones =
-            mark_value_unreadable(value_from_mention(mention, 0), "%s", clue->key->note);
-    } else if (!mention->value || strchr(mention->value, '$')) {
-        evidence->zones = unreadable_value_for(walk, mention);
-    } else if (*mention->value && evidence->zones.state != SHAPE_UNREADABLE) {
-        uint64_t zone = name_hash(mention->value);
+            mark_value_unreadable(count_with_source(occurrence, 0), "%s", clue->key->note);
+    } else if (!occurrence->value || strchr(occurrence->value, '$')) {
+        evidence->zones = explain_unreadable_count(walk, occurrence);
+    } else if (*occurrence->value && evidence->zones.state != SHAPE_UNREADABLE) {
+        uint64_t zone = name_hash(occurrence->value);
         uint64_t size = ++*map_put(&evidence->zone_sizes, zone, ALL_SERVERS, 0);
         uint64_t voters = *map_put(&evidence->zone_sizes, zone, ONLY_VOTERS, 0) +=
-            map_find(&evidence->voting, container_of(walk, mention), 0) != NULL;
+            map_find(&evidence->voting, container_of(walk, occurrence), 0) != NULL;
         evidence->largest_zone = (uint32_t)max_u64(evidence->largest_zone, size);
         evidence->most_voters = (uint32_t)max_u64(evidence->most_voters, voters);
-        evidence->zones = value_from_mention(mention, (uint32_t)evidence->zone_sizes.count / 2);
+        evidence->zones = count_with_source(occurrence, (uint32_t)evidence->zone_sizes.count / 2);
         evidence->zoned++;
     }
 }
 
-/* Records what one key, such as a member list or a zone, says about the cluster's size and
- * layout. */
-static void apply_layout_key(const struct outline_walk *walk, const struct clue *clue,
-                             struct evidence *evidence, struct cluster_shape *shape)
+/* Records what one key, such as a member list or a zone, says about the cluster's servers. A key
+ * that gives a number directly, such as min.insync.replicas, goes into `shape` instead of
+ * `evidence`. */
+static void add_key_to_size_evidence(const struct outline_walk *walk, const struct clue *clue,
+                                     struct evidence *evidence, struct cluster_shape *shape)
 {
-    const struct mention *mention = &clue->mention;
-    bool is_on = mention->value ? *mention->value && !is_one_of("false 0", mention->value) : true;
+    const struct occurrence *occurrence = &clue->occurrence;
+    bool is_on =
+        occurrence->value ? *occurrence->value && !is_one_of("false 0", occurrence->value) : true;
     switch (clue->key->kind) {
     case CLUE_MEMBERS:
-        apply_member_list_key(walk, clue, evidence);
+        merge_member_list_count(walk, clue, evidence);
         break;
     case CLUE_EXPECTED:
-        merge_stated_value(&evidence->expected, number_from_mention(walk, mention));
+        merge_stated_value(&evidence->expected, parse_setting_as_count(walk, occurrence));
         break;
     case CLUE_JOIN:
         evidence->join = count_listed_members(walk, clue, &evidence->joined);
         break;
     case CLUE_FOUNDS:
         if (is_on && !evidence->join.state)
-            evidence->join = value_from_mention(mention, 1);
+            evidence->join = count_with_source(occurrence, 1);
         break;
     case CLUE_NUMBER:
-        merge_stated_value(&shape->facts[clue->key->part], number_from_mention(walk, mention));
+        merge_stated_value(&shape->facts[clue->key->part],
+                           parse_setting_as_count(walk, occurrence));
         break;
     case CLUE_ROLES:
         merge_stated_value(&evidence->roles,
-                           value_from_mention(mention, roles_from_mention(mention)));
+                           count_with_source(occurrence, kafka_roles_in_setting(occurrence)));
         break;
     case CLUE_ZONE:
-        apply_zone_key(walk, clue, evidence);
+        count_server_in_zone(walk, clue, evidence);
         break;
     case CLUE_CLUSTER:
-        if (mention->value && !evidence->cluster)
+        if (occurrence->value && !evidence->cluster)
             evidence->cluster = clue;
-        else if (mention->value && strcmp(mention->value, evidence->cluster->mention.value) != 0)
+        else if (occurrence->value &&
+                 strcmp(occurrence->value, evidence->cluster->occurrence.value) != 0)
             evidence->doubt =
-                mark_value_unreadable(value_from_mention(mention, 0), "names a second cluster");
+                mark_value_unreadable(count_with_source(occurrence, 0), "names a second cluster");
         break;
     case CLUE_DOUBT:
-        if (clue->key->needs ? mention->items && mention->items->kind == ENTRY_MAP &&
-                                   !is_one_of(clue->key->needs, mention->items->key)
+        if (clue->key->needs ? occurrence->items && occurrence->items->kind == ENTRY_MAP &&
+                                   !is_one_of(clue->key->needs, occurrence->items->key)
                              : is_on)
             evidence->doubt =
-                mark_value_unreadable(value_from_mention(mention, 0), "%s", clue->key->note);
+                mark_value_unreadable(count_with_source(occurrence, 0), "%s", clue->key->note);
         break;
     case CLUE_SERVER:
         evidence->has_server |= is_on;
@@ -262,10 +280,10 @@ static void apply_layout_key(const struct outline_walk *walk, const struct clue 
     }
 }
 
-static struct shape_fact as_lower_bound(struct shape_fact fact)
+static struct shape_fact as_lower_bound(struct shape_fact count)
 {
-    fact.state = fact.state == SHAPE_STATED ? SHAPE_AT_LEAST : fact.state;
-    return fact;
+    count.state = count.state == SHAPE_STATED ? SHAPE_AT_LEAST : count.state;
+    return count;
 }
 
 static struct shape_fact derive_voter_count(const struct evidence *evidence,
@@ -340,12 +358,12 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
         if (!clue->is_ignored && clue->key->kind == CLUE_ROLES &&
-            roles_from_mention(&clue->mention) & SERVER_VOTES)
-            map_put(&evidence.voting, container_of(walk, &clue->mention), 0, 0);
+            kafka_roles_in_setting(&clue->occurrence) & SERVER_VOTES)
+            map_put(&evidence.voting, container_of(walk, &clue->occurrence), 0, 0);
     }
     for (size_t i = 0; i < walk->clue_count; i++)
         if (!walk->clues[i].is_ignored)
-            apply_layout_key(walk, &walk->clues[i], &evidence, shape);
+            add_key_to_size_evidence(walk, &walk->clues[i], &evidence, shape);
     struct server_count servers = count_deployed_servers(walk);
     if (!facts[SHAPE_VOTERS].state)
         facts[SHAPE_VOTERS] = derive_voter_count(&evidence, &servers);
@@ -358,7 +376,7 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
         const struct shape_key *key = walk->shape_keys[i];
         if (key->by_default && !facts[key->part].state) {
             facts[key->part] =
-                value_from_mention(&(struct mention){.word = key->name}, key->by_default);
+                count_with_source(&(struct occurrence){.word = key->name}, key->by_default);
             facts[key->part].state = SHAPE_DEFAULT;
         }
     }

@@ -19,16 +19,16 @@ struct server_count count_deployed_servers(const struct outline_walk *walk);
 void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape);
 
-/* Returns true if the key appears under one of the paths where it takes effect, and its section is
- * not disabled. */
-bool is_key_at_valid_path(const struct outline_walk *walk, const struct clue *clue);
-/* Returns the SERVER_* bits for the roles in the value, or 0 if it names none (a variable, for
- * example). */
-unsigned roles_from_mention(const struct mention *mention);
-struct shape_fact value_from_mention(const struct mention *mention, uint32_t value);
-struct shape_fact number_from_mention(const struct outline_walk *walk,
-                                      const struct mention *mention);
+/* Returns true if the key appears under one of the paths where it takes effect, such as
+ * "/server/ha", and its section is not disabled. */
+bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue);
+/* Returns the Kafka roles (controller, broker) that the setting names, as SERVER_* bits. Returns 0
+ * if its value names no role or contains a variable. */
+unsigned kafka_roles_in_setting(const struct occurrence *occurrence);
+struct shape_fact count_with_source(const struct occurrence *occurrence, uint32_t value);
+struct shape_fact parse_setting_as_count(const struct outline_walk *walk,
+                                         const struct occurrence *occurrence);
 __attribute__((format(printf, 2, 3))) struct shape_fact
-mark_value_unreadable(struct shape_fact fact, const char *format, ...);
+mark_value_unreadable(struct shape_fact count, const char *format, ...);
 
 #endif

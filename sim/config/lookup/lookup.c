@@ -15,11 +15,15 @@
 
 enum { UNUSED_SHOWN = 20 };
 
-struct judge {
+/* The state used to decide which occurrences of settings in the file take effect. */
+struct resolver {
     struct lookup *lookup;
     struct outline_walk *walk;
-    const struct mention *config_file; /* the flag that disables other flags, or NULL */
-    struct map lines;                  /* the line of each setting, by container and form */
+    /* A flag such as etcd's --config-file, which makes the server ignore all other flags and
+     * variables. NULL if the file has no such flag. */
+    const struct occurrence *config_file;
+    /* Maps (container, setting, whether given as a flag or as a variable) to the line number. */
+    struct map lines;
     struct error *error;
 };
 
@@ -52,99 +56,109 @@ void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, c
     text_add(text, ")");
 }
 
-/* ---- who owns a setting, and whether the system reads it ---- */
+/* ---- which program a setting belongs to, and whether that program reads it ---- */
 
-/* Returns how closely the prefix of a setting's name, such as "ETCD_", is related to the simulated
- * system. */
-static enum kinship kinship_of_prefix(const struct outline_walk *walk,
-                                      const struct mention *mention)
+/* Returns what the prefix of a setting's name refers to. For example, "ETCD_" names the simulated
+ * system if that is etcd. */
+static enum name_kind classify_setting_prefix(const struct outline_walk *walk,
+                                              const struct occurrence *occurrence)
 {
     const struct program *program = walk->program;
-    size_t size = mention->prefix;
-    const char *word = mention->word;
+    size_t size = occurrence->prefix;
+    const char *word = occurrence->word;
     if (!size)
-        return KIN_NEUTRAL;
-    /* For a library, accept any prefix of a dotted name or of an environment variable. Reject other
-     * prefixes, such as "min" in min_election_tick. */
+        return NAME_GENERIC;
+    /* A Raft library such as raft-rs has no `program`: any application may embed it and add its own
+     * prefix. So accept any prefix of a dotted name or of an environment variable. Reject other
+     * prefixes, which make a different setting, such as "min" in min_election_tick. */
     if (!program)
-        return strchr(word, '.') || is_upper_case(word, strlen(word)) ? KIN_NEUTRAL : KIN_NONE;
+        return strchr(word, '.') || is_upper_case(word, strlen(word)) ? NAME_GENERIC : NAME_UNKNOWN;
     size_t last = size - 1;
     while (last && word[last - 1] != '.')
         last--;
     if (is_among(program->section, word + last, size - 1 - last))
-        return KIN_NEUTRAL;
-    return kinship_of(walk->programs, program, word, size);
+        return NAME_GENERIC;
+    return classify_deployment_name(walk->programs, program, word, size);
 }
 
-static struct reason why_belongs_to_other_program(const struct judge *judge,
-                                                  const struct mention *mention)
+/* Checks whether the setting is meant for a program other than the simulated system, or is only
+ * part of a description. If so, the result's `given` is true and its `text` may say where the
+ * setting is. */
+static struct reason why_setting_is_for_other_program(const struct resolver *resolver,
+                                                      const struct occurrence *occurrence)
 {
-    enum kinship prefix = kinship_of_prefix(judge->walk, mention);
-    const struct owner *other =
-        owners_find_foreign(&judge->walk->owners, mention->owner, prefix == KIN_OURS);
+    enum name_kind prefix = classify_setting_prefix(resolver->walk, occurrence);
+    const struct config_scope *other = scopes_find_other_software(
+        &resolver->walk->scopes, occurrence->scope, prefix == NAME_OF_SYSTEM);
     if (other)
-        return make_reason(other->kind == OWNER_PROSE ? "in " : "belongs to ",
+        return make_reason(other->kind == SCOPE_PROSE ? "in " : "belongs to ",
                            other->name ? other->name : "another program", "");
-    bool bare = mention->form == FORM_KEY && !mention->prefix && !mention->in_own_file &&
-                judge->walk->owners.items[mention->owner].has_prefixed;
-    return (struct reason){.given = bare || (prefix != KIN_OURS && prefix != KIN_NEUTRAL)};
+    /* An unprefixed key is another program's if a key beside it has the system's prefix. */
+    bool bare = occurrence->form == FORM_KEY && !occurrence->prefix && !occurrence->in_own_file &&
+                resolver->walk->scopes.items[occurrence->scope].has_prefixed;
+    return (struct reason){.given = bare || (prefix != NAME_OF_SYSTEM && prefix != NAME_GENERIC)};
 }
 
-/* Marks the sections that directly contain the system's settings. Within such a section, two things
- * are taken to belong to another program: an unknown subsection, and an unprefixed key whose
- * siblings have the system's prefix. */
-static void mark_sections_with_settings(const struct judge *judge)
+/* Marks the sections that directly contain the simulated system's settings. Also marks whether any
+ * of those settings is prefixed with the system's name, as etcd_election_timeout is. The marks are
+ * used later to recognise other programs' keys and subsections there. */
+static void mark_sections_with_settings(const struct resolver *resolver)
 {
-    const struct outline_walk *walk = judge->walk;
-    for (size_t i = 0; i < walk->mention_count; i++) {
-        const struct mention *mention = &walk->mentions[i];
-        struct owner *owner = &walk->owners.items[mention->owner];
-        if (mention->setting >= WANTED_MAX || mention->form != FORM_KEY)
+    const struct outline_walk *walk = resolver->walk;
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *occurrence = &walk->occurrences[i];
+        struct config_scope *scope = &walk->scopes.items[occurrence->scope];
+        if (occurrence->setting >= WANTED_MAX || occurrence->form != FORM_KEY)
             continue;
-        bool prefixed = kinship_of_prefix(walk, mention) == KIN_OURS;
-        owner->has_prefixed |= prefixed;
-        owner->has_our_children |= prefixed || !mention->prefix;
+        bool prefixed = classify_setting_prefix(walk, occurrence) == NAME_OF_SYSTEM;
+        scope->has_prefixed |= prefixed;
+        scope->has_our_children |= prefixed || !occurrence->prefix;
     }
 }
 
-/* If no program is named after the system, assumes that the system runs in the containers that have
- * its settings. With `prefixed`, only settings prefixed with the system's name count. */
-static void guess_system_containers(const struct judge *judge, bool prefixed)
+/* Marks the containers that have the simulated system's settings as running that system. Does
+ * nothing if the file already has a container or command with the system's name, such as "etcd".
+ * With `prefixed`, only settings with a prefix such as ETCD_ count. */
+static void guess_system_containers(const struct resolver *resolver, bool prefixed)
 {
-    struct outline_walk *walk = judge->walk;
-    struct owners *owners = &walk->owners;
-    if (owners->items->has_our_program)
+    struct outline_walk *walk = resolver->walk;
+    struct config_scopes *scopes = &walk->scopes;
+    if (scopes->items->has_our_program)
         return;
-    for (size_t i = 0; i < walk->mention_count; i++) {
-        const struct mention *mention = &walk->mentions[i];
-        struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
-        if (container && mention->setting < WANTED_MAX &&
-            !why_belongs_to_other_program(judge, mention).given &&
-            (!prefixed || kinship_of_prefix(walk, mention) == KIN_OURS))
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *occurrence = &walk->occurrences[i];
+        struct config_scope *container =
+            scopes_find_enclosing(scopes, occurrence->scope, SCOPE_PROGRAM);
+        if (container && occurrence->setting < WANTED_MAX &&
+            !why_setting_is_for_other_program(resolver, occurrence).given &&
+            (!prefixed || classify_setting_prefix(walk, occurrence) == NAME_OF_SYSTEM))
             container->assumed = true;
     }
-    owners_claim_assumed(owners);
+    scopes_treat_assumed_as_system(scopes);
 }
 
-static struct reason why_misspelled(const struct program *program, const struct mention *mention,
-                                    const struct wanted *wanted)
+/* Checks whether the program would ignore the setting because it is misspelled or in the wrong
+ * section. If so, the result's `given` is true. */
+static struct reason why_setting_is_misspelled(const struct program *program,
+                                               const struct occurrence *occurrence,
+                                               const struct wanted *wanted)
 {
-    const char *rest = mention->word + mention->prefix, *name = wanted->name;
-    if (mention->in_own_file) {
+    const char *rest = occurrence->word + occurrence->prefix, *name = wanted->name;
+    if (occurrence->in_own_file) {
         const char *section = section_of(program, wanted);
         name = wanted->key ? wanted->key : name;
         /* Go's decoders ignore case; Java's and Rust's do not. */
         bool any_case = program->syntax == SYNTAX_YAML || program->syntax == SYNTAX_HCL;
         if ((any_case ? strcasecmp : strcmp)(rest, name) != 0 ||
-            (mention->prefix && !is_among(section, mention->word, mention->prefix - 1)))
+            (occurrence->prefix && !is_among(section, occurrence->word, occurrence->prefix - 1)))
             return make_reason("ignored unless it is spelled ", name, "");
-        if (mention->misplaced)
+        if (occurrence->misplaced)
             return make_reason(*section ? "ignored outside " : "ignored below the top level",
                                section, "");
     }
-    if (mention->form == FORM_VARIABLE && program->variables &&
-        !(is_among(program->variables, mention->word, mention->prefix) &&
-          is_upper_case(mention->word, mention->prefix) && is_variable_of(rest, name))) {
+    if (occurrence->form == FORM_VARIABLE && program->variables &&
+        !(is_among(program->variables, occurrence->word, occurrence->prefix) &&
+          is_upper_case(occurrence->word, occurrence->prefix) && is_variable_of(rest, name))) {
         struct text right = {0};
         text_bytes(&right, program->variables, strcspn(program->variables, " "));
         for (; *name; name++)
@@ -156,134 +170,155 @@ static struct reason why_misspelled(const struct program *program, const struct 
     return (struct reason){0};
 }
 
-static struct reason why_unused(const struct judge *judge, const struct mention *mention,
-                                const struct wanted *wanted)
+/* Returns the reason why this occurrence of a setting has no effect on the simulated system. The
+ * result's `given` is false if there is no such reason. */
+static struct reason why_setting_is_ignored(const struct resolver *resolver,
+                                            const struct occurrence *occurrence,
+                                            const struct wanted *wanted)
 {
-    const struct program *program = judge->lookup->program;
-    struct reason reason = why_belongs_to_other_program(judge, mention);
-    if (reason.given || !program || mention->form == FORM_TEXT)
+    const struct program *program = resolver->lookup->program;
+    struct reason reason = why_setting_is_for_other_program(resolver, occurrence);
+    if (reason.given || !program || occurrence->form == FORM_TEXT)
         return reason;
-    if (judge->config_file && !mention->in_own_file)
+    if (resolver->config_file && !occurrence->in_own_file)
         return make_reason("ignored because of --", program->config_flag, "");
-    return why_misspelled(program, mention, wanted);
+    return why_setting_is_misspelled(program, occurrence, wanted);
 }
 
 /* ---- settings that take effect ---- */
 
-static bool check_setting_is_usable(const struct judge *judge, const struct mention *mention)
+static bool check_setting_is_usable(const struct resolver *resolver,
+                                    const struct occurrence *occurrence)
 {
-    const struct lookup *lookup = judge->lookup;
-    const struct wanted *wanted = &lookup->wanted[mention->setting];
+    const struct lookup *lookup = resolver->lookup;
+    const struct wanted *wanted = &lookup->wanted[occurrence->setting];
     const char *file = lookup->file, *name = wanted->name;
-    uint32_t line = mention->line;
-    if (!mention->value && mention->form == FORM_FLAG && wanted->is_switch)
-        return refuse(judge->error,
+    uint32_t line = occurrence->line;
+    if (!occurrence->value && occurrence->form == FORM_FLAG && wanted->is_switch)
+        return refuse(resolver->error,
                       "%.200s:%u: a boolean flag needs \"=\" before its value; write --%s=false",
                       file, line, name);
-    if (mention->form == FORM_TEXT)
-        return refuse(judge->error,
+    if (occurrence->form == FORM_TEXT)
+        return refuse(resolver->error,
                       "%.200s:%u: %s appears here, but raftsim cannot determine its value", file,
                       line, name);
-    if (!mention->value)
-        return refuse(judge->error, "%.200s:%u: the value of %s is not in this file", file, line,
+    if (!occurrence->value)
+        return refuse(resolver->error, "%.200s:%u: the value of %s is not in this file", file, line,
                       name);
-    if (strstr(mention->value, TEMPLATE_EXPRESSION) || lookup->outline.conditional[line])
-        return refuse(judge->error,
+    if (strstr(occurrence->value, TEMPLATE_EXPRESSION) || lookup->outline.conditional[line])
+        return refuse(resolver->error,
                       "%.200s:%u: the value of %s depends on a template; use the rendered file",
                       file, line, name);
-    if (mention->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
-        strcmp(mention->word, name) != 0)
-        return refuse(judge->error, "%.200s:%u: %s has no flag --%.60s; did you mean --%s?", file,
-                      line, lookup->preset, mention->word, name);
+    if (occurrence->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
+        strcmp(occurrence->word, name) != 0)
+        return refuse(resolver->error, "%.200s:%u: %s has no flag --%.60s; did you mean --%s?",
+                      file, line, lookup->preset, occurrence->word, name);
     return true;
 }
 
 /* Refuses a setting that is both a flag and a variable. etcd would exit with "conflicting
  * environment variable is shadowed by corresponding command-line flag". */
-static bool check_flag_variable_conflict(struct judge *judge, const struct mention *mention)
+static bool check_flag_variable_conflict(struct resolver *resolver,
+                                         const struct occurrence *occurrence)
 {
-    const struct lookup *lookup = judge->lookup;
-    const struct owners *owners = &judge->walk->owners;
-    const struct owner *container = owners_nearest(owners, mention->owner, OWNER_PROGRAM);
-    bool flag = mention->form == FORM_FLAG;
+    const struct lookup *lookup = resolver->lookup;
+    const struct config_scopes *scopes = &resolver->walk->scopes;
+    const struct config_scope *container =
+        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_PROGRAM);
+    bool flag = occurrence->form == FORM_FLAG;
     if (!container || !lookup->program || !lookup->program->exact_flags ||
-        (!flag && mention->form != FORM_VARIABLE))
+        (!flag && occurrence->form != FORM_VARIABLE))
         return true;
-    uint64_t index = (uint64_t)(container - owners->items);
-    map_put(&judge->lines, index, mention->setting * 2 + flag, mention->line);
-    const uint64_t *other = map_find(&judge->lines, index, mention->setting * 2 + !flag);
-    return !other || refuse(judge->error,
+    uint64_t index = (uint64_t)(container - scopes->items);
+    map_put(&resolver->lines, index, occurrence->setting * 2 + flag, occurrence->line);
+    const uint64_t *other = map_find(&resolver->lines, index, occurrence->setting * 2 + !flag);
+    return !other || refuse(resolver->error,
                             "%.200s:%u: %s refuses to start if %s is set as both a flag and a "
                             "variable (line %u)",
-                            lookup->file, mention->line, lookup->preset,
-                            lookup->wanted[mention->setting].name, (unsigned)*other);
+                            lookup->file, occurrence->line, lookup->preset,
+                            lookup->wanted[occurrence->setting].name, (unsigned)*other);
 }
 
-/* Returns true if the key is a typed field of a Kubernetes resource, which is recognised by its
- * camel case. Keys in the system's own spelling, as in extraArgs, are passed on as text instead. */
-static bool is_field_of_resource(const struct owners *owners, const struct mention *mention)
+/* Returns true if the key is a field of a Kubernetes resource, whose value a tool such as kOps
+ * converts for the server. Such a key has no '-', '_' or '.', as in heartbeatInterval. The value of
+ * a key in the server's own spelling, such as heartbeat-interval, reaches the server unchanged. */
+static bool is_field_of_resource(const struct config_scopes *scopes,
+                                 const struct occurrence *occurrence)
 {
-    return mention->form == FORM_KEY && !mention->in_own_file && !strpbrk(mention->word, "-_.") &&
-           owners_nearest(owners, mention->owner, OWNER_OBJECT);
+    return occurrence->form == FORM_KEY && !occurrence->in_own_file &&
+           !strpbrk(occurrence->word, "-_.") &&
+           scopes_find_enclosing(scopes, occurrence->scope, SCOPE_OBJECT);
 }
 
-static bool accept_setting(struct judge *judge, const struct mention *mention)
+/* Appends the setting to lookup->found. Returns false, with an error, if raftsim cannot use the
+ * setting and so refuses the file. */
+static bool check_and_store_setting(struct resolver *resolver, const struct occurrence *occurrence)
 {
-    struct lookup *lookup = judge->lookup;
-    struct owners *owners = &judge->walk->owners;
-    const struct owner *topic = owners_nearest(owners, mention->owner, OWNER_TOPIC);
-    const struct owner *broker = owners_nearest(owners, mention->owner, OWNER_BROKER);
-    const struct owner *command = owners_nearest(owners, mention->owner, OWNER_COMMAND);
-    if (!check_setting_is_usable(judge, mention) || !check_flag_variable_conflict(judge, mention))
+    struct lookup *lookup = resolver->lookup;
+    struct config_scopes *scopes = &resolver->walk->scopes;
+    const struct config_scope *topic =
+        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_TOPIC);
+    const struct config_scope *broker =
+        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_BROKER);
+    const struct config_scope *command =
+        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_COMMAND);
+    if (!check_setting_is_usable(resolver, occurrence) ||
+        !check_flag_variable_conflict(resolver, occurrence))
         return false;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
-        return refuse(judge->error, "%.200s:%u: cannot determine which topic %s applies to",
-                      lookup->file, mention->line, lookup->wanted[mention->setting].name);
+        return refuse(resolver->error, "%.200s:%u: cannot determine which topic %s applies to",
+                      lookup->file, occurrence->line, lookup->wanted[occurrence->setting].name);
     if (broker)
-        return refuse(judge->error,
+        return refuse(resolver->error,
                       "%.200s:%u: %s is set only for broker %.40s, but raftsim gives all brokers "
                       "the same settings; use --entity-default, or remove the line",
-                      lookup->file, mention->line, lookup->wanted[mention->setting].name,
+                      lookup->file, occurrence->line, lookup->wanted[occurrence->setting].name,
                       broker->name);
     if (!topic)
-        owners_add_settings(owners, mention->owner, UINT64_C(1) << mention->setting, 0);
+        scopes_record_node_settings(scopes, occurrence->scope, UINT64_C(1) << occurrence->setting,
+                                    0);
     lookup->found = make_room(lookup->found, &lookup->found_room, lookup->found_count + 1,
                               sizeof *lookup->found);
     lookup->found[lookup->found_count++] = (struct found_setting){
-        .setting = mention->setting,
-        .value = mention->value,
-        .line = mention->line,
-        .converted = is_field_of_resource(owners, mention),
+        .setting = occurrence->setting,
+        .value = occurrence->value,
+        .line = occurrence->line,
+        .converted = is_field_of_resource(scopes, occurrence),
         .topic = topic ? topic->name : NULL,
-        .program = command && command->kinship == KIN_NONE ? command->name : NULL};
+        .program = command && command->name_kind == NAME_UNKNOWN ? command->name : NULL};
     return true;
 }
 
-/* Records a node's role, or the flag that makes the node read only its configuration file. */
-static void record_role_or_config_flag(struct judge *judge, const struct mention *mention)
+/* Records a node's role, or a flag such as etcd's --config-file. With that flag, the node ignores
+ * all settings outside its configuration file. */
+static void record_role_or_config_flag(struct resolver *resolver,
+                                       const struct occurrence *occurrence)
 {
-    const struct program *program = judge->lookup->program;
-    struct owners *owners = &judge->walk->owners;
-    if (why_belongs_to_other_program(judge, mention).given)
+    const struct program *program = resolver->lookup->program;
+    struct config_scopes *scopes = &resolver->walk->scopes;
+    if (why_setting_is_for_other_program(resolver, occurrence).given)
         return;
-    if (mention->setting == MENTION_ROLE) {
-        bool word = mention->value && mention->form != FORM_FLAG;
-        owners_add_settings(owners, mention->owner, 0, name_hash(word ? mention->value : ""));
-    } else if (mention->value && *mention->value && !mention->in_own_file &&
-               (mention->form == FORM_VARIABLE
-                    ? !why_misspelled(program, mention,
-                                      &(struct wanted){.name = program->config_flag})
+    if (occurrence->setting == OCCURRENCE_ROLE) {
+        bool word = occurrence->value && occurrence->form != FORM_FLAG;
+        scopes_record_node_settings(scopes, occurrence->scope, 0,
+                                    name_hash(word ? occurrence->value : ""));
+    } else if (occurrence->value && *occurrence->value && !occurrence->in_own_file &&
+               (occurrence->form == FORM_VARIABLE
+                    ? !why_setting_is_misspelled(program, occurrence,
+                                                 &(struct wanted){.name = program->config_flag})
                            .given
-                    : strcmp(mention->word, program->config_flag) == 0)) {
-        judge->config_file = judge->config_file ? judge->config_file : mention;
-        owners_add_settings(owners, mention->owner, UINT64_C(1) << MENTION_CONFIG_FILE, 0);
+                    : strcmp(occurrence->word, program->config_flag) == 0)) {
+        resolver->config_file = resolver->config_file ? resolver->config_file : occurrence;
+        scopes_record_node_settings(scopes, occurrence->scope,
+                                    UINT64_C(1) << OCCURRENCE_CONFIG_FILE, 0);
     }
 }
 
-static struct reason node_name_and_line(const struct owners *owners, const struct owner *node)
+static struct reason node_name_and_line(const struct config_scopes *scopes,
+                                        const struct config_scope *node)
 {
-    const struct owner *container =
-        owners_nearest(owners, (uint32_t)(node - owners->items), OWNER_PROGRAM);
+    const struct config_scope *container =
+        scopes_find_enclosing(scopes, (uint32_t)(node - scopes->items), SCOPE_PROGRAM);
     const char *name = container && container->name ? container->name : node->name;
     struct reason shown;
     snprintf(shown.text, sizeof shown.text, "%.40s (line %u)", name ? name : "one node",
@@ -291,60 +326,63 @@ static struct reason node_name_and_line(const struct owners *owners, const struc
     return shown;
 }
 
-static bool check_nodes_agree(const struct judge *judge)
+static bool check_nodes_agree(const struct resolver *resolver)
 {
-    const struct lookup *lookup = judge->lookup;
-    const struct owners *owners = &judge->walk->owners;
-    struct owner_difference difference;
-    if (!owners_find_node_difference(owners, &difference))
+    const struct lookup *lookup = resolver->lookup;
+    const struct config_scopes *scopes = &resolver->walk->scopes;
+    struct node_difference difference;
+    if (!scopes_find_node_difference(scopes, &difference))
         return true;
     return refuse(
-        judge->error,
+        resolver->error,
         "%.150s:%u: %s is set for %s, but not for %s; use one node's file, and put the differences "
         "in cluster.overrides",
         lookup->file, difference.with->line,
-        difference.setting == MENTION_CONFIG_FILE ? lookup->program->config_flag
-                                                  : lookup->wanted[difference.setting].name,
-        node_name_and_line(owners, difference.with).text,
-        node_name_and_line(owners, difference.without).text);
+        difference.setting == OCCURRENCE_CONFIG_FILE ? lookup->program->config_flag
+                                                     : lookup->wanted[difference.setting].name,
+        node_name_and_line(scopes, difference.with).text,
+        node_name_and_line(scopes, difference.without).text);
 }
 
-static bool is_layout_key_ignored(const struct judge *judge, const struct clue *clue)
+/* Returns true if a key that gives the cluster's size, such as initial-cluster, has no effect where
+ * it appears. */
+static bool is_cluster_size_key_ignored(const struct resolver *resolver, const struct clue *clue)
 {
-    const struct outline_walk *walk = judge->walk;
-    const struct mention *mention = &clue->mention;
+    const struct outline_walk *walk = resolver->walk;
+    const struct occurrence *occurrence = &clue->occurrence;
     if (clue->key->paths)
-        return !is_key_at_valid_path(walk, clue);
+        return !is_key_in_effect(walk, clue);
     /* A container with KAFKA_PROCESS_ROLES is a server, whatever its name and its image are. */
-    if (clue->key->kind == CLUE_ROLES && mention->form == FORM_VARIABLE &&
-        kinship_of_prefix(walk, mention) == KIN_OURS)
-        return owners_nearest(&walk->owners, mention->owner, OWNER_PROSE) != NULL;
-    struct mention outside = *mention;
-    const struct owner *owners = walk->owners.items;
-    while (clue->key->within && outside.owner && owners[outside.owner].kind == OWNER_SECTION &&
-           is_one_of(clue->key->within, owners[outside.owner].name))
-        outside.owner = owners[outside.owner].parent;
-    return why_unused(judge, &outside, &(struct wanted){.name = clue->key->name}).given ||
-           owners_nearest(&walk->owners, mention->owner, OWNER_TOPIC);
+    if (clue->key->kind == CLUE_ROLES && occurrence->form == FORM_VARIABLE &&
+        classify_setting_prefix(walk, occurrence) == NAME_OF_SYSTEM)
+        return scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_PROSE) != NULL;
+    struct occurrence outside = *occurrence;
+    const struct config_scope *scopes = walk->scopes.items;
+    while (clue->key->within && outside.scope && scopes[outside.scope].kind == SCOPE_SECTION &&
+           is_one_of(clue->key->within, scopes[outside.scope].name))
+        outside.scope = scopes[outside.scope].parent;
+    return why_setting_is_ignored(resolver, &outside, &(struct wanted){.name = clue->key->name})
+               .given ||
+           scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_TOPIC);
 }
 
-/* Collects the keys that are already reported as the cluster's size or layout, so that they are not
- * also listed as unsimulated settings. */
-static void collect_layout_keys(const struct outline_walk *walk, struct map *keys)
+/* Collects the keys that are already reported as the cluster's numbers of servers, zones or
+ * replicas, so that they are not also listed as unsimulated settings. */
+static void collect_cluster_size_keys(const struct outline_walk *walk, struct map *keys)
 {
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
         if (!clue->is_ignored && clue->key->part <= SHAPE_REPLICAS)
-            map_put(keys, name_hash(clue->mention.word), clue->mention.owner, 0);
+            map_put(keys, name_hash(clue->occurrence.word), clue->occurrence.scope, 0);
     }
 }
 
 static bool is_source_of_cluster_size(const struct cluster_shape *shape,
-                                      const struct mention *mention)
+                                      const struct occurrence *occurrence)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++)
-        if (shape->facts[part].line == mention->line &&
-            strcmp(shape->facts[part].key, mention->word) == 0)
+        if (shape->facts[part].line == occurrence->line &&
+            strcmp(shape->facts[part].key, occurrence->word) == 0)
             return true;
     return false;
 }
@@ -358,62 +396,66 @@ static bool is_retention_setting(const char *name)
            ends_in_name(name, strlen(name), "max-snapshots", &prefix);
 }
 
-/* Lists the system's settings that raftsim does not simulate, each only once. */
-static void list_unsimulated_settings(struct lookup *lookup, const struct outline_walk *walk)
+/* Records the system's settings that raftsim does not simulate. Each name goes into lookup->unused
+ * once, for display. All but retention settings also go into lookup->shape, for comparing two
+ * files. */
+static void record_unsimulated_settings(struct lookup *lookup, const struct outline_walk *walk)
 {
     struct map listed = {0}, of_shape = {0};
-    collect_layout_keys(walk, &of_shape);
-    for (size_t i = 0; i < walk->mention_count; i++) {
-        const struct mention *mention = &walk->mentions[i];
-        if (mention->setting != MENTION_UNKNOWN ||
-            owners_find_foreign(&walk->owners, mention->owner, false) ||
-            map_find(&of_shape, name_hash(mention->word), mention->owner) ||
-            is_source_of_cluster_size(&lookup->shape, mention))
+    collect_cluster_size_keys(walk, &of_shape);
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *occurrence = &walk->occurrences[i];
+        if (occurrence->setting != OCCURRENCE_UNKNOWN ||
+            scopes_find_other_software(&walk->scopes, occurrence->scope, false) ||
+            map_find(&of_shape, name_hash(occurrence->word), occurrence->scope) ||
+            is_source_of_cluster_size(&lookup->shape, occurrence))
             continue;
-        if (!is_retention_setting(mention->word))
-            shape_add_unsimulated(&lookup->shape, mention->word, mention->value, mention->line);
-        if (*map_put(&listed, name_hash(mention->word), 0, i) == i)
-            lookup_add_unused(lookup, mention->word, mention->line, "");
+        if (!is_retention_setting(occurrence->word))
+            shape_add_unsimulated(&lookup->shape, occurrence->word, occurrence->value,
+                                  occurrence->line);
+        if (*map_put(&listed, name_hash(occurrence->word), 0, i) == i)
+            lookup_add_unused(lookup, occurrence->word, occurrence->line, "");
     }
     map_close(&listed);
     map_close(&of_shape);
 }
 
-/* Accepts or ignores each occurrence of a setting, and derives the cluster's size. Returns false if
- * the file is refused. */
-static bool classify_mentions(struct judge *judge, bool is_whole_config)
+/* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
+ * cluster's size. Returns false, with an error, if the file is refused. */
+static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_config)
 {
-    struct lookup *lookup = judge->lookup;
-    const struct outline_walk *walk = judge->walk;
-    mark_sections_with_settings(judge);
-    guess_system_containers(judge, true);
-    guess_system_containers(judge, false);
-    for (size_t i = 0; i < walk->mention_count; i++)
-        if (walk->mentions[i].setting == MENTION_CONFIG_FILE ||
-            walk->mentions[i].setting == MENTION_ROLE)
-            record_role_or_config_flag(judge, &walk->mentions[i]);
-    for (size_t i = 0; i < walk->mention_count; i++) {
-        const struct mention *mention = &walk->mentions[i];
-        if (mention->setting >= WANTED_MAX)
+    struct lookup *lookup = resolver->lookup;
+    const struct outline_walk *walk = resolver->walk;
+    mark_sections_with_settings(resolver);
+    guess_system_containers(resolver, true);
+    guess_system_containers(resolver, false);
+    for (size_t i = 0; i < walk->occurrence_count; i++)
+        if (walk->occurrences[i].setting == OCCURRENCE_CONFIG_FILE ||
+            walk->occurrences[i].setting == OCCURRENCE_ROLE)
+            record_role_or_config_flag(resolver, &walk->occurrences[i]);
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *occurrence = &walk->occurrences[i];
+        if (occurrence->setting >= WANTED_MAX)
             continue;
-        struct reason reason = why_unused(judge, mention, &lookup->wanted[mention->setting]);
+        struct reason reason =
+            why_setting_is_ignored(resolver, occurrence, &lookup->wanted[occurrence->setting]);
         if (reason.given)
-            lookup_add_unused(lookup, mention->word, mention->line, reason.text);
-        else if (!accept_setting(judge, mention))
+            lookup_add_unused(lookup, occurrence->word, occurrence->line, reason.text);
+        else if (!check_and_store_setting(resolver, occurrence))
             return false;
     }
     for (size_t i = 0; i < walk->clue_count; i++)
-        walk->clues[i].is_ignored = is_layout_key_ignored(judge, &walk->clues[i]);
+        walk->clues[i].is_ignored = is_cluster_size_key_ignored(resolver, &walk->clues[i]);
     derive_cluster_shape(walk, is_whole_config, &lookup->shape);
-    list_unsimulated_settings(lookup, walk);
-    const struct mention *flag = judge->config_file;
+    record_unsimulated_settings(lookup, walk);
+    const struct occurrence *flag = resolver->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
         return refuse(
-            judge->error,
+            resolver->error,
             "%.200s:%u: with --%s, %s ignores all other flags and variables; use %s instead",
             lookup->file, flag->line, lookup->program->config_flag, lookup->preset,
             text_shown(flag->value).text);
-    return check_nodes_agree(judge);
+    return check_nodes_agree(resolver);
 }
 
 /* Returns the line of DEFAULTS_MARK, or 0 if there is none. In JSON the mark is a key and a
@@ -448,8 +490,8 @@ static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax,
             return false;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
-        if (clue->key->kind == CLUE_ROLES && clue->mention.form == FORM_VARIABLE &&
-            owners_nearest(&walk->owners, clue->mention.owner, OWNER_PROGRAM))
+        if (clue->key->kind == CLUE_ROLES && clue->occurrence.form == FORM_VARIABLE &&
+            scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM))
             return true;
     }
     return false;
@@ -479,17 +521,17 @@ bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
     if (ok && !walk_file(&walk, parse.documents, syntax))
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
-    struct judge judge = {.lookup = lookup, .walk = &walk, .error = error};
-    ok = ok && classify_mentions(&judge, is_whole_config(&walk, syntax, text));
-    map_close(&judge.lines);
+    struct resolver resolver = {.lookup = lookup, .walk = &walk, .error = error};
+    ok = ok && resolve_settings_and_size(&resolver, is_whole_config(&walk, syntax, text));
+    map_close(&resolver.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,
                     "%.200s: the file sets nothing, which may mean that an export failed; if the "
                     "cluster runs on defaults, add the comment \"" DEFAULTS_MARK "\"",
                     lookup->file);
-    free(walk.mentions);
+    free(walk.occurrences);
     free(walk.clues);
-    free(walk.owners.items);
+    free(walk.scopes.items);
     return ok;
 }
 

@@ -1,7 +1,7 @@
 /* Finds the values that a deployment file gives to the settings of a system.
  *
- * No mention of a wanted setting outside comments is dropped silently: its value goes into `found`,
- * or it is listed in `unused` with the reason, or the file is refused. */
+ * No occurrence of a wanted setting outside comments is dropped silently: its value goes into
+ * `found`, or it is listed in `unused` with the reason, or the file is refused. */
 #ifndef SIM_CONFIG_LOOKUP_LOOKUP_H
 #define SIM_CONFIG_LOOKUP_LOOKUP_H
 
@@ -17,8 +17,8 @@ struct found_setting {
     const char *value;
     uint32_t line;
     const char *topic; /* the only topic that it applies to, or NULL */
-    /* The name of the command that receives the setting, if that name is unknown (KIN_NONE).
-     * Otherwise NULL. */
+    /* The command that is given the setting, if raftsim does not recognise that command, as in
+     * "./myapp --election-timeout=500". Otherwise NULL. */
     const char *program;
     bool converted; /* a tool such as kOps reads the value, and passes it on in the system's form */
 };
@@ -27,7 +27,9 @@ struct lookup {
     /* Inputs: */
     const char *file, *preset;
     struct program_table programs;
-    const struct program *program; /* the preset's row in `programs`; NULL for a library */
+    /* The entry of `programs` for the preset's server. NULL if there is none, as for a library such
+     * as raft-rs, which any program may embed. */
+    const struct program *program;
     const struct wanted *wanted;
     size_t wanted_count; /* at most WANTED_MAX */
     const struct shape_key *const *shape_keys;

@@ -6,7 +6,7 @@
 enum { NAME_MAX_SIZE = 200 };
 
 /* These words are common in deployment files and do not identify any system. */
-static const char neutral[] =
+static const char generic_words[] =
     "additional agent all arg args arguments autopilot bin broker brokers cfg cluster cmd command "
     "common conf config configs configuration container containers controller controllers cp "
     "custom d "
@@ -47,13 +47,15 @@ static bool is_name_of_any_program(struct program_table programs, const char *wo
     return false;
 }
 
-/* Returns how closely a name is related to the system that `program` describes. */
-enum kinship kinship_of(struct program_table programs, const struct program *program,
-                        const char *name, size_t size)
+/* Returns what a name in a deployment file, such as a container's name or a key, refers to: the
+ * system that `program` describes, a related tool, another system, or none of them. */
+enum name_kind classify_deployment_name(struct program_table programs,
+                                        const struct program *program, const char *name,
+                                        size_t size)
 {
-    bool ours = false, near = false, foreign = false, unknown = size > NAME_MAX_SIZE;
+    bool ours = false, is_tool = false, is_other_system = false, unknown = size > NAME_MAX_SIZE;
     if (!program)
-        return KIN_NEUTRAL;
+        return NAME_GENERIC;
     for (size_t at = 0, end; at < size && at < NAME_MAX_SIZE; at = end) {
         end = at + 1;
         if (!isalpha((unsigned char)name[at]))
@@ -69,25 +71,26 @@ enum kinship kinship_of(struct program_table programs, const struct program *pro
         if (is_among(program->words, name + at, end - at)) {
             ours = true;
         } else if (is_name_of_any_program(programs, name + at, end - at)) {
-            foreign = true;
-        } else if (!is_among(neutral, name + at, end - at)) {
+            is_other_system = true;
+        } else if (!is_among(generic_words, name + at, end - at)) {
             unknown = true;
-            near = near || begins_with_one_of(program->words, name + at, end - at);
+            is_tool = is_tool || begins_with_one_of(program->words, name + at, end - at);
         }
     }
-    if (ours || near)
-        return unknown || foreign ? KIN_NEAR : KIN_OURS;
-    return unknown ? KIN_NONE : foreign ? KIN_FOREIGN : KIN_NEUTRAL;
+    if (ours || is_tool)
+        return unknown || is_other_system ? NAME_OF_TOOL : NAME_OF_SYSTEM;
+    return unknown ? NAME_UNKNOWN : is_other_system ? NAME_OF_OTHER_SYSTEM : NAME_GENERIC;
 }
 
-/* Returns how closely the last component of a path or image name is related to the system. */
-enum kinship kinship_of_path(struct program_table programs, const struct program *program,
-                             const char *path)
+/* Classifies the last component of a path or image name, such as "etcd" in "/usr/bin/etcd", by the
+ * system that it refers to. */
+enum name_kind classify_program_path(struct program_table programs, const struct program *program,
+                                     const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
     if (program && is_among(program->images, name, strcspn(name, ":@")))
-        return KIN_OURS;
-    return kinship_of(programs, program, name, strcspn(name, ":@"));
+        return NAME_OF_SYSTEM;
+    return classify_deployment_name(programs, program, name, strcspn(name, ":@"));
 }
 
 bool has_word(const char *name, const char *words)
@@ -101,6 +104,8 @@ bool has_word(const char *name, const char *words)
     return false;
 }
 
+/* Returns true if the name refers to a tool that is deployed beside the system. The last recognised
+ * word decides: "kafka-streams" is a tool, but "streams-kafka" is a Kafka server. */
 bool is_companion_tool_name(const struct program *program, const char *name)
 {
     if (!program || !name)
@@ -113,7 +118,7 @@ bool is_companion_tool_name(const struct program *program, const char *name)
             companion = true;
         else if (is_among(program->words, name + at, end - at) ||
                  is_among("broker brokers controller controllers", name + at, end - at))
-            companion = false; /* "streams-kafka" names a Kafka server, not the tool */
+            companion = false;
     }
     return companion;
 }

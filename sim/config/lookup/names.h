@@ -8,9 +8,14 @@
 /* Describes how a system's programs are named in a deployment and how they read their settings.
  * Each list is a string of space-separated words. */
 struct program {
-    const char *systems;    /* the systems that this row is for; only the caller reads it */
-    const char *words;      /* the words in the names of its programs, images and prefixes */
-    const char *images;     /* its images that have other names */
+    /* The presets to which this description applies, such as "k3s rke2". sim/config does not read
+     * this field. */
+    const char *systems;
+    /* Words that identify the system in the name of a command, image, key or variable, such as
+     * "kafka kraft". */
+    const char *words;
+    /* Container images of the system that `words` does not identify, such as "cp-server". */
+    const char *images;
     const char *companions; /* tools deployed beside it, whose settings have the same names */
     const char *variables;  /* the variable prefixes that it reads; NULL for any */
     /* The program refuses to start if a flag is misspelled or is also set as a variable. */
@@ -20,33 +25,34 @@ struct program {
     enum syntax syntax;      /* the syntax of its own configuration file */
     /* The section of that file that holds the settings: "" for the top level, NULL for any. */
     const char *section;
-    const char *marks; /* keys that identify a node's own configuration file */
+    const char *marks; /* keys that identify a node's own config file, such as data-dir */
 };
 
 /* The programs of all supported systems. Systems other than the simulated one are included so that
- * their settings can be recognised as foreign. */
+ * their settings are not mistaken for those of the simulated system. */
 struct program_table {
     const struct program *rows;
     size_t count;
 };
 
-/* How closely a name is related to the system. The examples are for etcd. */
-enum kinship {
-    KIN_NONE,    /* "worker" */
-    KIN_NEUTRAL, /* "extraArgs" */
-    KIN_NEAR,    /* "etcdctl", "etcd-backup" */
-    KIN_OURS,    /* "etcd", "etcd-2", "ETCD_OPTS" */
-    KIN_FOREIGN  /* the name of another system */
+/* What a name in a deployment file refers to. The examples assume that etcd is simulated. */
+enum name_kind {
+    NAME_UNKNOWN,        /* "worker" */
+    NAME_GENERIC,        /* "extraArgs" */
+    NAME_OF_TOOL,        /* "etcdctl", "etcd-backup" */
+    NAME_OF_SYSTEM,      /* "etcd", "etcd-2", "ETCD_OPTS" */
+    NAME_OF_OTHER_SYSTEM /* "consul" */
 };
 
-/* Returns how closely a name is related to the system that `program` describes. If `program` is
- * NULL (a library), all names are neutral. */
-enum kinship kinship_of(struct program_table programs, const struct program *program,
-                        const char *name, size_t size);
-/* Returns how closely a path or image, such as "/usr/bin/etcd" or "quay.io/coreos/etcd:v3.5", is
- * related to the system. Only its last component counts. */
-enum kinship kinship_of_path(struct program_table programs, const struct program *program,
-                             const char *path);
+/* Returns what a name in a deployment file refers to. `program` describes the simulated system. If
+ * `program` is NULL, as for a library such as raft-rs, all names are NAME_GENERIC. */
+enum name_kind classify_deployment_name(struct program_table programs,
+                                        const struct program *program, const char *name,
+                                        size_t size);
+/* Returns what a path or image, such as "/usr/bin/etcd" or "quay.io/coreos/etcd:v3.5", refers to.
+ * Only its last component counts. */
+enum name_kind classify_program_path(struct program_table programs, const struct program *program,
+                                     const char *path);
 
 /* Returns true if any word of `name` is one of `words`. `name` may be NULL. */
 bool has_word(const char *name, const char *words);

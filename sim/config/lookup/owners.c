@@ -5,149 +5,167 @@
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
 
-uint32_t owners_add(struct owners *owners, struct owner owner)
+uint32_t scopes_add(struct config_scopes *scopes, struct config_scope scope)
 {
-    owners->items = make_room(owners->items, &owners->room, owners->count + 1, sizeof owner);
-    owners->items[owners->count] = owner;
-    return (uint32_t)owners->count++;
+    scopes->items = make_room(scopes->items, &scopes->room, scopes->count + 1, sizeof scope);
+    scopes->items[scopes->count] = scope;
+    return (uint32_t)scopes->count++;
 }
 
-/* Returns NULL for the root owner, which is the file. */
-static struct owner *parent_of(const struct owners *owners, const struct owner *owner)
+/* Returns NULL for the root scope, which is the whole file. */
+static struct config_scope *parent_of(const struct config_scopes *scopes,
+                                      const struct config_scope *scope)
 {
-    return owner == owners->items ? NULL : &owners->items[owner->parent];
+    return scope == scopes->items ? NULL : &scopes->items[scope->parent];
 }
 
-static bool is_program_or_command(const struct owner *owner)
+static bool is_program_or_command(const struct config_scope *scope)
 {
-    return owner->kind == OWNER_PROGRAM || owner->kind == OWNER_COMMAND;
+    return scope->kind == SCOPE_PROGRAM || scope->kind == SCOPE_COMMAND;
 }
 
-static bool is_our_program(const struct owner *owner)
+static bool is_our_program(const struct config_scope *scope)
 {
-    return is_program_or_command(owner) && owner->kinship == KIN_OURS;
+    return is_program_or_command(scope) && scope->name_kind == NAME_OF_SYSTEM;
 }
 
 /* Returns the innermost scope of this kind that is or encloses scope `index`, or NULL. */
-struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind)
+struct config_scope *scopes_find_enclosing(const struct config_scopes *scopes, uint32_t index,
+                                           enum config_scope_kind kind)
 {
-    struct owner *owner = &owners->items[index];
-    while (owner && owner->kind != kind)
-        owner = parent_of(owners, owner);
-    return owner;
+    struct config_scope *scope = &scopes->items[index];
+    while (scope && scope->kind != kind)
+        scope = parent_of(scopes, scope);
+    return scope;
 }
 
-/* Treats a ConfigMap or Secret of any name as the system's if one of the system's Kubernetes
- * objects refers to it. */
-static void claim_referenced_config_maps(struct owners *owners)
+/* Marks a ConfigMap or Secret as belonging to the simulated system if that system's Pod,
+ * StatefulSet or other object refers to it. Its own name does not matter. */
+static void mark_referenced_config_maps(struct config_scopes *scopes)
 {
     struct map used = {0};
-    for (uint32_t i = 0; i < owners->count; i++) {
-        const char *name = owners->items[i].uses;
-        const struct owner *object = name ? owners_nearest(owners, i, OWNER_OBJECT) : NULL;
+    for (uint32_t i = 0; i < scopes->count; i++) {
+        const char *name = scopes->items[i].uses;
+        const struct config_scope *object =
+            name ? scopes_find_enclosing(scopes, i, SCOPE_OBJECT) : NULL;
         if (object && object->holds_ours)
             map_put(&used, name_hash(name), 0, 0);
     }
-    for (struct owner *owner = owners->items; owner < owners->items + owners->count; owner++)
-        if (owner->kind == OWNER_OBJECT && owner->name &&
-            map_find(&used, name_hash(owner->name), 0))
-            owner->holds_ours = true;
+    for (struct config_scope *scope = scopes->items; scope < scopes->items + scopes->count; scope++)
+        if (scope->kind == SCOPE_OBJECT && scope->name &&
+            map_find(&used, name_hash(scope->name), 0))
+            scope->holds_ours = true;
     map_close(&used);
 }
 
-/* Marks each scope that contains a program, section or setting of the simulated system. Call it
- * after the last owners_add. */
-void owners_finish(struct owners *owners)
+/* Marks each scope that contains a program or section named after the simulated system. Call it
+ * after the last scopes_add. */
+void scopes_mark_system_parts(struct config_scopes *scopes)
 {
-    for (size_t i = owners->count; i-- > 1;) {
-        struct owner *owner = &owners->items[i], *parent = &owners->items[owner->parent];
-        owner->holds_ours |= owner->kinship == KIN_OURS;
-        parent->holds_ours |= owner->holds_ours;
-        parent->has_our_program |= owner->has_our_program || is_our_program(owner);
+    for (size_t i = scopes->count; i-- > 1;) {
+        struct config_scope *scope = &scopes->items[i], *parent = &scopes->items[scope->parent];
+        scope->holds_ours |= scope->name_kind == NAME_OF_SYSTEM;
+        parent->holds_ours |= scope->holds_ours;
+        parent->has_our_program |= scope->has_our_program || is_our_program(scope);
         parent->has_our_children |=
-            owner->kind == OWNER_OBJECT ? owner->holds_ours : owner->kinship == KIN_OURS;
+            scope->kind == SCOPE_OBJECT ? scope->holds_ours : scope->name_kind == NAME_OF_SYSTEM;
     }
-    claim_referenced_config_maps(owners);
+    mark_referenced_config_maps(scopes);
 }
 
-/* Treats the containers marked `assumed`, and all others with the same images, as running the
- * simulated system. */
-void owners_claim_assumed(struct owners *owners)
+/* Treats each container whose `assumed` flag is set as a server of the simulated system, despite
+ * its name. Does the same for all containers that share an image with such a container. */
+void scopes_treat_assumed_as_system(struct config_scopes *scopes)
 {
     struct map images = {0};
-    struct owner *end = owners->items + owners->count;
-    for (const struct owner *owner = owners->items; owner < end; owner++)
-        if (owner->assumed && owner->image)
-            map_put(&images, owner->image, 0, 0);
-    for (struct owner *owner = owners->items; owner < end; owner++)
-        if (owner->assumed || map_find(&images, owner->image, 0)) {
-            owner->assumed = true;
-            owner->kinship = KIN_OURS;
+    struct config_scope *end = scopes->items + scopes->count;
+    for (const struct config_scope *scope = scopes->items; scope < end; scope++)
+        if (scope->assumed && scope->image)
+            map_put(&images, scope->image, 0, 0);
+    for (struct config_scope *scope = scopes->items; scope < end; scope++)
+        if (scope->assumed || map_find(&images, scope->image, 0)) {
+            scope->assumed = true;
+            scope->name_kind = NAME_OF_SYSTEM;
         }
     map_close(&images);
-    owners_finish(owners);
+    scopes_mark_system_parts(scopes);
 }
 
-/* ---- who owns a setting ---- */
+/* ---- which program a setting belongs to ---- */
 
 /* Returns true if this container or command runs something other than the simulated system. Inside
  * the system's container, any script is assumed to pass its arguments on to the system, but a tool
  * such as etcdctl counts as another program. */
-static bool is_other_program(const struct owners *owners, const struct owner *owner)
+static bool is_other_program(const struct config_scopes *scopes, const struct config_scope *scope)
 {
-    if (owner->kinship == KIN_OURS || owner->has_our_program)
+    if (scope->name_kind == NAME_OF_SYSTEM || scope->has_our_program)
         return false;
-    if (owner->kinship == KIN_FOREIGN)
+    if (scope->name_kind == NAME_OF_OTHER_SYSTEM)
         return true;
-    for (const struct owner *outer = owner; (outer = parent_of(owners, outer));) {
+    for (const struct config_scope *outer = scope; (outer = parent_of(scopes, outer));) {
         if (outer->has_our_program)
             return true;
         if (is_our_program(outer))
-            return owner->kinship == KIN_NEAR && !outer->assumed &&
-                   !(owner->name && strstr(owner->name, ".sh"));
+            return scope->name_kind == NAME_OF_TOOL && !outer->assumed &&
+                   !(scope->name && strstr(scope->name, ".sh"));
     }
     return false;
 }
 
-static bool is_other_section(const struct owners *owners, const struct owner *owner)
+/* Returns true if the section configures software other than the simulated system. Either it is
+ * named after another system, or it has an unknown name, contains nothing named after the simulated
+ * system, and stands beside that system's sections or settings. */
+static bool is_section_of_other_software(const struct config_scopes *scopes,
+                                         const struct config_scope *scope)
 {
-    return owner->kinship == KIN_FOREIGN || (owner->kinship == KIN_NONE && !owner->holds_ours &&
-                                             owners->items[owner->parent].has_our_children);
+    return scope->name_kind == NAME_OF_OTHER_SYSTEM ||
+           (scope->name_kind == NAME_UNKNOWN && !scope->holds_ours &&
+            scopes->items[scope->parent].has_our_children);
 }
 
-/* Returns the enclosing section or program that shows that a setting in scope `index` belongs to
- * other software, or NULL. */
-const struct owner *owners_find_foreign(const struct owners *owners, uint32_t index, bool prefixed)
+/* Decides whether a setting in scope `index` is meant for the simulated system. Returns NULL if so.
+ * Otherwise returns the enclosing scope that rules it out: another program, another program's
+ * section, or a description. `prefixed` says that the setting has the system's prefix, such as
+ * ETCD_; enclosing sections then do not matter. */
+const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
+                                                      uint32_t index, bool prefixed)
 {
-    const struct owner *section = NULL;
-    bool settled = prefixed; /* sections further out no longer count */
-    for (const struct owner *owner = &owners->items[index]; owner && !is_our_program(owner);
-         owner = parent_of(owners, owner)) {
-        if (owner->kind == OWNER_PROSE ||
-            (is_program_or_command(owner) && is_other_program(owners, owner)))
-            return owner;
-        if (owner->kind == OWNER_TOPIC)
+    const struct config_scope *section = NULL;
+    /* True once the setting's prefix or an inner scope has shown which software the setting is for.
+     * The names of sections further out are then not checked. */
+    bool ignore_outer_sections = prefixed;
+    for (const struct config_scope *scope = &scopes->items[index]; scope && !is_our_program(scope);
+         scope = parent_of(scopes, scope)) {
+        if (scope->kind == SCOPE_PROSE ||
+            (is_program_or_command(scope) && is_other_program(scopes, scope)))
+            return scope;
+        if (scope->kind == SCOPE_TOPIC)
             break;
-        if (!settled && !is_program_or_command(owner) && is_other_section(owners, owner))
-            section = owner;
-        settled = settled || section || owner->kind == OWNER_PROGRAM || owner->kinship == KIN_OURS;
+        if (!ignore_outer_sections && !is_program_or_command(scope) &&
+            is_section_of_other_software(scopes, scope))
+            section = scope;
+        ignore_outer_sections = ignore_outer_sections || section || scope->kind == SCOPE_PROGRAM ||
+                                scope->name_kind == NAME_OF_SYSTEM;
     }
     return section;
 }
 
 /* ---- settings per node ---- */
 
-/* Adds the `settings` bits and the `role` hash to the program or node that encloses scope
- * `index`. */
-void owners_add_settings(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role)
+/* Records which settings a node has (one bit each) and a hash of its role, so that nodes can be
+ * checked for differences later. They are stored in the server program or node that encloses scope
+ * `index`, or else in the scope of the whole file. */
+void scopes_record_node_settings(struct config_scopes *scopes, uint32_t index,
+                                 uint64_t setting_bits, uint64_t role_hash)
 {
     bool in_program = false, anywhere = false;
-    for (struct owner *owner = &owners->items[index]; owner; owner = parent_of(owners, owner)) {
-        bool program = !in_program && is_program_or_command(owner) &&
-                       (is_our_program(owner) || owner->has_our_program);
-        if (program || owner->kind == OWNER_NODE || (!anywhere && owner == owners->items)) {
-            owner->settings |= settings;
-            owner->role ^= anywhere ? 0 : role;
+    for (struct config_scope *scope = &scopes->items[index]; scope;
+         scope = parent_of(scopes, scope)) {
+        bool program = !in_program && is_program_or_command(scope) &&
+                       (is_our_program(scope) || scope->has_our_program);
+        if (program || scope->kind == SCOPE_NODE || (!anywhere && scope == scopes->items)) {
+            scope->settings |= setting_bits;
+            scope->role ^= anywhere ? 0 : role_hash;
             anywhere = true;
         }
         in_program = in_program || program;
@@ -156,29 +174,31 @@ void owners_add_settings(struct owners *owners, uint32_t index, uint64_t setting
 
 /* Returns true, and fills `difference`, if one node has a setting that another node of the same
  * role lacks. */
-bool owners_find_node_difference(const struct owners *owners, struct owner_difference *difference)
+bool scopes_find_node_difference(const struct config_scopes *scopes,
+                                 struct node_difference *difference)
 {
-    /* Group the nodes by (peers, role). For each group, `first` holds its first node and `settings`
-     * holds that node's settings, with which the others are compared. */
+    /* Compare each node with the first node that has the same `node_group` and role. `first` maps
+     * that pair to the first node, and `settings` maps it to the settings of that node. */
     struct map first = {0}, settings = {0};
     uint64_t unequal = 0;
-    for (uint32_t i = 1; i < owners->count && !unequal; i++) {
-        const struct owner *node = &owners->items[i];
-        if ((node->kind != OWNER_NODE && (!is_our_program(node) || node->has_our_program)) ||
-            owners_find_foreign(owners, i, false))
+    for (uint32_t i = 1; i < scopes->count && !unequal; i++) {
+        const struct config_scope *node = &scopes->items[i];
+        if ((node->kind != SCOPE_NODE && (!is_our_program(node) || node->has_our_program)) ||
+            scopes_find_other_software(scopes, i, false))
             continue;
         uint64_t has = node->settings, role = node->role;
-        for (const struct owner *outer = node; (outer = parent_of(owners, outer));) {
-            has |= outer->kind == OWNER_NODE ? 0 : outer->settings;
+        for (const struct config_scope *outer = node; (outer = parent_of(scopes, outer));) {
+            has |= outer->kind == SCOPE_NODE ? 0 : outer->settings;
             role += outer->role;
         }
-        const struct owner *peer = &owners->items[*map_put(&first, node->peers, role, i)];
-        unequal = has ^ *map_put(&settings, node->peers, role, has);
+        const struct config_scope *peer =
+            &scopes->items[*map_put(&first, node->node_group, role, i)];
+        unequal = has ^ *map_put(&settings, node->node_group, role, has);
         size_t bit = 0;
         while (unequal && !(unequal >> bit & 1))
             bit++;
-        *difference = has >> bit & 1 ? (struct owner_difference){node, peer, bit}
-                                     : (struct owner_difference){peer, node, bit};
+        *difference = has >> bit & 1 ? (struct node_difference){node, peer, bit}
+                                     : (struct node_difference){peer, node, bit};
     }
     map_close(&first);
     map_close(&settings);

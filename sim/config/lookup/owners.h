@@ -1,77 +1,88 @@
-/* An owner is something that encloses a setting: a section, document, container, command, node or
- * topic. The owners decide whether a setting belongs to the system, and whether all nodes have it.
+/* A scope is a part of a deployment file that encloses settings: a section, document, container,
+ * command, node or topic. The scopes around a setting decide whether the setting belongs to the
+ * simulated system (etcd, for example), and whether all nodes have it.
  *
- * A name alone proves little, because the system may be embedded in a program of any name. So a
- * program or section counts as foreign only if the system appears elsewhere in the file, or if it
- * is named after another system. */
+ * An unknown name does not prove that a program or section is other software, because a program of
+ * any name may embed etcd. It counts as other software only if etcd appears elsewhere in the file,
+ * or if its name is that of another known system. */
 #ifndef SIM_CONFIG_LOOKUP_OWNERS_H
 #define SIM_CONFIG_LOOKUP_OWNERS_H
 
 #include "sim/config/lookup/names.h"
 
-enum owner_kind {
-    OWNER_SECTION,
-    OWNER_OBJECT,  /* a Kubernetes object */
-    OWNER_NODE,    /* one of several hosts, or a node's own configuration file */
-    OWNER_PROGRAM, /* a container, a service or a unit */
-    OWNER_COMMAND,
-    OWNER_TOPIC,
-    OWNER_BROKER, /* a command that changes one broker alone */
-    OWNER_PROSE   /* descriptions and labels, which set nothing */
+enum config_scope_kind {
+    SCOPE_SECTION,
+    SCOPE_OBJECT,  /* a Kubernetes object */
+    SCOPE_NODE,    /* one of several hosts, or a node's own configuration file */
+    SCOPE_PROGRAM, /* a container, a service or a unit */
+    SCOPE_COMMAND,
+    SCOPE_TOPIC,
+    SCOPE_BROKER, /* a command that changes one broker alone */
+    SCOPE_PROSE   /* descriptions and labels, which set nothing */
 };
 
-struct owner {
-    enum owner_kind kind;
-    enum kinship kinship;
+struct config_scope {
+    enum config_scope_kind kind;
+    enum name_kind name_kind;
     uint32_t parent, line;
     const char *name;          /* NULL if unnamed */
-    const struct entry *entry; /* the owner's map in the parsed file, or NULL */
+    const struct entry *entry; /* the scope's map in the parsed file, or NULL */
     const char *uses;          /* the ConfigMap or Secret that it refers to, or NULL */
     uint64_t image;            /* a hash of the container's image name, or 0 */
-    /* Identifies a group of comparable nodes. Nodes with equal `peers` and equal `role` must have
-     * the same settings. */
-    uint64_t peers;
-    uint64_t role;
+    /* An opaque ID shared by nodes of one kind, such as the items of one "hosts" list, or
+     * containers that run the same command. Nodes with equal `node_group` and equal `role` must
+     * have the same settings. */
+    uint64_t node_group;
+    uint64_t role;     /* a hash of the node's role, such as the value of Kafka's process.roles */
     uint64_t settings; /* one bit for each setting that takes effect here */
-    bool assumed;      /* assumed to run the system, although it has another name */
+    bool assumed;      /* assumed to run the simulated system, although it has another name */
     bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
-    /* Set by owners_finish: */
-    bool holds_ours;       /* this owner, or one inside it, is named after the system */
-    bool has_our_program;  /* this owner contains one of the system's programs */
+    /* Set by scopes_mark_system_parts: */
+    bool holds_ours;       /* this scope, or one inside it, is named after the system */
+    bool has_our_program;  /* this scope contains one of the system's programs */
     bool has_our_children; /* a direct child is a section or setting of the system */
 };
 
-/* Owner 0 is the file. A parent comes before its children. */
-struct owners {
-    struct owner *items;
+/* All sections, containers and other scopes that enclose settings in one file. items[0] is the
+ * whole file. A parent comes before its children. */
+struct config_scopes {
+    struct config_scope *items;
     size_t count, room;
 };
 
-uint32_t owners_add(struct owners *owners, struct owner owner);
-/* Computes the derived fields. Call it after the last owners_add and before the functions below. */
-void owners_finish(struct owners *owners);
+uint32_t scopes_add(struct config_scopes *scopes, struct config_scope scope);
+/* Marks each scope that contains a program or section named after the simulated system. Call it
+ * after the last scopes_add and before the functions below. */
+void scopes_mark_system_parts(struct config_scopes *scopes);
 
-/* Treats the containers marked `assumed`, and all others with the same images, as the system's. Use
- * it for a file in which no program is named after the system. */
-void owners_claim_assumed(struct owners *owners);
+/* Treats each container whose `assumed` flag is set as a server of the simulated system, despite
+ * its name. Does the same for all containers that share an image with such a container. Use it if
+ * no program in the file is named after the system. */
+void scopes_treat_assumed_as_system(struct config_scopes *scopes);
 
-/* Returns the enclosing section or program that shows that a setting in owner `index` belongs to
- * other software, or NULL if it belongs to the simulated system. Pass `prefixed` if the setting's
- * name has the system's prefix: enclosing sections are then ignored. */
-const struct owner *owners_find_foreign(const struct owners *owners, uint32_t index, bool prefixed);
-/* Returns the nearest owner of this kind from `index` upwards, or NULL. */
-struct owner *owners_nearest(const struct owners *owners, uint32_t index, enum owner_kind kind);
+/* Decides whether a setting in scope `index` is meant for the simulated system. Returns NULL if so.
+ * Otherwise returns the enclosing scope that rules it out: another program, another program's
+ * section, or a description. `prefixed` says that the setting has the system's prefix, such as
+ * ETCD_; enclosing sections then do not matter. */
+const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
+                                                      uint32_t index, bool prefixed);
+/* Returns the innermost scope of this kind that is or encloses scope `index`, or NULL. */
+struct config_scope *scopes_find_enclosing(const struct config_scopes *scopes, uint32_t index,
+                                           enum config_scope_kind kind);
 
-/* Adds the `settings` bits and the `role` hash to the program or node that encloses owner
- * `index`. */
-void owners_add_settings(struct owners *owners, uint32_t index, uint64_t settings, uint64_t role);
+/* Records which settings a node has (one bit each) and a hash of its role, so that nodes can be
+ * checked for differences later. They are stored in the server program or node that encloses scope
+ * `index`, or else in the scope of the whole file. */
+void scopes_record_node_settings(struct config_scopes *scopes, uint32_t index,
+                                 uint64_t setting_bits, uint64_t role_hash);
 
-struct owner_difference {
-    const struct owner *with, *without;
+struct node_difference {
+    const struct config_scope *with, *without;
     size_t setting; /* the setting's bit number */
 };
 /* Returns true, and fills `difference`, if one node has a setting that another node of the same
  * role lacks. */
-bool owners_find_node_difference(const struct owners *owners, struct owner_difference *difference);
+bool scopes_find_node_difference(const struct config_scopes *scopes,
+                                 struct node_difference *difference);
 
 #endif

@@ -19,37 +19,39 @@ static void add_count_or_role_mode(size_t part, uint32_t value, struct text *tex
         text_add(text, "%u", value);
 }
 
-static void describe_stated_value(size_t part, const struct shape_fact *fact, struct text *text)
+static void describe_stated_value(size_t part, const struct shape_fact *count, struct text *text)
 {
-    text_add(text, "%s", fact->state == SHAPE_AT_LEAST ? "at least " : "");
-    if (fact->value || shape_is_known(fact))
-        add_count_or_role_mode(part, fact->value, text);
+    text_add(text, "%s", count->state == SHAPE_AT_LEAST ? "at least " : "");
+    if (count->value || shape_is_known(count))
+        add_count_or_role_mode(part, count->value, text);
     else
-        text_add(text, "%s", fact->state ? "unknown" : "not set");
+        text_add(text, "%s", count->state ? "unknown" : "not set");
 }
 
-/* Appends the cluster's sizes and their sources, as in "; 3 voters (initial-cluster, line 4)". */
+/* Appends the numbers of voters, brokers, zones and replicas with their sources, as in "; 3 voters
+ * (initial-cluster, line 4)". */
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
-        const struct shape_fact *fact = &shape->facts[part];
+        const struct shape_fact *count = &shape->facts[part];
         const char *name = part_names[part];
-        if (fact->state == SHAPE_UNREADABLE)
-            text_add(text, "; cannot tell the %s: %s (line %u) %s", name, fact->key, fact->line,
-                     fact->why);
-        if (!fact->state || fact->state == SHAPE_UNREADABLE)
+        if (count->state == SHAPE_UNREADABLE)
+            text_add(text, "; cannot tell the %s: %s (line %u) %s", name, count->key, count->line,
+                     count->why);
+        if (!count->state || count->state == SHAPE_UNREADABLE)
             continue;
-        bool singular = fact->value == 1 && part != SHAPE_COMBINED;
+        bool singular = count->value == 1 && part != SHAPE_COMBINED;
         text_add(text, "; ");
-        describe_stated_value(part, fact, text);
-        text_add(text, " %.*s (%s", (int)strlen(name) - singular, name, fact->key);
-        if (fact->state == SHAPE_DEFAULT)
+        describe_stated_value(part, count, text);
+        text_add(text, " %.*s (%s", (int)strlen(name) - singular, name, count->key);
+        if (count->state == SHAPE_DEFAULT)
             text_add(text, " is not set)");
         else
-            text_add(text, ", line %u%s%s)", fact->line, *fact->why ? ", which " : "", fact->why);
-        if (fact->is_overridden) {
+            text_add(text, ", line %u%s%s)", count->line, *count->why ? ", which " : "",
+                     count->why);
+        if (count->is_overridden) {
             text_add(text, ", but the scenario has ");
-            add_count_or_role_mode(part, fact->simulated, text);
+            add_count_or_role_mode(part, count->simulated, text);
             text_add(text, "%s", part == SHAPE_COMBINED ? " ones" : "");
         }
     }
@@ -82,10 +84,10 @@ static bool is_replica_count_setting(const char *key, const char *value)
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line)
 {
-    enum { SAFE_COPIES = 3 };
-    struct unsimulated_setting first = {.line = line, .counts_copies = true};
+    enum { SAFE_REPLICAS = 3 };
+    struct unsimulated_setting first = {.line = line, .is_replica_count = true};
     uint64_t hash = name_hash(value ? value : "");
-    bool is_copies = is_replica_count_setting(key, value);
+    bool is_replica_count = is_replica_count_setting(key, value);
     escape_into(first.key, sizeof first.key, key);
     escape_into(first.value, sizeof first.value, value ? value : "set");
     /* The last slot collects all settings that do not fit. */
@@ -93,21 +95,21 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
         snprintf(first.key, sizeof first.key, "other settings");
         *first.value = '\0';
         hash += name_hash(key);
-        is_copies = false;
+        is_replica_count = false;
     }
     if (!find_unsimulated(shape, first.key))
         shape->unsimulated[shape->unsimulated_count++] = first;
     struct unsimulated_setting *setting =
         &shape->unsimulated[find_unsimulated(shape, first.key) - shape->unsimulated];
-    uint64_t copies = is_copies && value ? strtoull(value, NULL, 10) : 0;
+    uint64_t replicas = is_replica_count && value ? strtoull(value, NULL, 10) : 0;
     setting->count++;
     setting->hash += hash;
-    setting->counts_copies &= is_copies;
-    setting->copies += copies;
-    setting->shortfall += SAFE_COPIES - min_u64(copies, SAFE_COPIES);
+    setting->is_replica_count &= is_replica_count;
+    setting->replica_total += replicas;
+    setting->missing_replicas += SAFE_REPLICAS - min_u64(replicas, SAFE_REPLICAS);
 }
 
-/* ---- two files ---- */
+/* ---- comparing two files: a is the original, b the changed one ---- */
 
 struct shape_pair {
     const struct cluster_shape *a, *b;
@@ -122,9 +124,11 @@ static struct text *begin_next_difference(struct shape_pair *pair)
     return pair->text;
 }
 
-static bool is_unsimulated(const struct shape_fact *fact)
+/* Returns true if the simulation does not use the file's count: the scenario overrides it, or it is
+ * unreadable or only a lower bound. */
+static bool is_count_unused_in_simulation(const struct shape_fact *count)
 {
-    return fact->is_overridden || (fact->state && !shape_is_known(fact));
+    return count->is_overridden || (count->state && !shape_is_known(count));
 }
 
 static bool stated_values_differ(const struct shape_fact *a, const struct shape_fact *b)
@@ -141,10 +145,11 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
     /* Count a removed value as a difference. raftsim assumes a value in its place, and the assumed
      * value may equal the old one only by chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
-    /* A new lower bound counts as growth only if it exceeds both the old value and 2: a cluster of
-     * just two servers is no safer than one. */
+    /* A cluster that grows is no risk, so SHAPE_RISKS_ONLY does not report it. If the new file
+     * gives only "at least N" servers, N must exceed the old count. N must also exceed 2, because
+     * two servers are no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
-    if (!(is_unsimulated(old) || is_unsimulated(new) || is_removed) ||
+    if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
         !stated_values_differ(old, new) || (grows && pair->comparison == SHAPE_RISKS_ONLY))
         return;
     struct text *text = begin_next_difference(pair);
@@ -161,8 +166,8 @@ static uint64_t stated_server_count(const struct cluster_shape *shape, enum shap
 }
 
 /* Returns true if the setting differs between the two files. A file may repeat a setting once per
- * server. So the same value repeated more or less often is no difference if the number of servers
- * changed in proportion. */
+ * server. So going from 3 to 5 occurrences of the same value is no difference if the cluster also
+ * goes from 3 to 5 servers. */
 static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
                             const struct unsimulated_setting *b)
 {
@@ -176,12 +181,16 @@ static bool settings_differ(const struct shape_pair *pair, const struct unsimula
     return !scales;
 }
 
-static bool only_adds_replicas(const struct unsimulated_setting *a,
-                               const struct unsimulated_setting *b)
+/* Returns true if the setting is a replica count that is at least as safe in the new file (`b`) as
+ * in the old one (`a`). The total must not fall, and the number of replicas missing to reach three
+ * must not rise. A newly added setting (`a` is NULL) must be at least three. */
+static bool keeps_or_raises_replica_count(const struct unsimulated_setting *a,
+                                          const struct unsimulated_setting *b)
 {
-    if (!b || !b->counts_copies || (a && !a->counts_copies))
+    if (!b || !b->is_replica_count || (a && !a->is_replica_count))
         return false;
-    return a ? b->shortfall <= a->shortfall && b->copies >= a->copies : !b->shortfall;
+    return a ? b->missing_replicas <= a->missing_replicas && b->replica_total >= a->replica_total
+             : !b->missing_replicas;
 }
 
 /* Returns true if min ISR goes from 1 or unset to 2, and no replica count in the new file is below
@@ -192,7 +201,7 @@ static bool raises_min_isr_safely(const struct shape_pair *pair,
 {
     size_t prefix;
     for (uint32_t i = 0; i < pair->b->unsimulated_count; i++)
-        if (pair->b->unsimulated[i].counts_copies && pair->b->unsimulated[i].shortfall)
+        if (pair->b->unsimulated[i].is_replica_count && pair->b->unsimulated[i].missing_replicas)
             return false;
     return b && ends_in_name(b->key, strlen(b->key), "min.isr", &prefix) &&
            b->hash == b->count * name_hash("2") && (!a || a->hash == a->count * name_hash("1"));
@@ -204,7 +213,7 @@ static void report_setting_difference(struct shape_pair *pair, const char *key)
     const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
     if (!settings_differ(pair, a, b) ||
         (pair->comparison == SHAPE_RISKS_ONLY &&
-         (only_adds_replicas(a, b) || raises_min_isr_safely(pair, a, b))))
+         (keeps_or_raises_replica_count(a, b) || raises_min_isr_safely(pair, a, b))))
         return;
     struct text *text = begin_next_difference(pair);
     text_add(text, "%s", key);

@@ -19,11 +19,14 @@ enum shape_part {
 enum shape_state {
     SHAPE_NOT_STATED,
     SHAPE_STATED,
-    SHAPE_DEFAULT,   /* the file is a whole configuration and omits the key, so there is no line */
+    /* The system's default applies, because the file holds all of a server's settings and omits the
+     * key. `line` is 0. */
+    SHAPE_DEFAULT,
     SHAPE_AT_LEAST,  /* the value is only a lower bound, as a list of addresses to join is */
     SHAPE_UNREADABLE /* a template, a variable or a contradiction; there is no value */
 };
 
+/* One number of a cluster's shape, such as its voters, with the key and line that it comes from. */
 struct shape_fact {
     enum shape_state state;
     uint32_t value; /* may be more than raftsim can simulate */
@@ -42,12 +45,13 @@ enum { UNSIMULATED_MAX = 64 };
 struct unsimulated_setting {
     char key[80], value[80]; /* long ones are shortened */
     uint32_t line;
-    uint32_t count; /* how often the file sets the key */
-    uint64_t hash;  /* the sum of the hashes of those values */
-    /* True if the key gives a number of replicas. `copies` is then the sum of its values.
-     * `shortfall` is the sum of the amounts by which each value falls short of three. */
-    bool counts_copies;
-    uint64_t copies, shortfall;
+    uint32_t count;        /* how often the file sets the key */
+    uint64_t hash;         /* the sum of the hashes of those values */
+    bool is_replica_count; /* the key gives a number of replicas */
+    /* A file may set such a key several times, such as once per topic, so two files are compared by
+     * totals. `replica_total` adds up the values. `missing_replicas` adds up how far each value is
+     * below three, which raftsim takes as the safe number of replicas. */
+    uint64_t replica_total, missing_replicas;
 };
 
 struct cluster_shape {
@@ -59,13 +63,16 @@ struct cluster_shape {
     uint32_t unsimulated_count;
 };
 
-static inline bool shape_is_known(const struct shape_fact *fact)
+/* Returns true if the exact count (of voters, for example) is known, from the file or by
+ * default. */
+static inline bool shape_is_known(const struct shape_fact *count)
 {
-    return fact->state == SHAPE_STATED || fact->state == SHAPE_DEFAULT;
+    return count->state == SHAPE_STATED || count->state == SHAPE_DEFAULT;
 }
 
-/* Appends the cluster's sizes and their sources, as in "; 3 voters (initial-cluster, line 4)". Min
- * ISR and offsets replicas are left out, because they are listed as settings. */
+/* Appends the numbers of voters, brokers, zones and replicas with their sources, as in "; 3 voters
+ * (initial-cluster, line 4)". Leaves out min.insync.replicas and offsets.topic.replication.factor,
+ * because they are listed as settings. */
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
 /* Records a setting that is not simulated. `value` may be NULL. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
@@ -73,7 +80,9 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
-    SHAPE_RISKS_ONLY /* ignores more servers, more replicas and a safely raised min.isr */
+    /* Leaves out safe changes: a higher server or replica count, and min.isr raised to 2 while no
+     * replica count is below three. */
+    SHAPE_RISKS_ONLY
 };
 /* Appends the differences between two files that the simulation does not reflect, as in
  * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */

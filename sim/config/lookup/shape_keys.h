@@ -1,5 +1,5 @@
-/* Describes the configuration keys that give a cluster's size and layout, such as etcd's
- * initial-cluster. */
+/* Describes the configuration keys that give a cluster's numbers of servers, zones and replicas,
+ * such as etcd's initial-cluster. */
 #ifndef SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 #define SIM_CONFIG_LOOKUP_SHAPE_KEYS_H
 
@@ -10,15 +10,16 @@ enum clue_kind {
     CLUE_EXPECTED, /* the initial number of voters; more may join */
     CLUE_JOIN,     /* the addresses of some voters */
     CLUE_FOUNDS,   /* this server starts a cluster that others may join */
-    CLUE_NUMBER,   /* the number that shape_key.part names */
+    CLUE_NUMBER,   /* a plain number, such as the replication factor; see shape_key.part */
     CLUE_REPLICAS, /* how many servers a chart or an operator starts */
     CLUE_ROLES,
     CLUE_SERVER, /* only a server has this key, unless its value is false */
     CLUE_ZONE,
     CLUE_CLUSTER, /* a name that all servers of one cluster share */
-    /* A key that makes the voters uncountable, for the reason in `note`. If `needs` is set, only a
-     * section whose first key differs from `needs` has that effect, such as a Vault `storage` other
-     * than "raft". */
+    /* A key that prevents raftsim from telling the number of voters, such as zookeeper.connect.
+     * `note` gives the reason. If `needs` is set, the key has this effect only if it selects
+     * something else: with `needs` = "raft", Vault's `storage "consul"` does, but `storage "raft"`
+     * does not. */
     CLUE_DOUBT
 };
 
@@ -31,17 +32,20 @@ struct shape_key {
      * of that kind. A path omits "spec", "values" and the system's name. If NULL, the key takes
      * effect wherever the system's settings do. */
     const char *paths;
-    const char *within; /* a section of the system's own that holds the key, or NULL */
+    /* A subsection that may hold the key, such as Vault's "retry_join", or NULL. Naming it here
+     * keeps it from being taken for another program's section. Used only if `paths` is NULL. */
+    const char *within;
     /* For CLUE_MEMBERS, a caveat shown if the list has fewer than three members. For CLUE_ZONE, the
      * reason why the value is not the name of a zone. */
     const char *note;
     /* For CLUE_NUMBER only: */
-    enum shape_part part;
-    uint32_t by_default;
+    enum shape_part part; /* what the key counts, such as SHAPE_REPLICAS */
+    uint32_t by_default;  /* the system's default, or 0 if raftsim assumes none */
     /* For CLUE_REPLICAS only: */
     unsigned roles; /* SERVER_* bits; 0 means SERVER_VOTES */
-    /* A sibling section that must be enabled. With "", only the key's own section must be
-     * enabled. */
+    /* For CLUE_REPLICAS, a section beside the key, such as "raft". The replicas are counted only if
+     * both that section and the key's own section have "enabled: true". With "", only the key's own
+     * section must be enabled. For its meaning with CLUE_DOUBT, see above. */
     const char *needs;
     bool is_fallback; /* used only if no other key counts servers with these roles */
 };

@@ -15,9 +15,9 @@ enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 }
 /* Keys that bring settings from other files. */
 #define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
 
-/* The walk's current position in the outline. */
+/* The walk's current position in the tree of the parsed file. */
 struct context {
-    uint32_t owner;
+    uint32_t scope;
     const struct context *outer;
     const char *key; /* the key of the current value, or NULL */
     unsigned depth;
@@ -32,27 +32,32 @@ struct context {
 
 static void visit_entry(struct outline_walk *walk, const struct entry *entry,
                         const struct context *context);
-static void visit_text(struct outline_walk *walk, struct excerpt text,
-                       const struct context *context);
+static void parse_string_for_settings(struct outline_walk *walk, struct excerpt text,
+                                      const struct context *context);
 
-static struct owner *current_scope(const struct outline_walk *walk, const struct context *context)
+static struct config_scope *current_scope(const struct outline_walk *walk,
+                                          const struct context *context)
 {
-    return &walk->owners.items[context->owner];
+    return &walk->scopes.items[context->scope];
 }
 
-/* Adds `owner` as the innermost scope (section, container or command) for the settings that follow.
- * It does nothing inside descriptions and labels, which set nothing. */
-static void enter_scope(struct outline_walk *walk, struct context *context, struct owner owner)
+/* Makes `scope` (a section, container or command) the innermost scope for the settings that follow.
+ * Does nothing inside free text (SCOPE_PROSE), such as Kubernetes labels or a "description" key,
+ * because nothing in there takes effect. */
+static void enter_scope(struct outline_walk *walk, struct context *context,
+                        struct config_scope scope)
 {
-    owner.parent = context->owner;
-    if (current_scope(walk, context)->kind != OWNER_PROSE)
-        context->owner = owners_add(&walk->owners, owner);
+    scope.parent = context->scope;
+    if (current_scope(walk, context)->kind != SCOPE_PROSE)
+        context->scope = scopes_add(&walk->scopes, scope);
 }
 
-/* Returns how closely a name is related to the simulated system. A NULL name is neutral. */
-static enum kinship kinship_of_name(const struct outline_walk *walk, const char *name)
+/* Returns what the name of a key, container or Kubernetes object refers to: the simulated system, a
+ * related tool, another system, or none of them. A NULL name is NAME_GENERIC. */
+static enum name_kind classify_name(const struct outline_walk *walk, const char *name)
 {
-    return name ? kinship_of(walk->programs, walk->program, name, strlen(name)) : KIN_NEUTRAL;
+    return name ? classify_deployment_name(walk->programs, walk->program, name, strlen(name))
+                : NAME_GENERIC;
 }
 
 /* Returns the context for a value under `key`. */
@@ -70,32 +75,33 @@ static struct context context_under(const struct context *outer, const char *key
 
 /* ---- names ---- */
 
-/* Finds the longest setting name that `word` ends in, and sets the mention's `setting` and `prefix`
- * from it. Returns true if that name is a wanted setting. */
+/* Finds the longest setting name that `word` ends in, and sets the occurrence's `setting` and
+ * `prefix` from it. Returns true if that name is in walk->wanted. */
 static bool identify_setting(const struct outline_walk *walk, const char *word, size_t size,
-                             struct mention *mention)
+                             struct occurrence *occurrence)
 {
     const struct program *program = walk->program;
     size_t prefix;
-    mention->setting = MENTION_UNKNOWN;
-    mention->prefix = size;
+    occurrence->setting = OCCURRENCE_UNKNOWN;
+    occurrence->prefix = size;
     for (size_t i = 0; i < walk->wanted_count && size <= WORD_MAX; i++)
-        if (ends_in_name(word, size, walk->wanted[i].name, &prefix) && prefix < mention->prefix) {
-            mention->setting = i;
-            mention->prefix = prefix;
+        if (ends_in_name(word, size, walk->wanted[i].name, &prefix) &&
+            prefix < occurrence->prefix) {
+            occurrence->setting = i;
+            occurrence->prefix = prefix;
         }
-    if (mention->setting != MENTION_UNKNOWN || !program || mention->form == FORM_TEXT)
-        return mention->setting != MENTION_UNKNOWN;
-    if (program->config_flag && ends_in_name(word, size, program->config_flag, &mention->prefix))
-        mention->setting = MENTION_CONFIG_FILE;
-    else if (program->role && ends_in_name(word, size, program->role, &mention->prefix))
-        mention->setting = MENTION_ROLE;
+    if (occurrence->setting != OCCURRENCE_UNKNOWN || !program || occurrence->form == FORM_TEXT)
+        return occurrence->setting != OCCURRENCE_UNKNOWN;
+    if (program->config_flag && ends_in_name(word, size, program->config_flag, &occurrence->prefix))
+        occurrence->setting = OCCURRENCE_CONFIG_FILE;
+    else if (program->role && ends_in_name(word, size, program->role, &occurrence->prefix))
+        occurrence->setting = OCCURRENCE_ROLE;
     return false;
 }
 
 /* Returns true if an unknown setting may affect elections. That is so if the setting includes
  * another file, or if it has a suggestive name and its value is a number, duration or boolean. */
-static bool may_affect_elections(const struct mention *mention)
+static bool may_affect_elections(const struct occurrence *occurrence)
 {
     static const char *const stems[] = {
         "elect",          "heart",   "vote",      "raft",        "quorum",      "snapshot",
@@ -104,13 +110,14 @@ static bool may_affect_elections(const struct mention *mention)
     char lower[WORD_MAX + 1] = "";
     bool time;
     double number;
-    if (is_one_of(INCLUDE_KEYS, mention->word))
+    if (is_one_of(INCLUDE_KEYS, occurrence->word))
         return true;
-    if (!mention->value || mention->word[name_size(mention->word)] ||
-        !(measure_parse(mention->value, &number, &time) || is_one_of("true false", mention->value)))
+    if (!occurrence->value || occurrence->word[name_size(occurrence->word)] ||
+        !(measure_parse(occurrence->value, &number, &time) ||
+          is_one_of("true false", occurrence->value)))
         return false;
-    for (size_t i = 0; i < WORD_MAX && mention->word[i]; i++)
-        lower[i] = (char)tolower((unsigned char)mention->word[i]);
+    for (size_t i = 0; i < WORD_MAX && occurrence->word[i]; i++)
+        lower[i] = (char)tolower((unsigned char)occurrence->word[i]);
     for (size_t i = 0; i < countof(stems); i++) {
         const char *at = strstr(lower, stems[i]);
         if (at && !(at - lower >= 2 && strncmp(at - 2, "release", strlen("release")) == 0))
@@ -119,30 +126,32 @@ static bool may_affect_elections(const struct mention *mention)
     return false;
 }
 
-static void add_mention(struct outline_walk *walk, struct mention mention,
-                        const struct context *context)
+static void add_occurrence(struct outline_walk *walk, struct occurrence occurrence,
+                           const struct context *context)
 {
-    mention.owner = context->owner;
-    walk->mentions = make_room(walk->mentions, &walk->mention_room, walk->mention_count + 1,
-                               sizeof *walk->mentions);
-    walk->mentions[walk->mention_count++] = mention;
+    occurrence.scope = context->scope;
+    walk->occurrences = make_room(walk->occurrences, &walk->occurrence_room,
+                                  walk->occurrence_count + 1, sizeof *walk->occurrences);
+    walk->occurrences[walk->occurrence_count++] = occurrence;
 }
 
-static void add_layout_key_mentions(struct outline_walk *walk, struct mention mention,
-                                    const struct context *context)
+/* Appends the occurrence to walk->clues if its name is a key that gives the cluster's size, such as
+ * initial-cluster. */
+static void add_clue_if_cluster_size_key(struct outline_walk *walk, struct occurrence occurrence,
+                                         const struct context *context)
 {
     enum { WORK_OF_CLUE = 1000 };
-    size_t size = strlen(mention.word);
-    mention.owner = context->owner;
+    size_t size = strlen(occurrence.word);
+    occurrence.scope = context->scope;
     for (size_t i = 0; i < walk->shape_key_count && size <= WORD_MAX; i++) {
         const struct shape_key *key = walk->shape_keys[i];
-        if (!ends_in_name(mention.word, size, key->name, &mention.prefix) ||
-            (key->paths && mention.prefix))
+        if (!ends_in_name(occurrence.word, size, key->name, &occurrence.prefix) ||
+            (key->paths && occurrence.prefix))
             continue;
         walk->work += key->paths ? WORK_OF_CLUE : 0;
         walk->clues =
             make_room(walk->clues, &walk->clue_room, walk->clue_count + 1, sizeof *walk->clues);
-        walk->clues[walk->clue_count++] = (struct clue){.key = key, .mention = mention};
+        walk->clues[walk->clue_count++] = (struct clue){.key = key, .occurrence = occurrence};
     }
 }
 
@@ -153,10 +162,10 @@ static void search_text_for_settings(struct outline_walk *walk, struct excerpt t
 {
     for (size_t at = 0; at < text.size; at++) {
         size_t dashes = strspn(text.text + at, "-"), end = at + name_size(text.text + at);
-        struct mention mention = {.form = FORM_TEXT, .line = text.lines[at]};
-        if (identify_setting(walk, text.text + at + dashes, end - at - dashes, &mention)) {
-            mention.word = excerpt_trimmed(walk->outline, text, at + dashes, end).text;
-            add_mention(walk, mention, context);
+        struct occurrence occurrence = {.form = FORM_TEXT, .line = text.lines[at]};
+        if (identify_setting(walk, text.text + at + dashes, end - at - dashes, &occurrence)) {
+            occurrence.word = excerpt_trimmed(walk->outline, text, at + dashes, end).text;
+            add_occurrence(walk, occurrence, context);
         }
         at = end;
     }
@@ -171,34 +180,36 @@ static void search_key_for_settings(struct outline_walk *walk, const struct entr
     search_text_for_settings(walk, excerpt_finish(&key, walk->outline, member->line), context);
 }
 
-/* Stores a name and its value, which may be NULL, if they may matter. Returns false if the name is
- * not a wanted setting; the caller then searches the value for settings. */
-static bool record_mention(struct outline_walk *walk, struct mention mention,
-                           const struct excerpt *value, const struct context *context)
+/* Records a name and its value, which may be NULL, if the name is one of the settings searched for
+ * (walk->wanted), or may affect elections or the cluster's size. Returns true only if the name is
+ * in walk->wanted. Otherwise the caller should search the value for settings. */
+static bool record_and_check_wanted(struct outline_walk *walk, struct occurrence occurrence,
+                                    const struct excerpt *value, const struct context *context)
 {
     walk->any_content = true;
-    if (mention.form != FORM_FLAG &&
-        (context->in_variables || is_upper_case(mention.word, strlen(mention.word))) &&
-        !mention.in_own_file)
-        mention.form = FORM_VARIABLE;
-    bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
+    if (occurrence.form != FORM_FLAG &&
+        (context->in_variables || is_upper_case(occurrence.word, strlen(occurrence.word))) &&
+        !occurrence.in_own_file)
+        occurrence.form = FORM_VARIABLE;
+    bool wanted = identify_setting(walk, occurrence.word, strlen(occurrence.word), &occurrence);
     if (value) {
         struct excerpt trimmed = *value;
         if (value->size && (isspace((unsigned char)*value->text) ||
                             isspace((unsigned char)value->text[value->size - 1])))
             trimmed = excerpt_trimmed(walk->outline, *value, 0, value->size);
-        mention.value = trimmed.text;
-        mention.line = (uint32_t)max_u64(mention.line, trimmed.size ? trimmed.lines[0] : 0);
+        occurrence.value = trimmed.text;
+        occurrence.line = (uint32_t)max_u64(occurrence.line, trimmed.size ? trimmed.lines[0] : 0);
     }
-    add_layout_key_mentions(walk, mention, context);
-    if (mention.setting != MENTION_UNKNOWN || may_affect_elections(&mention))
-        add_mention(walk, mention, context);
+    add_clue_if_cluster_size_key(walk, occurrence, context);
+    if (occurrence.setting != OCCURRENCE_UNKNOWN || may_affect_elections(&occurrence))
+        add_occurrence(walk, occurrence, context);
     return wanted;
 }
 
-/* Searches the value of a name that is not a setting, as in --etcd-arg=VALUE or JAVA_OPTS=VALUE. */
-static void visit_value(struct outline_walk *walk, const char *name, struct excerpt value,
-                        const struct context *outer)
+/* Finds settings that are nested in the value of another flag or variable, as in
+ * --etcd-arg=election-timeout=5000 or JAVA_OPTS=-Dname=value. */
+static void find_settings_in_value(struct outline_walk *walk, const char *name,
+                                   struct excerpt value, const struct context *outer)
 {
     struct context context = context_under(outer, name);
     struct entry text = {.kind = ENTRY_TEXT, .line = value.lines[0], .key = name, .value = value};
@@ -227,82 +238,89 @@ static const char *single_broker_targeted(const struct entry *words)
                : flag_value(words, "--broker");
 }
 
+/* If the list is a command line, opens a scope for the settings in it. Opens a further scope if the
+ * command targets one Kafka topic or broker. */
 static void enter_command_scope(struct outline_walk *walk, const struct entry *words,
                                 struct context *context)
 {
     const struct entry *program = program_word(walk->programs, walk->program, words);
     const char *name = base_name(word_of(program)), *topic = flag_value(words, "--topic");
-    struct owner owner = {.kind = OWNER_COMMAND, .name = name, .line = words->line};
+    struct config_scope scope = {.kind = SCOPE_COMMAND, .name = name, .line = words->line};
     if (is_one_of("echo printf cat tee", name)) { /* they write a file, or a message */
         if (!flag_value(words, ">") && is_one_of("echo printf", name))
-            enter_scope(walk, context, (struct owner){.kind = OWNER_PROSE, .name = name});
+            enter_scope(walk, context, (struct config_scope){.kind = SCOPE_PROSE, .name = name});
         return;
     }
     if (!program || !is_command(words, context) || is_one_of("sed yq", name))
         return;
     if (!topic && is_one_of("topics", flag_value(words, "--entity-type")))
         topic = flag_value(words, "--entity-name");
-    owner.kinship = kinship_of_path(walk->programs, walk->program, name);
-    if (owner.kinship == KIN_OURS && flag_value(words, "--version -version version --help"))
-        owner.kinship = KIN_NEAR;
-    walk->any_content |= owner.kinship == KIN_OURS;
-    /* Do not compare `k3s server` with `k3s agent`, or containers that run different programs. */
+    scope.name_kind = classify_program_path(walk->programs, walk->program, name);
+    if (scope.name_kind == NAME_OF_SYSTEM && flag_value(words, "--version -version version --help"))
+        scope.name_kind = NAME_OF_TOOL;
+    walk->any_content |= scope.name_kind == NAME_OF_SYSTEM;
+    /* Group nodes by subcommand, and containers by program. Nodes in one group must later have
+     * equal settings, but `k3s server` and `k3s agent` may differ. */
     const char *next = word_of(program->next);
     if (*next && !next[strspn(next, "abcdefghijklmnopqrstuvwxyz")])
-        owner.peers = name_hash(next);
-    struct owner *container = owners_nearest(&walk->owners, context->owner, OWNER_PROGRAM);
-    if (container && context->in_command && !container->peers)
-        container->peers = name_hash(name);
-    enter_scope(walk, context, owner);
+        scope.node_group = name_hash(next);
+    struct config_scope *container =
+        scopes_find_enclosing(&walk->scopes, context->scope, SCOPE_PROGRAM);
+    if (container && context->in_command && !container->node_group)
+        container->node_group = name_hash(name);
+    enter_scope(walk, context, scope);
     if (topic)
-        enter_scope(walk, context, (struct owner){.kind = OWNER_TOPIC, .name = topic});
+        enter_scope(walk, context, (struct config_scope){.kind = SCOPE_TOPIC, .name = topic});
     else if (single_broker_targeted(words))
-        enter_scope(walk, context,
-                    (struct owner){.kind = OWNER_BROKER, .name = single_broker_targeted(words)});
+        enter_scope(
+            walk, context,
+            (struct config_scope){.kind = SCOPE_BROKER, .name = single_broker_targeted(words)});
 }
 
-/* Visits a flag: --name=value, --name value, --switch, --noswitch or -Dname=value. Returns the last
- * word used. */
+/* Records the setting in a flag: --name=value, --name value, --switch, --noswitch or -Dname=value.
+ * Returns the last word consumed: `item`, or the next word if that is the value. */
 static const struct entry *visit_flag(struct outline_walk *walk, const struct entry *item,
                                       const struct context *context)
 {
     struct excerpt word = item->value;
     size_t begin = word.text[1] == '-' || word.text[1] == 'D' ? 2 : 1;
     size_t end = begin + name_size(word.text + begin);
-    struct mention mention = {.form = word.text[1] == 'D' ? FORM_PAIR : FORM_FLAG,
-                              .word = excerpt_trimmed(walk->outline, word, begin, end).text,
-                              .line = word.lines[0]};
+    struct occurrence occurrence = {.form = word.text[1] == 'D' ? FORM_PAIR : FORM_FLAG,
+                                    .word = excerpt_trimmed(walk->outline, word, begin, end).text,
+                                    .line = word.lines[0]};
     if (word.text[end] == '=') {
         struct excerpt value = excerpt_from(word, end + 1);
-        if (!record_mention(walk, mention, &value, context))
-            visit_value(walk, mention.word, value, context);
+        if (!record_and_check_wanted(walk, occurrence, &value, context))
+            find_settings_in_value(walk, occurrence.word, value, context);
         return item;
     }
     const char *next = word_of(item->next);
-    bool negated = strncmp(mention.word, "no", 2) == 0 &&
-                   identify_setting(walk, mention.word + 2, end - begin - 2, &mention) &&
-                   walk->wanted[mention.setting].is_switch;
-    mention.word += negated ? 2 : 0;
-    bool wanted = identify_setting(walk, mention.word, strlen(mention.word), &mention);
-    if (wanted && walk->wanted[mention.setting].is_switch) {
-        /* A boolean flag does not consume the next word: "--pre-vote false" does not turn pre-vote
-         * off. So leave the value unknown if such a word follows. */
-        mention.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
-                        : negated                                       ? "false"
-                                                                        : "true";
-        record_mention(walk, mention, NULL, context);
+    bool negated = strncmp(occurrence.word, "no", 2) == 0 &&
+                   identify_setting(walk, occurrence.word + 2, end - begin - 2, &occurrence) &&
+                   walk->wanted[occurrence.setting].is_switch;
+    occurrence.word += negated ? 2 : 0;
+    bool wanted = identify_setting(walk, occurrence.word, strlen(occurrence.word), &occurrence);
+    if (wanted && walk->wanted[occurrence.setting].is_switch) {
+        /* A boolean flag takes no separate value: "--pre-vote false" leaves pre-vote on, which the
+         * author hardly meant. If the next word looks like a boolean, store no value, so that the
+         * file is refused if the flag takes effect. */
+        occurrence.value = is_one_of("true false 0 1 yes no on off", next) ? NULL
+                           : negated                                       ? "false"
+                                                                           : "true";
+        record_and_check_wanted(walk, occurrence, NULL, context);
         return item;
     }
     bool has_value = *next && !is_flag(next);
-    if (record_mention(walk, mention, has_value ? &item->next->value : NULL, context))
+    if (record_and_check_wanted(walk, occurrence, has_value ? &item->next->value : NULL, context))
         return has_value ? item->next : item;
     if (!has_value || !is_assignment(next) || end - begin == 1)
         return item;
-    visit_value(walk, mention.word, item->next->value, context);
+    find_settings_in_value(walk, occurrence.word, item->next->value, context);
     return item->next;
 }
 
-/* Visits one word of a command. Returns the last word used. */
+/* Records any setting in one word of a command. `before` is the previous word. Returns the last
+ * word consumed: `item`, or the next word if that is the value. */
 static const struct entry *visit_word(struct outline_walk *walk, const struct entry *item,
                                       const char *before, const struct context *context)
 {
@@ -310,12 +328,12 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
     size_t size = name_size(word.text);
     if (is_flag(word.text) && strchr("=", word.text[size]))
         return visit_flag(walk, item, context);
-    struct mention mention = {.form = FORM_PAIR, .line = word.lines[0]};
+    struct occurrence occurrence = {.form = FORM_PAIR, .line = word.lines[0]};
     if (is_assignment(word.text)) {
         struct excerpt value = excerpt_from(word, size + 1);
-        mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
-        if (!record_mention(walk, mention, &value, context))
-            visit_value(walk, mention.word, value, context);
+        occurrence.word = excerpt_trimmed(walk->outline, word, 0, size).text;
+        if (!record_and_check_wanted(walk, occurrence, &value, context))
+            find_settings_in_value(walk, occurrence.word, value, context);
         return item;
     }
     /* Recognise "ENV NAME value" in a Dockerfile, and "name: value" in a non-YAML template. */
@@ -323,9 +341,9 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
         size && (strcmp(before, "ENV") == 0 ? !word.text[size]
                                             : !*before && strcmp(word.text + size, ":") == 0);
     if (keyed && item->next && !item->next->next &&
-        identify_setting(walk, word.text, size, &mention)) {
-        mention.word = excerpt_trimmed(walk->outline, word, 0, size).text;
-        record_mention(walk, mention, &item->next->value, context);
+        identify_setting(walk, word.text, size, &occurrence)) {
+        occurrence.word = excerpt_trimmed(walk->outline, word, 0, size).text;
+        record_and_check_wanted(walk, occurrence, &item->next->value, context);
         return item->next;
     }
     if (strcmp(before, "export") != 0)
@@ -333,15 +351,16 @@ static const struct entry *visit_word(struct outline_walk *walk, const struct en
     return item;
 }
 
-/* Returns true if the text is a single word of a command. If `alone` is false, "name=value" also
- * counts as one word when the value contains spaces. */
-static bool is_one_word(const char *text, bool alone)
+/* Returns true if the text is a single word of a command, not a script or an embedded file.
+ * `may_be_script` is true for a standalone string or the argument of -c. If it is false, a one-line
+ * "name=value" may contain spaces, unless the value begins with a digit, as in "A=1 B=2". */
+static bool is_one_word(const char *text, bool may_be_script)
 {
     size_t size = name_size(text);
     if (!text[strcspn(text, " \t\n{<")])
         return true;
     const char *value = text + size + 1;
-    return !alone && size && text[size] == '=' &&
+    return !may_be_script && size && text[size] == '=' &&
            !(isdigit((unsigned char)*value) && strpbrk(value, " \n")) && !strchr(value, '\n');
 }
 
@@ -370,6 +389,7 @@ static bool may_not_reach_program(const struct outline_walk *walk, const struct 
     return stray || (script->branches && !runs);
 }
 
+/* Finds the settings in a list, which may be the words of a command or the commands of a script. */
 static void visit_list(struct outline_walk *walk, const struct entry *list,
                        const struct context *outer)
 {
@@ -387,8 +407,9 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
     for (const struct entry *item = list->first; item && walk->work <= WORK_MAX;
          item = item->next) {
         const char *word = word_of(item);
-        /* From a '#' item on, treat the words as unparsed text. Outside a shell, '#' is an argument
-         * at which a program stops reading flags. */
+        /* In a list of arguments, '#' starts no comment: it is passed to the program, which stops
+         * reading flags there. Later flags may have no effect, so treat them as unparsed text,
+         * which is searched for the names of settings but gives no values. */
         unclear = unclear || strcmp(word, "#") == 0;
         /* Also treat "--name value" in a single item as unparsed text: no shell splits it, so the
          * program would not know that flag. */
@@ -404,7 +425,7 @@ static void visit_list(struct outline_walk *walk, const struct entry *list,
         else if (is_one_word(word, strcmp(before, "-c") == 0))
             item = visit_word(walk, item, before, &context);
         else
-            visit_text(walk, item->value, &inner);
+            parse_string_for_settings(walk, item->value, &inner);
         before = word_of(item);
     }
 }
@@ -444,9 +465,9 @@ static bool is_within_section(const char *section, const struct context *context
 static bool is_in_wrong_section(const struct outline_walk *walk, const char *key,
                                 const struct context *map)
 {
-    struct mention mention = {.form = FORM_KEY};
-    const char *section = identify_setting(walk, key, strlen(key), &mention)
-                              ? section_of(walk->program, &walk->wanted[mention.setting])
+    struct occurrence occurrence = {.form = FORM_KEY};
+    const char *section = identify_setting(walk, key, strlen(key), &occurrence)
+                              ? section_of(walk->program, &walk->wanted[occurrence.setting])
                               : NULL;
     if (!section || !*section)
         return section && map->level > 0;
@@ -462,22 +483,23 @@ static void visit_member(struct outline_walk *walk, const struct entry *member,
     walk->work += member->key ? strlen(member->key) : 0;
     if (member->key) {
         const char *key = join_nested_keys(walk, &context);
-        struct mention mention = {.form = FORM_KEY,
-                                  .word = key + strspn(key, "-"),
-                                  .line = member->line,
-                                  .items = member->first,
-                                  .in_own_file = map->own_file,
-                                  .misplaced =
-                                      map->own_file && is_in_wrong_section(walk, key, map)};
+        struct occurrence occurrence = {.form = FORM_KEY,
+                                        .word = key + strspn(key, "-"),
+                                        .line = member->line,
+                                        .items = member->first,
+                                        .in_own_file = map->own_file,
+                                        .misplaced =
+                                            map->own_file && is_in_wrong_section(walk, key, map)};
         bool text = member->kind == ENTRY_TEXT;
-        if (record_mention(walk, mention, text ? &member->value : NULL, map) && text)
+        if (record_and_check_wanted(walk, occurrence, text ? &member->value : NULL, map) && text)
             return;
-        if (key[name_size(key)] && !identify_setting(walk, key, strlen(key), &mention))
+        if (key[name_size(key)] && !identify_setting(walk, key, strlen(key), &occurrence))
             search_key_for_settings(walk, member, map);
     }
     visit_entry(walk, member, &context);
 }
 
+/* Finds the settings in a map's keys and values. */
 static void visit_map(struct outline_walk *walk, const struct entry *map,
                       const struct context *context)
 {
@@ -485,18 +507,19 @@ static void visit_map(struct outline_walk *walk, const struct entry *map,
     /* Containers list variables, and Hadoop lists properties, as {name: .., value: ..}. */
     bool pair = name && name->kind == ENTRY_TEXT && (value || context->in_variables);
     if (pair) {
-        struct mention mention = {.form = FORM_PAIR, .word = name->value.text, .line = name->line};
+        struct occurrence occurrence = {
+            .form = FORM_PAIR, .word = name->value.text, .line = name->line};
         bool text = value && value->kind == ENTRY_TEXT;
-        if (record_mention(walk, mention, text ? &value->value : NULL, context))
+        if (record_and_check_wanted(walk, occurrence, text ? &value->value : NULL, context))
             return;
         if (text)
-            visit_value(walk, name->value.text, value->value, context);
+            find_settings_in_value(walk, name->value.text, value->value, context);
         else
             value = NULL;
     }
     bool compose = context->level == 0 && entry_member(map, "services");
     for (const struct entry *member = map->first; member; member = member->next) {
-        /* Skip a "name" that contains spaces: it is the title of a task or a step. */
+        /* Skip a "name" that contains spaces: it is a title, as of an Ansible task or a CI step. */
         bool title = member == name && strchr(member->value.text, ' ');
         /* Skip Compose's x- keys. They only hold YAML anchors, which are visited where a service
          * uses them. */
@@ -515,35 +538,36 @@ static const char *outer_key(const struct context *context)
     return context->outer ? context->outer->key : NULL;
 }
 
-static struct owner scope_of_kubernetes_object(const struct outline_walk *walk,
-                                               const struct entry *map)
+static struct config_scope scope_of_kubernetes_object(const struct outline_walk *walk,
+                                                      const struct entry *map)
 {
     const char *kind = entry_text(map, "kind"),
                *name = entry_text(entry_member(map, "metadata"), "name");
     if (is_one_of("KafkaTopic", kind)) {
         const char *topic = entry_text(entry_member(map, "spec"), "topicName");
-        return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : name};
+        return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : name};
     }
     if (is_companion_tool_name(walk->program, kind))
-        return (struct owner){.kind = OWNER_OBJECT, .name = kind, .kinship = KIN_FOREIGN};
-    enum kinship kinship = kinship_of_name(walk, kind);
-    if (kinship != KIN_OURS && kinship != KIN_NEAR)
-        kinship = kinship_of_name(walk, name);
-    return (struct owner){.kind = OWNER_OBJECT, .name = name, .kinship = kinship};
+        return (struct config_scope){
+            .kind = SCOPE_OBJECT, .name = kind, .name_kind = NAME_OF_OTHER_SYSTEM};
+    enum name_kind name_kind = classify_name(walk, kind);
+    if (name_kind != NAME_OF_SYSTEM && name_kind != NAME_OF_TOOL)
+        name_kind = classify_name(walk, name);
+    return (struct config_scope){.kind = SCOPE_OBJECT, .name = name, .name_kind = name_kind};
 }
 
-static struct owner scope_of_container(const struct outline_walk *walk, const struct entry *map,
-                                       const char *key)
+static struct config_scope scope_of_container(const struct outline_walk *walk,
+                                              const struct entry *map, const char *key)
 {
     const char *name = key ? key : entry_text(map, "name"), *image = entry_text(map, "image");
-    enum kinship by_name = kinship_of_name(walk, name);
-    enum kinship by_image =
-        image ? kinship_of_path(walk->programs, walk->program, image) : KIN_NONE;
-    bool named = by_name == KIN_OURS && by_image != KIN_FOREIGN;
-    return (struct owner){.kind = OWNER_PROGRAM,
-                          .name = name ? name : image,
-                          .image = image ? name_hash(image) : 0,
-                          .kinship = named ? KIN_OURS : by_image};
+    enum name_kind by_name = classify_name(walk, name);
+    enum name_kind by_image =
+        image ? classify_program_path(walk->programs, walk->program, image) : NAME_UNKNOWN;
+    bool named = by_name == NAME_OF_SYSTEM && by_image != NAME_OF_OTHER_SYSTEM;
+    return (struct config_scope){.kind = SCOPE_PROGRAM,
+                                 .name = name ? name : image,
+                                 .image = image ? name_hash(image) : 0,
+                                 .name_kind = named ? NAME_OF_SYSTEM : by_image};
 }
 
 static bool ends_with_word(const char *text, const char *ending)
@@ -552,10 +576,10 @@ static bool ends_with_word(const char *text, const char *ending)
     return text && ends_in_name(text, strlen(text), ending, &prefix);
 }
 
-/* Classifies an entry as the scope of the settings inside it: a section, a Kubernetes object, a
- * container, a node, a topic or a description. */
-static struct owner scope_of_entry(const struct outline_walk *walk, const struct entry *entry,
-                                   const struct context *context)
+/* Returns the scope that this entry forms for the settings inside it. Its kind is a section, a
+ * Kubernetes object, a container, a node, a topic, or free text such as a "description" key. */
+static struct config_scope scope_of_entry(const struct outline_walk *walk,
+                                          const struct entry *entry, const struct context *context)
 {
     const char *key = context->key, *outer = outer_key(context);
     const struct entry *map = entry->kind == ENTRY_MAP ? entry : NULL;
@@ -565,21 +589,21 @@ static struct owner scope_of_entry(const struct outline_walk *walk, const struct
     bool plain = context->own_file && entry->kind == ENTRY_TEXT &&
                  (context->syntax == SYNTAX_PROPERTIES || context->syntax == SYNTAX_TOML);
     if (is_one_of(PROSE_KEYS, key) || (plain && key))
-        return (struct owner){.kind = OWNER_PROSE, .name = key};
+        return (struct config_scope){.kind = SCOPE_PROSE, .name = key};
     if (entry_text(map, "kind") && entry_member(map, "metadata spec apiVersion"))
         return scope_of_kubernetes_object(walk, map);
     if (map && (ends_with_word(outer, "topics") || is_one_of("kafka_topic", outer) ||
                 (is_one_of("topic", key) && !entry_member(map, "image")))) {
         const char *topic = entry_text(map, "name topic");
-        return (struct owner){.kind = OWNER_TOPIC, .name = topic ? topic : key};
+        return (struct config_scope){.kind = SCOPE_TOPIC, .name = topic ? topic : key};
     }
     if (map &&
         (entry_text(map, "image") || is_one_of("services containers initContainers task", outer) ||
          (context->syntax == SYNTAX_UNIT && context->level == 0)))
         return scope_of_container(walk, map, key);
-    struct owner owner = {.name = name, .kinship = kinship_of_name(walk, key)};
+    struct config_scope scope = {.name = name, .name_kind = classify_name(walk, key)};
     if (is_one_of("configMap configMapRef configMapKeyRef secret secretRef", key))
-        owner.uses = entry_text(map, "name secretName");
+        scope.uses = entry_text(map, "name secretName");
     /* An entry describes one node if it is an item of a list such as "hosts", or if its key ends in
      * a number, such as "node2". */
     size_t stem = key ? strlen(key) : 0;
@@ -587,15 +611,16 @@ static struct owner scope_of_entry(const struct outline_walk *walk, const struct
         stem--;
     bool listed = is_one_of("hosts nodes members", outer) || ends_with_word(outer, "servers");
     if (listed ? map || (key && !entry->value.size) : map && key && key[stem]) {
-        owner.kind = OWNER_NODE;
-        owner.peers = (uint64_t)context->owner << 16 | (listed ? 0 : stem + 1);
-        owner.kinship = owner.kinship == KIN_NONE ? KIN_NEUTRAL : owner.kinship;
+        scope.kind = SCOPE_NODE;
+        scope.node_group = (uint64_t)context->scope << 16 | (listed ? 0 : stem + 1);
+        scope.name_kind = scope.name_kind == NAME_UNKNOWN ? NAME_GENERIC : scope.name_kind;
     } else if (is_companion_tool_name(walk->program, key)) {
-        owner.kinship = KIN_FOREIGN;
+        scope.name_kind = NAME_OF_OTHER_SYSTEM;
     }
-    return owner;
+    return scope;
 }
 
+/* Finds the settings in one entry of the parsed file and in everything below it. */
 static void visit_entry(struct outline_walk *walk, const struct entry *entry,
                         const struct context *outer)
 {
@@ -605,14 +630,14 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
         walk->work = WORK_MAX + 1;
     if (walk->work > WORK_MAX)
         return;
-    struct owner owner = scope_of_entry(walk, entry, &context);
-    owner.line = entry->line;
-    owner.entry = entry->kind == ENTRY_MAP ? entry : NULL;
+    struct config_scope scope = scope_of_entry(walk, entry, &context);
+    scope.line = entry->line;
+    scope.entry = entry->kind == ENTRY_MAP ? entry : NULL;
     /* Open no scope for a plain value such as `etcd: true`. It holds no settings, and does not show
      * which program its sibling keys belong to. */
-    if (entry->kind != ENTRY_TEXT || owner.kind != OWNER_SECTION ||
+    if (entry->kind != ENTRY_TEXT || scope.kind != SCOPE_SECTION ||
         strpbrk(entry->value.text, " =\n"))
-        enter_scope(walk, &context, owner);
+        enter_scope(walk, &context, scope);
     switch (entry->kind) {
     case ENTRY_MAP:
         visit_map(walk, entry, &context);
@@ -621,7 +646,7 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
         visit_list(walk, entry, &context);
         break;
     case ENTRY_TEXT:
-        visit_text(walk, entry->value, &context);
+        parse_string_for_settings(walk, entry->value, &context);
         break;
     case ENTRY_UNPARSED:
         search_text_for_settings(walk, entry->value, &context);
@@ -631,10 +656,11 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
 
 /* ---- documents ---- */
 
-/* Returns true if this document is the system's own configuration file, not a deployment file. YAML
- * is used for both. A YAML document counts as the system's own if it has a key from program->marks
- * or an exactly spelled setting. A flat document also counts, unless it looks like variables or
- * Helm values. */
+/* Returns true if this document is the system's own configuration file, not a deployment file. A
+ * map in that file's syntax counts, but YAML is used for both and needs more evidence. A telltale
+ * key such as etcd's data-dir (program->marks) suffices. Otherwise no key may contain the system's
+ * name, as ETCD_NAME does, and the document must either spell a setting exactly, or be flat without
+ * Helm keys such as "image". */
 static bool is_native_config_file(const struct outline_walk *walk, const struct entry *document,
                                   enum syntax syntax)
 {
@@ -646,8 +672,8 @@ static bool is_native_config_file(const struct outline_walk *walk, const struct 
         return true;
     bool flat = !entry_member(document, "image replicas replicaCount value"), exact = false;
     for (const struct entry *member = document->first; member; member = member->next) {
-        enum kinship kinship = kinship_of_name(walk, member->key);
-        if (kinship == KIN_OURS || kinship == KIN_NEAR)
+        enum name_kind name_kind = classify_name(walk, member->key);
+        if (name_kind == NAME_OF_SYSTEM || name_kind == NAME_OF_TOOL)
             return false;
         flat = flat && member->kind == ENTRY_TEXT;
         for (size_t i = 0; i < walk->wanted_count; i++)
@@ -660,7 +686,7 @@ static void visit_documents(struct outline_walk *walk, const struct entry *docum
                             enum syntax syntax, const struct context *outer)
 {
     for (const struct entry *document = documents->first; document; document = document->next) {
-        struct context context = {.owner = outer->owner,
+        struct context context = {.scope = outer->scope,
                                   .depth = outer->depth + 1,
                                   .nesting = outer->nesting,
                                   .in_command = outer->in_command,
@@ -672,18 +698,19 @@ static void visit_documents(struct outline_walk *walk, const struct entry *docum
             const char *name = entry_text(document, "name");
             walk->any_own_file = true;
             enter_scope(walk, &context,
-                        (struct owner){.kind = OWNER_NODE,
-                                       .kinship = KIN_OURS,
-                                       .line = document->line,
-                                       .name = name ? name : outer->key,
-                                       .peers = 1});
+                        (struct config_scope){.kind = SCOPE_NODE,
+                                              .name_kind = NAME_OF_SYSTEM,
+                                              .line = document->line,
+                                              .name = name ? name : outer->key,
+                                              .node_group = 1});
         }
         visit_entry(walk, document, &context);
     }
 }
 
-/* Visits a string, which may be a single word, a command or an embedded file. */
-static void visit_text(struct outline_walk *walk, struct excerpt text, const struct context *outer)
+/* Parses a string as a single word, a command or an embedded file, and finds the settings in it. */
+static void parse_string_for_settings(struct outline_walk *walk, struct excerpt text,
+                                      const struct context *outer)
 {
     struct context context = *outer;
     struct error ignored;
@@ -713,8 +740,8 @@ static void visit_text(struct outline_walk *walk, struct excerpt text, const str
  * or too deep once its aliases are expanded. */
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)
 {
-    owners_add(&walk->owners, (struct owner){.kinship = KIN_NEUTRAL});
+    scopes_add(&walk->scopes, (struct config_scope){.name_kind = NAME_GENERIC});
     visit_documents(walk, documents, syntax, &(struct context){0});
-    owners_finish(&walk->owners);
+    scopes_mark_system_parts(&walk->scopes);
     return walk->work <= WORK_MAX;
 }

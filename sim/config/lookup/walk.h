@@ -1,4 +1,4 @@
-/* Walks a parsed settings file and collects each mention of a setting, with the sections,
+/* Walks a parsed settings file and collects each occurrence of a setting, with the sections,
  * containers and commands that enclose it. Strings that hold commands or embedded files are parsed
  * and walked too. */
 #ifndef SIM_CONFIG_LOOKUP_WALK_H
@@ -29,33 +29,34 @@ enum form {
     FORM_TEXT      /* anywhere else */
 };
 
-/* mention.setting is an index into the wanted settings if it is below WANTED_MAX. Otherwise it is
- * one of these MENTION_ values. */
-enum { WANTED_MAX = 60, MENTION_CONFIG_FILE = WANTED_MAX, MENTION_ROLE, MENTION_UNKNOWN };
+/* occurrence.setting is an index into the wanted settings if it is below WANTED_MAX. Otherwise it
+ * is one of these OCCURRENCE_ values. */
+enum { WANTED_MAX = 60, OCCURRENCE_CONFIG_FILE = WANTED_MAX, OCCURRENCE_ROLE, OCCURRENCE_UNKNOWN };
 
-struct mention {
+/* One place in the file where a setting's name appears. */
+struct occurrence {
     size_t setting;
     enum form form;
     const char *word;          /* the name as it is written */
     size_t prefix;             /* the length of the prefix before the setting's name */
     const char *value;         /* NULL if no value was read */
     const struct entry *items; /* the first item, if the value is a list or a map */
-    uint32_t line, owner;
+    uint32_t line, scope;
     bool in_own_file; /* in a configuration file that the system reads itself */
     bool misplaced;   /* in that file, but in the wrong section */
 };
 
-/* An occurrence of a key that gives the cluster's size or layout. */
+/* An occurrence of a key that gives the cluster's numbers of servers, zones or replicas. */
 struct clue {
     const struct shape_key *key;
-    struct mention mention;
+    struct occurrence occurrence;
     bool is_ignored; /* the system ignores it, or it belongs to another program */
 };
 
 struct outline_walk {
     struct outline *outline;
     struct program_table programs;
-    const struct program *program; /* NULL for a library */
+    const struct program *program; /* NULL for a Raft library, such as raft-rs */
     const struct wanted *wanted;
     size_t wanted_count;
     const struct shape_key *const *shape_keys;
@@ -63,12 +64,14 @@ struct outline_walk {
     /* Results; the caller frees the arrays. */
     struct clue *clues;
     size_t clue_count, clue_room;
-    struct owners owners;
-    struct mention *mentions;
-    size_t mention_count, mention_room;
-    bool any_content;  /* the file has a key, a flag or a command of the system */
-    bool any_own_file; /* the file contains a node's own configuration file */
-    size_t work;       /* counts visited entries and characters, to limit alias expansion */
+    struct config_scopes scopes;
+    struct occurrence *occurrences;
+    size_t occurrence_count, occurrence_room;
+    bool any_content; /* the file has a key, a flag or a command of the system */
+    /* The input is a server's native configuration, such as server.properties, or embeds one, as a
+     * ConfigMap may. */
+    bool any_own_file;
+    size_t work; /* counts visited entries and characters, to limit alias expansion */
 };
 
 /* Fills the results in `walk`. Returns false if aliases make the file too large or too deep. */

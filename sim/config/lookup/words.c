@@ -64,7 +64,7 @@ const struct entry *program_word(struct program_table programs, const struct pro
     const struct entry *program = item;
     for (const struct entry *later = item; launcher && later; later = later->next)
         if (*word_of(later) != '-' && !strpbrk(word_of(later), "= ") &&
-            kinship_of_path(programs, system, word_of(later)) == KIN_OURS)
+            classify_program_path(programs, system, word_of(later)) == NAME_OF_SYSTEM)
             program = later;
     return program;
 }

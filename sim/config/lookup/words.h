@@ -12,8 +12,9 @@ bool is_assignment(const char *word);
 const char *word_of(const struct entry *item);
 /* Returns the part of the path after the last slash. */
 const char *base_name(const char *path);
-/* Returns the value of the first of `flags` in the command (the next word, or the part after '='),
- * or NULL if there is no such flag. */
+/* Returns the value of a flag in the command: the part after '=', or else the next word. `flags`
+ * lists names separated by spaces, such as "--version --help". The earliest word of the command
+ * that matches one of them is used. Returns NULL if none matches. */
 const char *flag_value(const struct entry *words, const char *flags);
 /* Returns the word that names the command's program, or NULL. Skips wrappers such as `exec`, `sudo`
  * and `docker run`. */

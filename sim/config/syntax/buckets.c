@@ -17,19 +17,20 @@ struct source {
     struct error *error;
 };
 
-static void close_sample(struct bucket_sample *sample)
+static void free_sample_strings(struct bucket_sample *sample)
 {
     free(sample->name);
     free(sample->bound);
     free(sample->count);
 }
 
+/* Frees all samples: histogram buckets, counters and gauges. */
 void buckets_close(struct bucket_samples *samples)
 {
     for (size_t i = 0; i < samples->count; i++)
-        close_sample(&samples->items[i]);
+        free_sample_strings(&samples->items[i]);
     for (size_t i = 0; i < samples->plain_count; i++)
-        close_sample(&samples->plain[i]);
+        free_sample_strings(&samples->plain[i]);
     free(samples->items);
     free(samples->plain);
     *samples = (struct bucket_samples){0};
@@ -169,7 +170,7 @@ static bool parse_text_samples(const struct source *source, const char *at)
         struct bucket_sample sample = {.name = copy_substring(name, (size_t)(end - name))};
         at = end + labelled;
         if (labelled ? !read_labels(&at, &sample) : name == end || end[-1] == ':') {
-            close_sample(&sample);
+            free_sample_strings(&sample);
             continue;
         }
         at = skip_chars(at + labelled, sample.bound ? BLANKS ",=>" : " \t=>");

@@ -12,7 +12,9 @@ struct bucket_sample {
     char *count;
     uint64_t at_ns;  /* its timestamp since 1970, or 0 if it has none */
     uint64_t series; /* a hash of its other labels */
-    bool to_peer;    /* it has the label "To" of etcd's round trips */
+    /* True if the sample has a label "To", as those of etcd_network_peer_round_trip_time_seconds
+     * do. */
+    bool to_peer;
 };
 
 /* An HTTP Date header is stored as a sample of this name, with the header's text in `count`. */

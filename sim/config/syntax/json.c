@@ -1,4 +1,5 @@
-/* Converts JSON to an outline, using cJSON's tree and the positions that sim/base/json.h adds. */
+/* Parses JSON into an outline: a tree of maps, lists and strings with line numbers. Uses cJSON's
+ * tree and the positions that sim/base/json.h adds. */
 #include "sim/base/json.h"
 
 #include <stdlib.h>

@@ -20,6 +20,7 @@ void *outline_allocate(struct outline *outline, size_t count, size_t size)
     return take_ownership_of_block(outline, allocate(count, size));
 }
 
+/* Frees all entries and strings of the parsed file. */
 void outline_close(struct outline *outline)
 {
     for (size_t i = 0; i < outline->block_count; i++)
@@ -114,13 +115,14 @@ struct excerpt excerpt_of_file(struct outline *outline, const char *text)
     return (struct excerpt){text, lines, size};
 }
 
-/* Returns the rest of the string, from offset `begin`. */
+/* Returns the part of `excerpt` from offset `begin` to its end, without copying it. */
 struct excerpt excerpt_from(struct excerpt excerpt, size_t begin)
 {
     must(begin <= excerpt.size);
     return (struct excerpt){excerpt.text + begin, excerpt.lines + begin, excerpt.size - begin};
 }
 
+/* Returns a copy of the characters [begin, end) of `from`, without the white space around them. */
 struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, size_t begin,
                                size_t end)
 {
@@ -149,6 +151,8 @@ bool is_among(const char *words, const char *word, size_t size)
     return false;
 }
 
+/* Returns true if `word`, which may be NULL, is in the space-separated list `words`, ignoring
+ * case. */
 bool is_one_of(const char *words, const char *word)
 {
     return word && is_among(words, word, strlen(word));

@@ -44,7 +44,9 @@ struct outline {
     const char *file;
     void **blocks;
     size_t block_count, block_room, entry_count;
-    const bool *conditional; /* for each line, whether it is in a template's branch; may be NULL */
+    /* For each line number, true if the line is inside a block such as {{ if }} or {{ range }} of a
+     * Helm or Jinja template, and so may not take effect. May be NULL. */
+    const bool *conditional;
 };
 
 void outline_close(struct outline *outline);

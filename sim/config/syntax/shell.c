@@ -52,7 +52,8 @@ void split_words(struct outline *outline, struct excerpt line, struct entry *lis
         outline_add_text(outline, list, read_word(outline, line, &at, BLANKS));
 }
 
-/* Returns the here-document that begins at *at, and moves *at to the end of its closing line. */
+/* Returns the here-document that begins after the newline at *at, and moves *at to the end of its
+ * closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter)
 {
     struct excerpt source = parse->source;

@@ -1,4 +1,5 @@
-/* Detects the syntax of a configuration or deployment file, and parses it into an outline.
+/* Detects the syntax of a configuration or deployment file, and parses it into an outline: a tree
+ * of maps, lists and strings with line numbers.
  *
  * A parser drops only comments and punctuation. Text that it does not understand stays in the
  * outline as ENTRY_UNPARSED, so that no name in it is lost. Each parser runs in linear time. */
@@ -55,7 +56,8 @@ bool parse_xml(const struct parse *parse);
 /* Adds the words of a line to `list`. Handles quotes and backslashes, but not comments or
  * operators. */
 void split_words(struct outline *outline, struct excerpt line, struct entry *list);
-/* Returns the here-document that begins at *at, and moves *at to the end of its closing line. */
+/* Returns the here-document that begins after the newline at *at, and moves *at to the end of its
+ * closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter);
 /* Removes Go or Jinja template directives, such as {{ .. }}, from parse->source. Returns false if
  * there are none. */

@@ -9,9 +9,11 @@ struct stripper {
     const struct parse *parse;
     struct excerpt_builder text; /* the text without the actions */
     bool *conditional;
-    uint32_t depth;     /* the number of open branches */
-    uint32_t outermost; /* 1 inside a branch that wraps the whole file, like "if enabled" */
-    size_t ends[3];     /* search positions for the next "}}", "%}" and "#}" */
+    uint32_t depth; /* the number of open branches */
+    /* How many of the open branches wrap the whole file, like Helm's "if enabled": 0 or 1. Only
+     * lines at a greater `depth` are marked as conditional. */
+    uint32_t wrapper_depth;
+    size_t ends[3]; /* search positions for the next "}}", "%}" and "#}" */
     bool any_text, line_has_text;
 };
 
@@ -34,6 +36,8 @@ static size_t template_action_end(struct stripper *stripper, size_t at)
     return text[*end] && !(spans && stripper->line_has_text) ? *end + 2 : 0;
 }
 
+/* Replaces an expression such as {{ .Values.x }} with one word that begins with
+ * TEMPLATE_EXPRESSION. An expression alone on its line is kept as unparsed text instead. */
 static void replace_template_expression(struct stripper *stripper, size_t begin, size_t end)
 {
     const struct parse *parse = stripper->parse;
@@ -64,14 +68,14 @@ static void strip_template_action(struct stripper *stripper, size_t begin, size_
         return;
     if (is_among("if range with for define block macro", word, size)) {
         if (!stripper->depth++ && !stripper->any_text)
-            stripper->outermost = 1;
+            stripper->wrapper_depth = 1;
     } else if (is_among("end endif endwith endfor endblock endmacro", word, size)) {
         stripper->depth -= stripper->depth > 0;
         if (!stripper->depth)
-            stripper->outermost = 0;
+            stripper->wrapper_depth = 0;
     } else if (is_among("else elif", word, size)) {
         if (stripper->depth == 1)
-            stripper->outermost = 0;
+            stripper->wrapper_depth = 0;
     } else {
         replace_template_expression(stripper, begin, end);
     }
@@ -99,7 +103,7 @@ bool strip_template(struct parse *parse)
             comment = character == '#' && !stripper.line_has_text;
             stripper.any_text = stripper.any_text || !comment;
             stripper.line_has_text = true;
-            stripper.conditional[source.lines[at]] |= stripper.depth > stripper.outermost;
+            stripper.conditional[source.lines[at]] |= stripper.depth > stripper.wrapper_depth;
         }
         excerpt_add_char(&stripper.text, character, source.lines[at++]);
     }

@@ -21,6 +21,8 @@ static bool skip_past(const char *text, size_t *at, const char *mark)
     return false;
 }
 
+/* Finishes an element at its end tag. Its text becomes its value if it has no children, and
+ * otherwise stays unparsed. */
 static void close_element(struct outline *outline, struct element *element)
 {
     struct entry *entry = element->entry;

@@ -1,5 +1,5 @@
-/* Builds an outline from libyaml's events. Supports multiple documents, anchors, aliases and merge
- * keys. */
+/* Parses YAML with libyaml into an outline: a tree of maps, lists and strings with line numbers.
+ * Supports multiple documents, anchors, aliases and merge keys. */
 #include <ctype.h>
 #include <limits.h>
 #include <stdio.h>
@@ -134,8 +134,8 @@ static void merge_members(struct outline *outline, struct entry *map, const stru
         map_put(keys, member->key ? name_hash(member->key) : 0, 0, 0);
         if (keys->count > known || !member->key)
             append_entry_copy(outline, map, member);
-        else
-            outline->entry_count++; /* skipped members also count towards the limit */
+        else /* a duplicate still counts towards OUTLINE_ENTRIES_MAX, which bounds the work */
+            outline->entry_count++;
     }
 }
 
