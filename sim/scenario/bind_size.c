@@ -42,16 +42,20 @@ static uint64_t parse_bits(const char *text, const struct unit_row *units)
                : product / MILLION;
 }
 
+/* Parses a size such as "64KiB", and returns it in bits. Returns 0 for invalid text. */
 uint64_t size_bits(const char *text)
 {
     return parse_bits(text, sizes);
 }
 
+/* Parses a bandwidth such as "100Mbit/s", and returns bits per second. Returns 0 for invalid
+ * text. */
 uint64_t bandwidth_bits(const char *text)
 {
     return parse_bits(text, rates);
 }
 
+/* Parses a JSON size such as "64KiB", and stores it in `member` as bytes. The maximum is 1 GiB. */
 bool bind_size(struct reader *reader, const cJSON *value, void *member)
 {
     uint64_t bytes = size_bits(cJSON_GetStringValue(value)) / 8;
@@ -60,6 +64,7 @@ bool bind_size(struct reader *reader, const cJSON *value, void *member)
            refuse_got(reader, value, "a size from 1B to 1GiB, such as \"64KiB\" or \"1.5MB\"");
 }
 
+/* Parses a snapshot's size, and stores it in `member` as bytes. The maximum is 128 GiB. */
 bool bind_snapshot_size(struct reader *reader, const cJSON *value, void *member)
 {
     uint64_t bytes = size_bits(cJSON_GetStringValue(value)) / 8;
@@ -68,6 +73,8 @@ bool bind_snapshot_size(struct reader *reader, const cJSON *value, void *member)
            refuse_got(reader, value, "a size from 1B to 128GiB, such as \"100MB\" or \"2GiB\"");
 }
 
+/* Parses a command's size, and stores it in `member` as bytes. Also updates the scenario's largest
+ * command size. */
 bool bind_command_size(struct reader *reader, const cJSON *value, void *member)
 {
     uint64_t *largest = &reader->scenario->command_bytes_max;
@@ -77,6 +84,8 @@ bool bind_command_size(struct reader *reader, const cJSON *value, void *member)
     return true;
 }
 
+/* Parses a JSON bandwidth such as "100Mbit/s", and stores it in `member` as bits per second. Also
+ * notes that the scenario limits bandwidth. */
 bool bind_bandwidth(struct reader *reader, const cJSON *value, void *member)
 {
     uint64_t bits = bandwidth_bits(cJSON_GetStringValue(value));

@@ -2,6 +2,7 @@
  * connections carry each kind of message. */
 #include "sim/scenario/read.h"
 
+/* Holds the values of the keys in "network.connections". */
 struct given {
     uint32_t like;
     uint64_t dial_ns, timeout_ns;
@@ -46,6 +47,7 @@ const struct field connection_fields[] = {
     {0},
 };
 
+/* Reads the JSON object "network.connections" into scenario->connections. */
 bool read_connections(struct reader *reader, const cJSON *value, void *member)
 {
     struct given given = {0};
@@ -72,6 +74,8 @@ bool bind_require_tcp(const struct reader *reader, const cJSON *value)
                         "this works only over TCP; add \"transport\": \"tcp\" to \"network\"");
 }
 
+/* Returns the channel's rule adapted to this scenario: percentages of the election timeout become
+ * times, and the scenario's own timeouts replace the system's. */
 static struct channel_rule apply_scenario_timeouts(const struct scenario *scenario,
                                                    struct channel_rule rule)
 {
@@ -102,6 +106,8 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     connections->channels[connections->count++] = rule;
 }
 
+/* Returns the default limit on log entries per append message, or 0 for no limit. If the system
+ * limits bytes, the result is how many of the largest commands fit, and at least 1. */
 uint64_t append_entries_max(const struct scenario *scenario)
 {
     const struct connection_style *style = scenario->connections.style;
@@ -121,9 +127,9 @@ static void set_default_append_limit(struct scenario *scenario)
             scenario->nodes[id].options.entries_max = entries;
 }
 
-/* Moves the snapshot messages to the fetch channel in this set of message kinds. KRaft's followers
- * pull snapshots, so SNAPSHOT_REPLY travels like a fetch request, and SNAPSHOT like its
- * response. */
+/* Takes the set of message kinds that a channel carries, and returns the set for KRaft. KRaft's
+ * followers pull snapshots over the channel that carries their fetches. So SNAPSHOT_REPLY travels
+ * with fetch requests, SNAPSHOT travels with fetch replies, and no other channel carries either. */
 static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
 {
     kinds &= ~(RAFT_MSG_BIT(SNAPSHOT) | RAFT_MSG_BIT(SNAPSHOT_REPLY));
@@ -135,13 +141,14 @@ static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
 void connections_build_channels(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;
-    /* If a user's library requires TCP, default to one connection per peer, which keeps messages in
-     * order. The preset's system may use several connections, with no order between them. */
+    /* By default, use connections as the preset's system does. But a user's library that requires
+     * TCP may rely on message order, and the preset's system may spread messages over several
+     * connections. So such a library gets one connection per peer. */
     if (!connections->style)
         connections->style = connection_style_of(scenario->needs_tcp ? NULL : scenario->preset);
     for (size_t i = 0; i < COMMON_CHANNELS; i++) {
         struct channel_rule rule = common_channels[i];
-        if (rule.of_session && scenario->elector_options.timeout_ns)
+        if (rule.for_broker_heartbeats && scenario->elector_options.timeout_ns)
             rule.timeout_ns = min_u64(rule.timeout_ns, broker_heartbeat_timeout_ns(scenario) + 1);
         add_channel(connections, rule);
     }

@@ -15,6 +15,8 @@
      .requests = ALL_KINDS, .dial_ns = MS(10000), .timeout_ns = MS(10000), .retry_min_ns = MS(100)}
 /* clang-format on */
 
+/* A connection style describes how one system uses TCP, such as etcd's two streams per peer. The
+ * first style is the default: one connection per peer. */
 static const struct connection_style styles[] = {
 #define CONNECTIONS(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
@@ -32,13 +34,14 @@ const struct channel_rule common_channels[COMMON_CHANNELS] = {
     {"broker heartbeats",
      "half of broker.session.timeout.ms; in Kafka 4.3, broker.heartbeat.interval.ms "
      "(BrokerServer.scala)",
-     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .of_session = true, .dial_ns = MS(10000),
-     .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
+     .requests = RAFT_MSG_BIT(BROKER_HEARTBEAT), .for_broker_heartbeats = true,
+     .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
     {"ISR changes", "controller.socket.timeout.ms = 30000 (NodeToControllerChannelManager.scala)",
      .requests = RAFT_MSG_BIT(ALTER_PARTITION), .replies = RAFT_MSG_BIT(ALTER_PARTITION_REPLY),
      .dial_ns = MS(10000), .timeout_ns = MS(30000), .retry_min_ns = MS(50)},
 };
 
+/* Returns how many ways of using TCP raftsim can simulate, such as etcd's or Kafka's. */
 size_t connection_style_count(void)
 {
     return countof(styles);
@@ -50,6 +53,7 @@ const struct connection_style *connection_style_at(size_t index)
     return &styles[index];
 }
 
+/* Returns how the preset's system uses TCP, or else the default: one connection per peer. */
 const struct connection_style *connection_style_of(const char *preset)
 {
     const struct connection_style *style =

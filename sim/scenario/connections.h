@@ -25,10 +25,13 @@ struct channel_rule {
     uint64_t requests, replies;
     enum channel_mode mode;
     bool receiver_dials;
-    bool pooled;     /* shares idle connections with the other pooled channels */
-    bool of_leader;  /* restarts in each term, and batches all waiting messages in one call */
-    bool pipelined;  /* keeps one connection per term; can send before the last reply */
-    bool of_session; /* `timeout_ns` is capped at the broker heartbeat's timeout */
+    bool pooled; /* shares idle connections with the other pooled channels */
+    /* If true, the channel carries a leader's messages. Its queue and backoff are reset when a new
+     * term's first message is sent, and one call carries all waiting messages. */
+    bool of_leader;
+    bool pipelined; /* keeps one connection per term; can send before the last reply */
+    /* If true, `timeout_ns` is capped at the timeout of a broker's heartbeat request. */
+    bool for_broker_heartbeats;
     /* If true, a new connection needs an extra round trip before its first request. Also, the
      * dialing node closes the connection if a request stays unanswered for `timeout_ns`. */
     bool negotiates;
@@ -42,8 +45,8 @@ struct channel_rule {
     /* After a heartbeat call ends, the leader waits between 1 and 2 times `beat_ns` before it sends
      * the next heartbeat. */
     uint64_t beat_ns;
-    /* Each of these is a percentage of the scenario's minimum election timeout. The resulting times
-     * are added to dial_ns and retry_max_ns, and become beat_ns. */
+    /* These are percentages of the scenario's minimum election timeout. `dial_percent` is added to
+     * `dial_ns`. `retry_max_percent` is added to `retry_max_ns`. `beat_percent` sets `beat_ns`. */
     uint64_t dial_percent, retry_max_percent, beat_percent;
 };
 
@@ -63,9 +66,9 @@ extern const struct channel_rule common_channels[COMMON_CHANNELS];
 struct connection_style {
     const char *systems; /* the systems that use this style by default; may be "" */
     const char *name, *help;
-    /* `versions` names the versions of the system that use connections this way, and `versions_of`
-     * names their presets. Reports use them in a warning. Both are NULL if all versions behave
-     * alike. */
+    /* `versions` is set if only some releases of a system use TCP this way, such as "etcd
+     * 3.5.0-3.5.36". `versions_of` lists the presets that cover those releases. Reports for these
+     * presets warn that the releases can take longer to reconnect. Otherwise both are NULL. */
     const char *versions, *versions_of;
     uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];
@@ -92,7 +95,8 @@ struct connections {
      * and large messages. */
     uint64_t may_wait;
     uint8_t streams, beating, kept_open; /* sets of channels, one bit per channel */
-    uint64_t recovery_ns; /* Raft's messages flow again at most this long after a fault */
+    /* The longest time from the end of a fault until Raft's connections work again. */
+    uint64_t recovery_ns;
 };
 
 #endif

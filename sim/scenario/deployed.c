@@ -19,8 +19,10 @@ enum { FILE_MAX = 1 << 20 };
 static const struct broker_setting {
     const char *systems, *name;
     const char *part, *key; /* the scenario's section and key that receive the value */
-    /* VALUE_NEVER is for a boolean setting. If the setting is false, the scenario's duration `key`
-     * becomes 0. */
+    /* How the setting's value becomes the value of `key`. VALUE_IS_ONE gives true if the number is
+     * 1. VALUE_NEVER is for a boolean that enables a periodic task, such as
+     * auto.leader.rebalance.enable: false sets the task's interval to "0s" (never), and true
+     * changes nothing. */
     enum { VALUE_MS, VALUE_SECONDS, VALUE_COUNT, VALUE_SWITCH, VALUE_IS_ONE, VALUE_NEVER } kind;
     bool of_topic_only; /* valid only in a topic's configuration */
     bool of_offsets;    /* applies only to the offsets topic */
@@ -30,14 +32,16 @@ static const struct broker_setting {
 #include "sim/scenario/systems/systems.def"
 };
 
+/* The keys of configuration files that give a cluster's size, such as its number of voters. */
 static const struct shape_key shape_keys[] = {
 #define SHAPE(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Links a setting name that is searched for in the file to its definition in systems.def. */
-struct row {
-    const char *name;                    /* spelled as in the table */
+/* Identifies the row of systems/systems.def that defines one of the settings that raftsim looks for
+ * in the user's configuration file. */
+struct setting_definition {
+    const char *name;                    /* spelled as in systems.def */
     const struct broker_setting *broker; /* the BROKER_SETTING row, or NULL for a SETTING row */
     size_t position;                     /* index of the SETTING row */
 };
@@ -55,16 +59,22 @@ struct topic {
     struct hit hits[countof(broker_settings)];
 };
 
+/* Holds the state for applying a real system's settings to a scenario. The settings come from the
+ * user's configuration file or from --set. */
 struct deployment {
     struct json *json;
     cJSON *raft, *settings; /* cluster.raft and cluster.raft.settings */
-    size_t first_mark;      /* JSON values from this index of json->marks on come from the file */
-    struct json_mark mark;  /* source position for new values: the "settings" key or a --set */
+    /* How many JSON values the scenario had before the settings file was read. A value with a
+     * higher or equal index (`valueint`) was added from that file. */
+    size_t original_value_count;
+    struct json_mark mark; /* source position for new values: the "settings" key or a --set */
     struct lookup lookup;
     struct wanted wanted[WANTED_MAX];
     const struct shape_key *shape_keys[countof(shape_keys)];
-    bool only_values; /* read the values, but leave the numbers of nodes to the caller */
-    struct row rows[WANTED_MAX];
+    /* If true, the file's numbers of nodes, zones and replicas are only reported. The caller
+     * decides the cluster's size. */
+    bool caller_sizes_cluster;
+    struct setting_definition definitions[WANTED_MAX];
     struct hit hits[WANTED_MAX];
     struct system_value values[SYSTEM_SETTINGS_MAX];
     struct topic *topics;
@@ -75,10 +85,11 @@ struct deployment {
 
 /* ---- names to search for ---- */
 
-/* Adds a setting name to search the file for. If an earlier name is this name plus the program's
- * prefix, the new name replaces it. For example, election-timeout replaces Kubespray's
- * etcd_election_timeout. */
-static void add_wanted_name(struct deployment *deployment, struct wanted wanted, struct row row)
+/* Adds a name to look for in the settings file. An earlier entry is replaced if its name is the
+ * same, apart from the server's environment variable prefix (ETCD_ for etcd). For example,
+ * election-timeout replaces Kubespray's etcd_election_timeout. */
+static void add_wanted_name(struct deployment *deployment, struct wanted wanted,
+                            struct setting_definition definition)
 {
     struct lookup *lookup = &deployment->lookup;
     const char *prefixes = lookup->program ? lookup->program->variables : NULL;
@@ -92,7 +103,7 @@ static void add_wanted_name(struct deployment *deployment, struct wanted wanted,
     }
     must(lookup->wanted_count < WANTED_MAX);
     deployment->wanted[lookup->wanted_count] = wanted;
-    deployment->rows[lookup->wanted_count++] = row;
+    deployment->definitions[lookup->wanted_count++] = definition;
 }
 
 /* Returns the name without a flag's leading dashes or a prefix such as "--etcd-arg=". */
@@ -103,13 +114,14 @@ static const char *strip_flag_prefix(const char *name)
 }
 
 /* Returns true if this broker setting should be read from the file. Settings of the offsets topic
- * matter only if the scenario has a consumer. That topic's replication factor is also read if
- * `only_values` is set, because the caller chooses the number of brokers from it. */
+ * matter only if the scenario has a consumer. The exception is that topic's replication factor when
+ * the cluster's size is still to be chosen, as in `raftsim new`: the factor affects the number of
+ * brokers. */
 static bool is_broker_setting_relevant(const struct deployment *deployment,
                                        const struct broker_setting *setting)
 {
     return !setting->of_offsets || deployment->offsets ||
-           (deployment->only_values && strcmp(setting->key, "replication_factor") == 0);
+           (deployment->caller_sizes_cluster && strcmp(setting->key, "replication_factor") == 0);
 }
 
 static void list_settings_to_search(struct deployment *deployment)
@@ -129,7 +141,7 @@ static void list_settings_to_search(struct deployment *deployment)
         add_wanted_name(deployment,
                         (struct wanted){strip_flag_prefix(name), system_setting_is_switch(i),
                                         setting_at(i)->section, setting_at(i)->key},
-                        (struct row){.name = name, .position = i});
+                        (struct setting_definition){.name = name, .position = i});
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
     if (!topics)
@@ -138,9 +150,9 @@ static void list_settings_to_search(struct deployment *deployment)
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
             is_broker_setting_relevant(deployment, &broker_settings[i]))
-            add_wanted_name(
-                deployment, (struct wanted){.name = broker_settings[i].name},
-                (struct row){.name = broker_settings[i].name, .broker = &broker_settings[i]});
+            add_wanted_name(deployment, (struct wanted){.name = broker_settings[i].name},
+                            (struct setting_definition){.name = broker_settings[i].name,
+                                                        .broker = &broker_settings[i]});
     /* Skip malformed topics here; they are refused later, when the scenario is validated. */
     deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)
@@ -151,7 +163,8 @@ static void list_settings_to_search(struct deployment *deployment)
 
 /* ---- values ---- */
 
-static bool broker_value_parse(const struct broker_setting *setting, const char *text,
+/* Parses a broker setting's value: a boolean as 0 or 1, or else a positive whole number. */
+static bool parse_broker_value(const struct broker_setting *setting, const char *text,
                                double *number)
 {
     enum { DIGITS_MAX = 19 }; /* digits of the largest Java long */
@@ -168,20 +181,21 @@ static bool broker_value_parse(const struct broker_setting *setting, const char 
 static struct hit *slot_for_found_setting(struct deployment *deployment,
                                           const struct found_setting *finding)
 {
-    const struct row *row = &deployment->rows[finding->setting];
-    if (!finding->topic && !(row->broker && row->broker->of_topic_only))
+    const struct setting_definition *definition = &deployment->definitions[finding->setting];
+    if (!finding->topic && !(definition->broker && definition->broker->of_topic_only))
         return &deployment->hits[finding->setting];
-    bool fits = finding->topic && row->broker && !row->broker->of_offsets &&
-                strcmp(row->broker->part, "topics") == 0;
+    bool fits = finding->topic && definition->broker && !definition->broker->of_offsets &&
+                strcmp(definition->broker->part, "topics") == 0;
     for (size_t i = 0; fits && i < deployment->topic_count; i++)
         if (strcmp(deployment->topics[i].name, finding->topic) == 0)
-            return &deployment->topics[i].hits[row->broker - broker_settings];
+            return &deployment->topics[i].hits[definition->broker - broker_settings];
     struct text why = {0};
     if (finding->topic)
         text_add(&why, "belongs to topic %.60s", finding->topic);
     if (finding->topic)
-        shape_add_unsimulated(&deployment->lookup.shape, row->name, finding->value, finding->line);
-    lookup_add_unused(&deployment->lookup, row->name, finding->line,
+        shape_add_unsimulated(&deployment->lookup.shape, definition->name, finding->value,
+                              finding->line);
+    lookup_add_unused(&deployment->lookup, definition->name, finding->line,
                       finding->topic ? text_of(&why) : "applies only to topics");
     text_close(&why);
     return NULL;
@@ -190,26 +204,26 @@ static struct hit *slot_for_found_setting(struct deployment *deployment,
 static bool store_found_value(struct deployment *deployment, const struct found_setting *finding,
                               struct error *error)
 {
-    const struct row *row = &deployment->rows[finding->setting];
+    const struct setting_definition *definition = &deployment->definitions[finding->setting];
     const char *file = deployment->lookup.file;
     struct hit *hit = slot_for_found_setting(deployment, finding);
     struct system_value value = {0};
     if (!hit)
         return true;
-    if (row->broker ? !broker_value_parse(row->broker, finding->value, &value.number)
-                    : !system_value_parse(row->position, finding->value, &value))
-        return refuse(error, "%.200s:%u: invalid value for %s: %s", file, finding->line, row->name,
-                      text_shown(finding->value).text);
+    if (definition->broker ? !parse_broker_value(definition->broker, finding->value, &value.number)
+                           : !system_value_parse(definition->position, finding->value, &value))
+        return refuse(error, "%.200s:%u: invalid value for %s: %s", file, finding->line,
+                      definition->name, text_shown(finding->value).text);
     if (hit->finding)
         return hit->number == value.number ||
                refuse(error, "%.200s:%u: %s is %.40s here, but %.40s on line %u", file,
-                      finding->line, row->name, finding->value, hit->finding->value,
+                      finding->line, definition->name, finding->value, hit->finding->value,
                       hit->finding->line);
     *hit = (struct hit){finding, value.number};
     if (finding->converted)
         value.given = GIVEN;
-    if (!row->broker)
-        deployment->values[row->position] = value;
+    if (!definition->broker)
+        deployment->values[definition->position] = value;
     return true;
 }
 
@@ -223,8 +237,8 @@ static bool compute_options(const struct deployment *deployment, struct system_s
     if (system_resolve_settings(lookup->preset, deployment->values, setup, &why))
         return true;
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        if (deployment->hits[i].finding && !deployment->rows[i].broker &&
-            deployment->rows[i].position == setup->blamed)
+        if (deployment->hits[i].finding && !deployment->definitions[i].broker &&
+            deployment->definitions[i].position == setup->blamed)
             return refuse(error, "%.200s:%u: %s", lookup->file, deployment->hits[i].finding->line,
                           why.text);
     return refuse(error, "%.200s: %s", lookup->file, why.text);
@@ -232,6 +246,7 @@ static bool compute_options(const struct deployment *deployment, struct system_s
 
 /* ---- the scenario ---- */
 
+/* Returns true if the JSON value came from a command-line flag, such as --set or --settings. */
 static bool is_from_flag(const struct deployment *deployment, const cJSON *value)
 {
     return deployment->json->marks[value->valueint].setting != 0;
@@ -249,16 +264,17 @@ static void list_key_once(struct text *list, const char *key)
     text_add(list, "%s%s", list->count ? ", " : "", key);
 }
 
-/* Sets a scenario key to a value from the settings file. Never replaces a value from --set.
- * Replaces a value written in the scenario only if the file was given with --settings, so that a
- * comparison cannot miss a change to that file. Errors in the new value point to the "settings"
- * key. */
+/* Sets a scenario key to a value from the settings file, unless a value of higher priority exists.
+ * From highest to lowest, the priorities are: --set, a file given with --settings, the scenario's
+ * own value, a file named in the scenario. --settings beats the scenario because the scenario's
+ * value would otherwise hide a difference between two files that are compared. Errors in the new
+ * value are reported at the "settings" key. */
 static void set_key_unless_overridden(struct deployment *deployment, cJSON *object, const char *key,
                                       const char *value)
 {
     struct json *json = deployment->json, text;
     const cJSON *own = json_member(object, key);
-    if (own && (size_t)own->valueint < deployment->first_mark &&
+    if (own && (size_t)own->valueint < deployment->original_value_count &&
         (is_from_flag(deployment, own) || !is_from_flag(deployment, deployment->settings))) {
         shape_add_unsimulated(&deployment->lookup.shape, key, value, 0);
         list_key_once(&deployment->overridden, key);
@@ -327,8 +343,8 @@ static void apply_broker_setting(struct deployment *deployment,
 static void apply_broker_settings(struct deployment *deployment)
 {
     for (size_t i = 0; i < deployment->lookup.wanted_count; i++)
-        if (deployment->rows[i].broker && deployment->hits[i].finding)
-            apply_broker_setting(deployment, deployment->rows[i].broker,
+        if (deployment->definitions[i].broker && deployment->hits[i].finding)
+            apply_broker_setting(deployment, deployment->definitions[i].broker,
                                  deployment->hits[i].number);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
@@ -360,7 +376,7 @@ static bool summarise_found_settings(const struct deployment *deployment, struct
 {
     const struct lookup *lookup = &deployment->lookup;
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        describe_found_setting(deployment->rows[i].name, deployment->hits[i].finding, text);
+        describe_found_setting(deployment->definitions[i].name, deployment->hits[i].finding, text);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
             describe_found_setting(broker_settings[i].name, deployment->topics[t].hits[i].finding,
@@ -397,7 +413,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         for (uint32_t i = 0; i < setup.count; i++)
             set_option(deployment, &setup.texts[i]);
         apply_broker_settings(deployment);
-        if (!deployment->only_values)
+        if (!deployment->caller_sizes_cluster)
             apply_topology_to_scenario(deployment->json, deployment->mark, &lookup->shape);
         any = summarise_found_settings(deployment, &summary);
         if (deployment->overridden.count)
@@ -406,10 +422,11 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
         if (lookup->unused_count)
             text_add(&summary, "; not used: %s", text_of(&lookup->unused));
         for (size_t i = 0; !any && i < lookup->wanted_count; i++)
-            text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ", deployment->rows[i].name);
-        /* If the file has no known setting, refuse it, unless it was given on the command line.
-         * There it is valid, because a pull request can add the first setting or remove the
-         * last. */
+            text_add(&summary, "%s%s", i ? ", " : "; raftsim looks for ",
+                     deployment->definitions[i].name);
+        /* Refuse a file without any known setting, unless the command line names the file. Such a
+         * file is normal when CI compares two versions: a pull request may add the first setting or
+         * remove the last. */
         if (!any && !is_from_flag(deployment, deployment->settings))
             ok = refuse(error, "%.200s: %s", lookup->file, text_of(&summary));
     }
@@ -424,6 +441,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     return ok;
 }
 
+/* Fails if the scenario names an unknown preset. A scenario without a preset passes. */
 bool check_preset_is_known(const struct json *json, struct error *error)
 {
     const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
@@ -462,8 +480,8 @@ bool settings_file_apply_and_extract(struct json *json,
     *deployment = (struct deployment){.json = json,
                                       .raft = raft,
                                       .settings = settings,
-                                      .only_values = values != NULL,
-                                      .first_mark = json->mark_count,
+                                      .caller_sizes_cluster = values != NULL,
+                                      .original_value_count = json->mark_count,
                                       .mark = json->marks[settings->valueint],
                                       .lookup = {.file = path, .preset = system->name}};
     bool ok = read_settings_file(deployment, found, error);
@@ -480,6 +498,7 @@ bool settings_file_apply_and_extract(struct json *json,
     return ok;
 }
 
+/* Reads only the numbers of nodes, zones and replicas from a settings file into `shape`. */
 bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
                                  struct error *error)
 {
@@ -487,7 +506,7 @@ bool settings_file_read_topology(const char *preset, const char *file, struct cl
     struct deployment *deployment = allocate(1, sizeof *deployment);
     struct text text = {0};
     *deployment = (struct deployment){
-        .json = &json, .only_values = true, .lookup = {.file = file, .preset = preset}};
+        .json = &json, .caller_sizes_cluster = true, .lookup = {.file = file, .preset = preset}};
     list_settings_to_search(deployment);
     bool ok = read_saved_text_file(file, FILE_MAX, &text, error) &&
               lookup_run(&deployment->lookup, text_of(&text), error);
@@ -502,8 +521,9 @@ bool settings_file_read_topology(const char *preset, const char *file, struct cl
 
 /* ---- --set NAME=VALUE ---- */
 
-struct named {
-    const char *item, *value;
+/* Holds one parsed --set argument, NAME=VALUE. */
+struct assignment {
+    const char *argument, *value;
     char name[100];
     bool bare;       /* the name was written without "cluster.raft." */
     size_t position; /* index of the preset's setting with this name, or system_setting_count() */
@@ -517,8 +537,8 @@ static const char *preset_of(const struct json *json)
     return name && preset_find(name) ? preset_find(name)->name : NULL;
 }
 
-/* Returns true if `name` is a Raft option. Options take precedence over settings of the same
- * name. */
+/* Returns true if `name` is one of raftsim's own keys in cluster.raft, such as "pre_vote". If a
+ * real system has a setting of the same name, --set uses raftsim's key. */
 static bool is_raft_option(const char *name)
 {
     for (size_t i = 0; i < option_count(); i++)
@@ -539,95 +559,97 @@ static bool names_setting_exactly(const char *preset, size_t position, const cha
            system_setting_matches(preset, position, name, strlen(name));
 }
 
-static struct named parse_assignment(const char *preset, const char *item)
+static struct assignment parse_assignment(const char *preset, const char *argument)
 {
     static const char path[] = "cluster.raft.";
-    struct named named = {.item = item, .position = system_setting_count()};
-    item += starts_with(item, "$.") ? 2 : 0;
-    named.bare = !starts_with(item, path);
-    item += named.bare ? 0 : strlen(path);
-    size_t size = strcspn(item, "=[");
-    if (item[size] != '=' || size >= sizeof named.name)
-        return named;
-    memcpy(named.name, item, size);
-    named.value = item + size + 1;
-    if (!preset || is_raft_option(named.name))
-        return named;
+    struct assignment assignment = {.argument = argument, .position = system_setting_count()};
+    argument += starts_with(argument, "$.") ? 2 : 0;
+    assignment.bare = !starts_with(argument, path);
+    argument += assignment.bare ? 0 : strlen(path);
+    size_t size = strcspn(argument, "=[");
+    if (argument[size] != '=' || size >= sizeof assignment.name)
+        return assignment;
+    memcpy(assignment.name, argument, size);
+    assignment.value = argument + size + 1;
+    if (!preset || is_raft_option(assignment.name))
+        return assignment;
     for (size_t i = system_setting_count(); i-- > 0;)
-        if (names_setting_exactly(preset, i, named.name))
-            named.position = i;
+        if (names_setting_exactly(preset, i, assignment.name))
+            assignment.position = i;
     for (size_t i = 0; i < countof(broker_settings); i++)
         if (preset_has_row(broker_settings[i].systems, preset, INHERITS_SETTINGS) &&
-            strcmp(broker_settings[i].name, named.name) == 0)
-            named.broker = &broker_settings[i];
-    return named;
+            strcmp(broker_settings[i].name, assignment.name) == 0)
+            assignment.broker = &broker_settings[i];
+    return assignment;
 }
 
 /* Returns true if this --set argument names a real system's setting, such as election-timeout. */
-bool assigns_system_setting(const struct json *json, const char *item)
+bool assigns_system_setting(const struct json *json, const char *argument)
 {
-    struct named named = parse_assignment(preset_of(json), item);
-    if (named.broker || named.position < system_setting_count())
+    struct assignment assignment = parse_assignment(preset_of(json), argument);
+    if (assignment.broker || assignment.position < system_setting_count())
         return true;
     /* Accept another system's setting too, so that apply_system_setting_overrides can refuse it and
      * list the valid names. */
-    for (size_t i = 0; named.bare && !is_raft_option(named.name) && i < system_setting_count(); i++)
-        if (strcmp(setting_at(i)->name, named.name) == 0)
+    for (size_t i = 0;
+         assignment.bare && !is_raft_option(assignment.name) && i < system_setting_count(); i++)
+        if (strcmp(setting_at(i)->name, assignment.name) == 0)
             return true;
     return false;
 }
 
-static bool refuse_unknown_setting(const struct deployment *deployment, const struct named *named,
-                                   struct error *error)
+static bool refuse_unknown_setting(const struct deployment *deployment,
+                                   const struct assignment *assignment, struct error *error)
 {
     const struct lookup *lookup = &deployment->lookup;
     struct text names = {0};
     for (size_t i = 0; i < lookup->wanted_count; i++)
         text_add(&names, "%s%s", i ? ", " : "", deployment->wanted[i].name);
     if (names.count)
-        refuse(error, "--set %.100s: %s has no such setting; its settings are %s", named->item,
-               lookup->preset, text_of(&names));
+        refuse(error, "--set %.100s: %s has no such setting; its settings are %s",
+               assignment->argument, lookup->preset, text_of(&names));
     else
         refuse(error,
                "--set %.100s: the scenario's preset has no such setting; set an option of "
                "cluster.raft (see raftsim list options)",
-               named->item);
+               assignment->argument);
     text_close(&names);
     return false;
 }
 
 /* Parses and stores a --set value, replacing any earlier value of the setting or its aliases. */
-static bool store_assignment(struct deployment *deployment, const struct named *named,
+static bool store_assignment(struct deployment *deployment, const struct assignment *assignment,
                              struct error *error)
 {
     const char *preset = deployment->lookup.preset;
     struct system_value value = {0};
-    if (!named->broker && named->position == system_setting_count())
-        return refuse_unknown_setting(deployment, named, error);
-    if (named->broker ? !broker_value_parse(named->broker, named->value, &value.number)
-                      : !system_value_parse(named->position, named->value, &value))
-        return refuse(error, "--set %.200s: invalid value for %s: %s", named->item, named->name,
-                      text_shown(named->value).text);
-    if (named->broker && !deployment->topics)
+    if (!assignment->broker && assignment->position == system_setting_count())
+        return refuse_unknown_setting(deployment, assignment, error);
+    if (assignment->broker
+            ? !parse_broker_value(assignment->broker, assignment->value, &value.number)
+            : !system_value_parse(assignment->position, assignment->value, &value))
+        return refuse(error, "--set %.200s: invalid value for %s: %s", assignment->argument,
+                      assignment->name, text_shown(assignment->value).text);
+    if (assignment->broker && !deployment->topics)
         return refuse(error,
                       "--set %.200s: this is a broker setting, but the scenario has no \"topics\"",
-                      named->item);
-    if (named->broker && named->broker->of_offsets && !deployment->offsets)
+                      assignment->argument);
+    if (assignment->broker && assignment->broker->of_offsets && !deployment->offsets)
         return refuse(
             error,
             "--set %.200s: this setting affects only consumers, but no client has \"consume\"",
-            named->item);
-    if (named->broker) {
-        apply_broker_setting(deployment, named->broker, value.number);
+            assignment->argument);
+    if (assignment->broker) {
+        apply_broker_setting(deployment, assignment->broker, value.number);
         return true;
     }
-    const struct setting *primary = setting_primary(setting_at(named->position), preset);
+    const struct setting *primary = resolve_setting_alias(setting_at(assignment->position), preset);
     for (size_t i = 0; i < system_setting_count(); i++)
-        if (deployment->values[i].given && setting_primary(setting_at(i), preset) == primary)
+        if (deployment->values[i].given && resolve_setting_alias(setting_at(i), preset) == primary)
             deployment->values[i].given = NOT_GIVEN;
     /* Accept a unit in --set even if the real system's configuration file would not. */
     value.given = value.given == GIVEN_WITH_UNIT ? GIVEN : value.given;
-    deployment->values[named->position] = value;
+    deployment->values[assignment->position] = value;
     return true;
 }
 
@@ -645,7 +667,7 @@ static bool have_same_timers(const struct raft_options *a, const struct raft_opt
 /* Converts the scenario's current timers to values of the real system's settings, so that
  * overriding one setting leaves the other timers unchanged. Returns false if the system's settings
  * cannot express these timers. */
-static bool derive_settings_from_timers(struct deployment *deployment, const char *item,
+static bool derive_settings_from_timers(struct deployment *deployment, const char *argument,
                                         struct error *error)
 {
     const char *preset = deployment->lookup.preset;
@@ -665,12 +687,13 @@ static bool derive_settings_from_timers(struct deployment *deployment, const cha
            refuse(error,
                   "--set %.200s: the timers in cluster.raft cannot be expressed as %s settings; "
                   "change those options directly, or remove them",
-                  item, preset);
+                  argument, preset);
 }
 
-/* Removes the timer options from cluster.raft. Keeps "timeout_grain" if the new timers do not use
- * ticks, because the key could not be restored from the real system's settings. */
-static void drop_timers(cJSON *raft, const struct raft_options *wanted)
+/* Removes the timer options from cluster.raft, before the caller writes the new timers `wanted`.
+ * The new timers never include "timeout_grain" (the rounding of timeouts), so that key is kept. It
+ * is removed only if the new timers count ticks, where it is invalid. */
+static void remove_timer_options(cJSON *raft, const struct raft_options *wanted)
 {
     for (size_t i = 0; i < option_count(); i++) {
         const char *key = option_at(i)->name;
@@ -684,37 +707,37 @@ static void drop_timers(cJSON *raft, const struct raft_options *wanted)
 static bool write_options_to_scenario(struct deployment *deployment, bool timers,
                                       struct error *error)
 {
-    const char *item = deployment->json->settings[deployment->mark.setting - 1];
+    const char *argument = deployment->json->settings[deployment->mark.setting - 1];
     struct system_setup setup;
     struct option_text unused[TIMER_OPTIONS_MAX];
     struct error why;
     if (!system_resolve_settings(deployment->lookup.preset, deployment->values, &setup, &why))
-        return refuse(error, "--set %.100s: %s", item, why.text);
+        return refuse(error, "--set %.100s: %s", argument, why.text);
     uint32_t first = timers ? 0 : timer_options(&setup.options.raft, unused);
     if (first == setup.count)
         return refuse(error,
                       "--set %.200s: this setting has no equivalent in the simulation; set an "
                       "option of cluster.raft (see raftsim list options)",
-                      item);
+                      argument);
     if (timers)
-        drop_timers(deployment->raft, &setup.options.raft);
+        remove_timer_options(deployment->raft, &setup.options.raft);
     for (uint32_t i = first; i < setup.count; i++)
         set_option(deployment, &setup.texts[i]);
     return true;
 }
 
-/* Applies some of the --set overrides. If `timers` is true, applies only the overrides of timers
- * and of related durations, and validates them together. If it is false, applies all other
- * overrides, one at a time. */
+/* Applies one of two groups of --set overrides. If `timers` is true, applies the overrides of
+ * timers and of durations that the system checks against timers, such as TiKV's read lease. These
+ * are validated together. If `timers` is false, applies all other overrides, one at a time. */
 static bool apply_assignments(struct deployment *deployment, const uint32_t *positions,
                               uint32_t count, bool timers, struct error *error)
 {
-    uint32_t parts = 0;
+    uint32_t overridden_bits = 0;
     for (uint32_t i = 0; i < count; i++) {
-        struct named named =
+        struct assignment assignment =
             parse_assignment(deployment->lookup.preset, deployment->json->settings[positions[i]]);
         const struct setting *setting =
-            named.position < system_setting_count() ? setting_at(named.position) : NULL;
+            assignment.position < system_setting_count() ? setting_at(assignment.position) : NULL;
         if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
             continue;
         deployment->mark.setting = positions[i] + 1;
@@ -723,20 +746,24 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
          * defaults. So does a profile (a named set of all timers). */
         if (!timers || setting->unit == UNIT_OF_PROFILE)
             memset(deployment->values, 0, sizeof deployment->values);
-        else if (!parts && !derive_settings_from_timers(deployment, named.item, error))
+        else if (!overridden_bits &&
+                 !derive_settings_from_timers(deployment, assignment.argument, error))
             return false;
-        if (!store_assignment(deployment, &named, error) ||
+        if (!store_assignment(deployment, &assignment, error) ||
             (!timers && setting && !write_options_to_scenario(deployment, false, error)))
             return false;
-        parts |= timers ? setting->parts : 0;
+        overridden_bits |= timers ? setting->parts : 0;
     }
-    return !parts || write_options_to_scenario(deployment, (parts & TIMERS) != 0, error);
+    return !overridden_bits ||
+           write_options_to_scenario(deployment, (overridden_bits & TIMERS) != 0, error);
 }
 
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
                                     struct error *error)
 {
-    /* `first_mark` stays 0, so set_key_unless_overridden overrides every existing value. */
+    /* An override replaces any value in the scenario. To allow that,
+     * deployment->original_value_count is left at 0, so that set_key_unless_overridden protects no
+     * existing value. */
     struct deployment *deployment = allocate(1, sizeof *deployment);
     deployment->json = json;
     deployment->raft = json_member(json_member(json->root, "cluster"), "raft");

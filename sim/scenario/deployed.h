@@ -10,7 +10,8 @@
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/system_settings.h"
 
-/* --settings FILE is stored as a scenario change with this prefix. */
+/* The flag --settings FILE is stored like the override --set cluster.raft.settings=FILE. This is
+ * the text before FILE. */
 #define SETTING_DEPLOYED DEPLOYED_KEY "="
 #define DEPLOYED_KEY "cluster.raft.settings"
 
@@ -35,9 +36,9 @@ bool settings_file_apply_and_extract(struct json *json,
 bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
                                  struct error *error);
 
-/* Returns true if `item` is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real system's
- * setting rather than a Raft option. */
-bool assigns_system_setting(const struct json *json, const char *item);
+/* Returns true if a --set argument is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real
+ * system's setting (election-timeout) rather than one of raftsim's options (election_ticks). */
+bool assigns_system_setting(const struct json *json, const char *argument);
 /* Applies --set overrides that name a real system's settings, such as election-timeout=2000.
  * `positions` are their indexes in json->settings. All other settings keep the scenario's values.
  * Returns false and sets `error` if an override is refused. */
@@ -49,7 +50,8 @@ struct scenario;
  * only the defaults. */
 bool check_settings_file_not_empty(const struct scenario *scenario, struct error *error);
 
-/* Refuses an unknown preset, without which a system's settings cannot be interpreted. */
+/* Fails if the scenario names an unknown preset. A real system's settings can be interpreted only
+ * if the preset says which system they are for. */
 bool check_preset_is_known(const struct json *json, struct error *error);
 
 #endif

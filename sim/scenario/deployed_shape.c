@@ -38,14 +38,14 @@ static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherw
 }
 
 static void add_node_and_zone_counts(struct json *json, struct json_mark mark, cJSON *cluster,
-                                     const struct shape_fact *facts)
+                                     const struct shape_fact *file_counts)
 {
-    uint32_t voters = facts[SHAPE_VOTERS].value, brokers = 0, nodes = voters;
+    uint32_t voters = file_counts[SHAPE_VOTERS].value, brokers = 0, nodes = voters;
     if (json_member(json->root, "topics")) {
-        brokers = facts[SHAPE_BROKERS].value;
+        brokers = file_counts[SHAPE_BROKERS].value;
         if (!brokers)
             return;
-        nodes = facts[SHAPE_COMBINED].value ? brokers : brokers + voters;
+        nodes = file_counts[SHAPE_COMBINED].value ? brokers : brokers + voters;
     }
     add_count_member(json, mark, cluster, "nodes", nodes);
     if (brokers && !json_member(cluster, "brokers") && !json_member(cluster, "controllers") &&
@@ -53,10 +53,10 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
         add_count_member(json, mark, cluster, "brokers", brokers);
         add_count_member(json, mark, cluster, "controllers", voters);
     }
-    if (!shape_is_known(&facts[SHAPE_ZONES]) || json_member(cluster, "zones"))
+    if (!shape_is_known(&file_counts[SHAPE_ZONES]) || json_member(cluster, "zones"))
         return;
     cJSON *zones = cJSON_CreateArray();
-    for (uint32_t i = 1; i <= facts[SHAPE_ZONES].value; i++) {
+    for (uint32_t i = 1; i <= file_counts[SHAPE_ZONES].value; i++) {
         char name[16];
         snprintf(name, sizeof name, "z%u", i);
         cJSON_AddItemToArray(zones, cJSON_CreateString(name));
@@ -65,11 +65,11 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
 }
 
 /* Flags a count from the settings file as overridden if the scenario's `value` contradicts it. */
-static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
+static void mark_if_overridden(struct shape_fact *file_count, uint32_t value)
 {
-    if (shape_is_known(fact) ? value != fact->value : value < fact->value) {
-        fact->is_overridden = true;
-        fact->simulated = value;
+    if (shape_is_known(file_count) ? value != file_count->value : value < file_count->value) {
+        file_count->is_overridden = true;
+        file_count->simulated = value;
     }
 }
 
@@ -79,8 +79,8 @@ static void mark_if_overridden(struct shape_fact *fact, uint32_t value)
 static uint32_t max_replicas(const cJSON *root)
 {
     const cJSON *timeline = json_member(root, "timeline");
-    for (const cJSON *item = timeline ? timeline->child : NULL; item; item = item->next) {
-        const char *action = cJSON_GetStringValue(json_member(item, "do"));
+    for (const cJSON *entry = timeline ? timeline->child : NULL; entry; entry = entry->next) {
+        const char *action = cJSON_GetStringValue(json_member(entry, "do"));
         if (action && strcmp(action, "reassign") == 0)
             return DEFAULT_FACTOR;
     }
@@ -97,7 +97,8 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
             continue;
         uint32_t possible =
             (uint32_t)min_u64(min_u64(factor->value, brokers), max_replicas(json->root));
-        /* Set the topic's replication factor only if the file states one and the topic has none. */
+        /* Use the settings file's replication factor only if that file states one explicitly, and
+         * the scenario's topic has none. */
         if (factor->state == SHAPE_STATED && possible && !json_member(topic, "replication_factor"))
             add_count_member(json, mark, topic, "replication_factor", possible);
         mark_if_overridden(factor, read_count(topic, "replication_factor",
@@ -110,10 +111,10 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape)
 {
-    struct shape_fact *facts = shape->facts;
+    struct shape_fact *file_counts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
-    if (!json_member(cluster, "nodes") && shape_is_known(&facts[SHAPE_VOTERS]))
-        add_node_and_zone_counts(json, mark, cluster, facts);
+    if (!json_member(cluster, "nodes") && shape_is_known(&file_counts[SHAPE_VOTERS]))
+        add_node_and_zone_counts(json, mark, cluster, file_counts);
     uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)
         return;
@@ -125,9 +126,9 @@ void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                  members - read_count(cluster, "learners", 0));
     if (!json_member(json->root, "topics"))
         brokers = 0;
-    mark_if_overridden(&facts[SHAPE_VOTERS], voters);
-    mark_if_overridden(&facts[SHAPE_BROKERS], brokers);
-    mark_if_overridden(&facts[SHAPE_COMBINED], voters + brokers > nodes);
-    mark_if_overridden(&facts[SHAPE_ZONES], read_count(cluster, "zones", 0));
-    add_replication_factors(json, mark, brokers, &facts[SHAPE_REPLICAS]);
+    mark_if_overridden(&file_counts[SHAPE_VOTERS], voters);
+    mark_if_overridden(&file_counts[SHAPE_BROKERS], brokers);
+    mark_if_overridden(&file_counts[SHAPE_COMBINED], voters + brokers > nodes);
+    mark_if_overridden(&file_counts[SHAPE_ZONES], read_count(cluster, "zones", 0));
+    add_replication_factors(json, mark, brokers, &file_counts[SHAPE_REPLICAS]);
 }

@@ -8,8 +8,11 @@
 
 /* ---- differences in the JSON text ---- */
 
+/* Holds the state for comparing the JSON of two scenarios: the first (old) and the second (new). */
 struct walk {
-    const cJSON *root;          /* the second scenario, which is temporarily modified */
+    /* The second scenario's JSON. Each differing key is briefly reverted in it, so that a copy
+     * without that change can be saved. */
+    const cJSON *root;
     const struct field *fields; /* fields of the current section, or NULL for the Raft options */
     struct text path;
     struct differences found;
@@ -58,7 +61,7 @@ static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const
 
 /* Compares every key of either object. Iterates over a copy of the keys, because diff_key reorders
  * the keys of `second`. */
-// NOLINTNEXTLINE(misc-no-recursion): the depth is that of a scenario that was read
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
 static void diff_object(struct walk *walk, const cJSON *first, cJSON *second)
 {
     cJSON *keys = cJSON_Duplicate(second, true);
@@ -75,7 +78,8 @@ static bool is_list_of_objects(const cJSON *value)
     return cJSON_IsArray(value) && cJSON_IsObject(value->child);
 }
 
-// NOLINTNEXTLINE(misc-no-recursion): as above
+/* Records how `key` differs between two objects, descending into sections and lists of objects. */
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
 static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const char *key)
 {
     const cJSON *old = first ? json_member(first, key) : NULL;
@@ -107,7 +111,7 @@ struct differences differences_find(const struct scenario *first, const struct s
     static const struct {
         const char *key;
         const struct field *fields;
-    } parts[] = {{"cluster", NULL}, {"elector", elector_fields}, {"topics", topic_fields}};
+    } sections[] = {{"cluster", NULL}, {"elector", elector_fields}, {"topics", topic_fields}};
     struct error ignored;
     struct json old;
     struct json own;
@@ -115,15 +119,16 @@ struct differences differences_find(const struct scenario *first, const struct s
     parsed = json_open(&own, "", second->text, strlen(second->text), &ignored) && parsed;
     must(parsed);
     struct walk walk = {.root = own.root};
-    for (size_t i = 0; i < countof(parts); i++) {
-        walk.fields = parts[i].fields;
-        diff_key(&walk, old.root, own.root, parts[i].key);
+    for (size_t i = 0; i < countof(sections); i++) {
+        walk.fields = sections[i].fields;
+        diff_key(&walk, old.root, own.root, sections[i].key);
     }
     json_close(&old);
     json_close(&own);
     return walk.found;
 }
 
+/* Frees the strings that the difference owns. */
 void difference_close(struct key_difference *difference)
 {
     free(difference->path);
@@ -141,22 +146,23 @@ void differences_close(struct differences *differences)
 
 /* ---- differences in the parsed settings ---- */
 
-/* Returns the name of the real system's setting that accounts for the difference between the
- * scenarios `undone` and `changed`, or NULL. */
-const char *system_setting_for_difference(const struct scenario *undone,
-                                          const struct scenario *changed)
+/* Returns the name of the real system's setting, such as raft_multiplier, with which a user could
+ * turn the scenario `before` into `after`. Returns NULL if there is none. The scenarios must differ
+ * in only one key. */
+const char *system_setting_for_difference(const struct scenario *before,
+                                          const struct scenario *after)
 {
-    const struct node_options from = {.raft = undone->nodes[1].options,
-                                      .host = undone->nodes[1].host};
-    const struct node_options to = {.raft = changed->nodes[1].options,
-                                    .host = changed->nodes[1].host};
-    if (system_allows_any_option(changed->preset))
+    const struct node_options from = {.raft = before->nodes[1].options,
+                                      .host = before->nodes[1].host};
+    const struct node_options to = {.raft = after->nodes[1].options, .host = after->nodes[1].host};
+    if (system_allows_any_option(after->preset))
         return NULL;
-    const struct node_options preset = system_preset_options(changed->preset);
-    uint32_t part = 1;
-    while (part < OTHER && node_option_value(&from, part) == node_option_value(&to, part))
-        part <<= 1;
-    const struct setting *setting = recommended_setting_for(changed->preset, part);
+    const struct node_options preset = system_preset_options(after->preset);
+    uint32_t option_bit = 1;
+    while (option_bit < OTHER &&
+           node_option_value(&from, option_bit) == node_option_value(&to, option_bit))
+        option_bit <<= 1;
+    const struct setting *setting = recommended_setting_for(after->preset, option_bit);
     return setting && setting_can_express(setting, &preset, &to) ? setting->name : NULL;
 }
 

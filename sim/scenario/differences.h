@@ -20,14 +20,15 @@ struct differences {
 
 /* Returns the keys that differ. The caller must call differences_close on the result. */
 struct differences differences_find(const struct scenario *first, const struct scenario *second);
+/* These free the memory that one difference, or the whole list, owns. */
 void difference_close(struct key_difference *difference);
 void differences_close(struct differences *differences);
 
-/* Given two scenarios that differ in one key, returns the name of the real system's setting, such
- * as raft_multiplier, that turns `undone` into `changed`. Returns NULL if no setting can make that
- * change. */
-const char *system_setting_for_difference(const struct scenario *undone,
-                                          const struct scenario *changed);
+/* Returns the name of the real system's setting, such as raft_multiplier, with which a user could
+ * turn the scenario `before` into `after`. Returns NULL if there is none. The scenarios must differ
+ * in only one key. */
+const char *system_setting_for_difference(const struct scenario *before,
+                                          const struct scenario *after);
 
 /* Returns true if both scenarios have the same effective settings, however they are written. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);

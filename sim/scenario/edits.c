@@ -37,11 +37,11 @@ static struct short_text bool_text(bool on)
     return on ? (struct short_text){"true"} : (struct short_text){"false"};
 }
 
-/* Stores `value` and `kafka_name` in `key` if its path is `part` followed by `name`. */
-static void fill_if_path_matches(struct effective_key *key, const char *part, const char *name,
+/* Stores `value` and `kafka_name` in `key` if its path is `prefix` followed by `name`. */
+static void fill_if_path_matches(struct effective_key *key, const char *prefix, const char *name,
                                  struct short_text value, const char *kafka_name)
 {
-    if (!starts_with(key->path, part) || strcmp(key->path + strlen(part), name) != 0)
+    if (!starts_with(key->path, prefix) || strcmp(key->path + strlen(prefix), name) != 0)
         return;
     key->value = value;
     key->kafka_name = kafka_name;
@@ -52,43 +52,46 @@ static void fill_kafka_value(const struct scenario *scenario, struct effective_k
 {
     static const struct short_text acks[] = {{"0"}, {"1"}, {"all"}};
     const struct elector_options *elector = &scenario->elector_options;
-    char part[PATH_SIZE] = "elector.";
-    fill_if_path_matches(key, part, "timeout", duration_write(elector->timeout_ns),
+    char prefix[PATH_SIZE] = "elector.";
+    fill_if_path_matches(key, prefix, "timeout", duration_write(elector->timeout_ns),
                          "broker.session.timeout.ms");
-    fill_if_path_matches(key, part, "heartbeat", duration_write(elector->heartbeat_ns),
+    fill_if_path_matches(key, prefix, "heartbeat", duration_write(elector->heartbeat_ns),
                          "broker.heartbeat.interval.ms");
-    fill_if_path_matches(key, part, "replica_lag", duration_write(elector->lag_ns),
+    fill_if_path_matches(key, prefix, "replica_lag", duration_write(elector->lag_ns),
                          "replica.lag.time.max.ms");
-    fill_if_path_matches(key, part, "rebalance", duration_write(elector->rebalance_ns),
+    fill_if_path_matches(key, prefix, "rebalance", duration_write(elector->rebalance_ns),
                          elector->rebalance_ns ? "leader.imbalance.check.interval.seconds"
                                                : REBALANCE_SWITCH);
-    fill_if_path_matches(key, part, "elr", bool_text(elector->elr),
+    fill_if_path_matches(key, prefix, "elr", bool_text(elector->elr),
                          "eligible.leader.replicas.version");
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++) {
         const struct metadata_topic *topic = &scenario->topics[i];
-        snprintf(part, sizeof part, "topics[%u].", i);
+        snprintf(prefix, sizeof prefix, "topics[%u].", i);
         fill_if_path_matches(
-            key, part, "replication_factor", short_count(topic->replication_factor),
+            key, prefix, "replication_factor", short_count(topic->replication_factor),
             topic == scenario->offsets ? "offsets.topic.replication.factor" : "replication.factor");
-        fill_if_path_matches(key, part, "min_insync_replicas", short_count(topic->min_insync),
+        fill_if_path_matches(key, prefix, "min_insync_replicas", short_count(topic->min_insync),
                              "min.insync.replicas");
-        fill_if_path_matches(key, part, "unclean_leader_election", bool_text(topic->unclean),
+        fill_if_path_matches(key, prefix, "unclean_leader_election", bool_text(topic->unclean),
                              "unclean.leader.election.enable");
-        fill_if_path_matches(key, part, "flush_each_record", bool_text(topic->flushes), NULL);
+        fill_if_path_matches(key, prefix, "flush_each_record", bool_text(topic->flushes), NULL);
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *client = &scenario->clients[i];
-        snprintf(part, sizeof part, "clients[%u].%s.", i, client->group ? "consume" : "produce");
+        snprintf(prefix, sizeof prefix, "clients[%u].%s.", i,
+                 client->group ? "consume" : "produce");
         if (client_uses_topic(client))
-            fill_if_path_matches(key, part, "timeout", duration_write(client->timeout_ns),
+            fill_if_path_matches(key, prefix, "timeout", duration_write(client->timeout_ns),
                                  "request.timeout.ms");
         if (client->kind != CLIENT_PRODUCES)
             continue;
-        fill_if_path_matches(key, part, "acks", acks[client->acks], "acks");
-        fill_if_path_matches(key, part, "give_up", duration_write(client->give_up_ns), NULL);
+        fill_if_path_matches(key, prefix, "acks", acks[client->acks], "acks");
+        fill_if_path_matches(key, prefix, "give_up", duration_write(client->give_up_ns), NULL);
     }
 }
 
+/* Returns the value in effect for the scenario key at `path`, even if the scenario omits the key.
+ * Covers only timers, pre_vote, check_quorum and Kafka's options; otherwise the value is empty. */
 static struct effective_key find_effective_value(const struct scenario *scenario, const char *path)
 {
     const struct node_options options = shared_node_options(scenario);
@@ -107,8 +110,10 @@ static struct effective_key find_effective_value(const struct scenario *scenario
 
 /* ---- keys ---- */
 
+/* Lists the keys that changed between two versions of a scenario. In each pair, index 0 is the old
+ * version and index 1 the new one. */
 struct key_edits {
-    const struct scenario *sides[2];
+    const struct scenario *versions[2];
     struct key_edit {
         char *path;
         struct text values[2];
@@ -123,7 +128,8 @@ static void add_unquoted(const char *json, struct text *text)
             text_bytes(text, json, 1);
 }
 
-static struct text value_text(const cJSON *value, const char *otherwise)
+/* Returns the JSON value as text without quotes, or `otherwise` if `value` is NULL. */
+static struct text unquoted_json_or_default(const cJSON *value, const char *otherwise)
 {
     struct text text = {0};
     char *json = value ? json_text(value) : NULL;
@@ -151,10 +157,10 @@ static void add_edit_if_different(struct key_edits *edits, const char *path, con
                                   const cJSON *now)
 {
     struct key_edit edit = {.path = copy_text(path)};
-    for (int side = 0; side < 2; side++) {
-        struct short_text unwritten = find_effective_value(edits->sides[side], path).value;
-        edit.values[side] =
-            value_text(side ? now : old, *unwritten.text ? unwritten.text : "not set");
+    for (int version = 0; version < 2; version++) {
+        struct short_text unwritten = find_effective_value(edits->versions[version], path).value;
+        edit.values[version] = unquoted_json_or_default(
+            version ? now : old, *unwritten.text ? unwritten.text : "not set");
     }
     if (is_same_value(edit.values)) {
         close_edit(&edit);
@@ -169,8 +175,9 @@ static bool is_object_list(const cJSON *value)
     return cJSON_IsArray(value) && cJSON_IsObject(value->child);
 }
 
-/* Returns true if the value is absent or should be compared key by key. A distribution, such as
- * {"uniform": ["1ms", "2ms"]}, is compared as one value. */
+/* Returns true if the value is an object to compare key by key. An absent value counts as an empty
+ * object. A distribution such as {"uniform": ["1ms", "2ms"]} is compared as a whole instead. It is
+ * recognised as a nested object whose only member is a list. */
 static bool should_compare_by_key(const cJSON *value, const char *path)
 {
     bool is_section = !strchr(path, '.') || strcmp(path, "cluster.raft") == 0;
@@ -180,7 +187,7 @@ static bool should_compare_by_key(const cJSON *value, const char *path)
 
 static bool is_same_json(const cJSON *old, const cJSON *now)
 {
-    struct text values[2] = {value_text(old, ""), value_text(now, "")};
+    struct text values[2] = {unquoted_json_or_default(old, ""), unquoted_json_or_default(now, "")};
     bool same = is_same_value(values);
     text_close(&values[0]);
     text_close(&values[1]);
@@ -192,7 +199,7 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
 
 /* Compares two lists element by element. If one list is longer by n, its first n mismatching
  * elements count as added or removed. */
-// NOLINTNEXTLINE(misc-no-recursion): the depth is limited by a scenario that was read
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
 static void compare_lists(struct key_edits *edits, const char *path, const cJSON *old,
                           const cJSON *now)
 {
@@ -213,7 +220,8 @@ static void compare_lists(struct key_edits *edits, const char *path, const cJSON
     }
 }
 
-// NOLINTNEXTLINE(misc-no-recursion): as above
+/* Adds an edit for each difference between the JSON values `old` and `now`, at any depth. */
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits JSON nesting to SCAN_DEPTH_MAX
 static void compare_values(struct key_edits *edits, const char *path, const cJSON *old,
                            const cJSON *now)
 {
@@ -226,11 +234,12 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
         return;
     }
     const cJSON *const objects[2] = {old, now};
-    for (int side = 0; side < 2; side++)
-        for (const cJSON *key = objects[side] ? objects[side]->child : NULL; key; key = key->next) {
+    for (int version = 0; version < 2; version++)
+        for (const cJSON *key = objects[version] ? objects[version]->child : NULL; key;
+             key = key->next) {
             char inner[PATH_SIZE];
             snprintf(inner, sizeof inner, "%s%s%s", path, *path ? "." : "", key->string);
-            if (side == 0 || !json_member(old, key->string))
+            if (version == 0 || !json_member(old, key->string))
                 compare_values(edits, inner, json_member(old, key->string),
                                json_member(now, key->string));
         }
@@ -239,15 +248,15 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
 static struct key_edits find_edits(const struct scenario *before, const struct scenario *after)
 {
     static const char *const no_settings[] = {"$schema", "name", "description", STRICT_KEY};
-    struct key_edits edits = {.sides = {before, after}};
+    struct key_edits edits = {.versions = {before, after}};
     struct json trees[2];
     struct error ignored;
-    for (int side = 0; side < 2; side++) {
-        const char *text = edits.sides[side]->text;
-        bool parsed = json_open(&trees[side], "", text, strlen(text), &ignored);
+    for (int version = 0; version < 2; version++) {
+        const char *text = edits.versions[version]->text;
+        bool parsed = json_open(&trees[version], "", text, strlen(text), &ignored);
         must(parsed);
         for (size_t i = 0; i < countof(no_settings); i++)
-            cJSON_DeleteItemFromObjectCaseSensitive(trees[side].root, no_settings[i]);
+            cJSON_DeleteItemFromObjectCaseSensitive(trees[version].root, no_settings[i]);
     }
     compare_values(&edits, "", trees[0].root, trees[1].root);
     json_close(&trees[0]);
@@ -272,6 +281,7 @@ static bool has_edit(const struct key_edits *edits, const char *path)
 
 /* ---- names ---- */
 
+/* Returns true if one of the user's --set overrides, `typed`, names exactly this scenario path. */
 static bool is_overridden_by_path(const struct settings *typed, const char *path)
 {
     for (uint32_t i = 0; i < typed->count; i++)
@@ -285,10 +295,10 @@ static bool is_overridden_by_path(const struct settings *typed, const char *path
 static const char *kafka_name_of(const struct key_edits *edits, const char *path)
 {
     const char *names[2];
-    for (int side = 0; side < 2; side++) {
-        const char *preset = edits->sides[side]->preset;
-        names[side] = find_effective_value(edits->sides[side], path).kafka_name;
-        if (!names[side] || !preset || !preset_has_row("kraft", preset, INHERITS_SETTINGS))
+    for (int version = 0; version < 2; version++) {
+        const char *preset = edits->versions[version]->preset;
+        names[version] = find_effective_value(edits->versions[version], path).kafka_name;
+        if (!names[version] || !preset || !preset_has_row("kraft", preset, INHERITS_SETTINGS))
             return NULL;
     }
     return strcmp(names[0], REBALANCE_SWITCH) == 0 ? names[0] : names[1];
@@ -315,16 +325,16 @@ static void append_value_in_kafka_format(const char *kafka_name, const char *val
 static void describe_changed_key(const struct key_edits *edits, const struct key_edit *edit,
                                  const struct settings *typed, struct text *lines)
 {
-    const struct scenario *after = edits->sides[1];
+    const struct scenario *after = edits->versions[1];
     const char *path = edit->path,
                *name = is_overridden_by_path(typed, path) ? NULL : kafka_name_of(edits, path);
     text_escape(lines, name ? name : path);
     if (name && ((starts_with(path, "topics") && after->layout.topic_count > 1) ||
                  (starts_with(path, "clients") && after->client_count > 1)))
         text_add(lines, " of %.*s", (int)strcspn(path, "."), path);
-    for (int side = 0; side < 2; side++) {
-        text_add(lines, side ? " → " : ": ");
-        append_value_in_kafka_format(name ? name : "", text_of(&edit->values[side]), lines);
+    for (int version = 0; version < 2; version++) {
+        text_add(lines, version ? " → " : ": ");
+        append_value_in_kafka_format(name ? name : "", text_of(&edit->values[version]), lines);
     }
     text_add(lines, "\n");
 }
@@ -334,15 +344,15 @@ static void describe_changed_key(const struct key_edits *edits, const struct key
 static char *describe_setting_if_changed(const struct key_edits *edits,
                                          const struct setting *setting, struct text *lines)
 {
-    const struct node_options preset = system_preset_options(edits->sides[0]->preset);
-    struct text words[2] = {{0}, {0}}, item = {0};
+    const struct node_options preset = system_preset_options(edits->versions[0]->preset);
+    struct text words[2] = {{0}, {0}}, override = {0};
     double values[2];
     bool only_follows = setting->follows;
-    for (int side = 0; side < 2; side++) {
-        const struct node_options options = shared_node_options(edits->sides[side]);
-        values[side] = setting_value(setting, &preset, &options);
-        only_follows &= is_near(values[side], setting_default(setting, &preset, &options));
-        if (values[side] < 0 || !setting_can_express(setting, &preset, &options))
+    for (int version = 0; version < 2; version++) {
+        const struct node_options options = shared_node_options(edits->versions[version]);
+        values[version] = setting_value_for_options(setting, &preset, &options);
+        only_follows &= is_near(values[version], setting_default(setting, &preset, &options));
+        if (values[version] < 0 || !setting_can_express(setting, &preset, &options))
             return NULL;
     }
     if (only_follows || !is_whole(values[0]) || !is_whole(values[1]) ||
@@ -354,20 +364,21 @@ static char *describe_setting_if_changed(const struct key_edits *edits,
     const char *now = text_of(&words[1]) + start, *argument = strchr(setting->name, '=');
     const char *name = argument ? argument + 1 : setting->name;
     text_add(lines, "%s: %s → %s\n", name, text_of(&words[0]) + start, now);
-    text_add(&item, "%s%s=%.*s%s", RAFT_PATH, name, (int)strcspn(now, " "), now,
+    text_add(&override, "%s%s=%.*s%s", RAFT_PATH, name, (int)strcspn(now, " "), now,
              setting_is_time(setting) ? "ms" : "");
     text_close(&words[0]);
     text_close(&words[1]);
-    return item.data;
+    return override.data;
 }
 
-/* Appends a line for each of the real system's settings that changed. Stores in `applied` the old
- * scenario with just those changes; the caller must always close it. Returns false and appends
- * nothing if the changes cannot be applied. */
-static bool describe_changed_settings(const struct key_edits *edits, struct scenario *applied,
-                                      struct text *lines)
+/* Appends a line for each real system's setting, such as election-timeout, that differs between the
+ * old and the new scenario. Then applies the new values to a copy of the old scenario, `applied`,
+ * so that the caller can see which differences remain. The caller must always close `applied`.
+ * Returns false and appends nothing if the values cannot be applied. */
+static bool describe_and_apply_settings(const struct key_edits *edits, struct scenario *applied,
+                                        struct text *lines)
 {
-    const char *preset = edits->sides[0]->preset, *other = edits->sides[1]->preset;
+    const char *preset = edits->versions[0]->preset, *other = edits->versions[1]->preset;
     if (!preset || !other || strcmp(preset, other) != 0 || system_allows_any_option(preset))
         return false;
     char *owned[SYSTEM_SETTINGS_MAX];
@@ -377,14 +388,14 @@ static bool describe_changed_settings(const struct key_edits *edits, struct scen
     struct error ignored;
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (!setting_applies(setting, preset) || setting_primary(setting, preset) != setting ||
-            setting->unit == UNIT_OF_WORD)
+        if (!setting_applies(setting, preset) ||
+            resolve_setting_alias(setting, preset) != setting || setting->unit == UNIT_OF_WORD)
             continue;
         items[changes.count] = owned[changes.count] =
             describe_setting_if_changed(edits, setting, &found);
         changes.count += items[changes.count] != NULL;
     }
-    bool ok = scenario_change(applied, edits->sides[0], &changes, &ignored);
+    bool ok = scenario_change(applied, edits->versions[0], &changes, &ignored);
     text_add(lines, "%s", ok ? text_of(&found) : "");
     for (uint32_t i = 0; i < changes.count; i++)
         free(owned[i]);
@@ -401,9 +412,10 @@ void describe_scenario_changes(const struct scenario *before, const struct scena
     for (size_t i = 0; i < edits.count; i++)
         renames |= starts_with(edits.items[i].path, RAFT_PATH) &&
                    !is_overridden_by_path(typed, edits.items[i].path);
-    renames = renames && describe_changed_settings(&edits, &applied, lines);
-    /* List a changed Raft option only if the system's settings listed above do not already explain
-     * it. */
+    renames = renames && describe_and_apply_settings(&edits, &applied, lines);
+    /* Do not report one change twice. If a line such as "election-timeout: ..." was already
+     * appended, skip the keys of cluster.raft that this setting changes. `left` holds the
+     * differences that no such line explains. */
     struct key_edits left = {0};
     if (renames && !scenarios_have_same_settings(&applied, after))
         left = find_edits(&applied, after);

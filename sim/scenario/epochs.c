@@ -3,10 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
+/* Maps Raft's words to Kafka's. The first match wins. */
 static const struct {
     const char *raft, *kafka;
 } phrases[] = {
-    {"term churn", "term churn"}, /* the name of a result, so it is not translated */
+    {"term churn", "term churn"}, /* a metric's name: it must not become "epoch churn" */
     {"a term", "an epoch"},
     {"term", "epoch"},
     {"terms", "epochs"},

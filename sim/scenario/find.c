@@ -42,29 +42,29 @@ static void remove_last_component(struct text *path)
         path->data[path->count] = '\0';
 }
 
-/* Lists the folders in which to look for "scenarios/". The current folder comes first. If the
- * executable has embedded scenarios, adds only those: such an executable may have been copied
- * anywhere. Otherwise adds PREFIX/ and PREFIX/share/raftsim/, where the program is
- * PREFIX/build/raftsim or PREFIX/bin/raftsim. */
-static void add_search_prefixes(struct paths *places)
+/* Lists the search roots: the folders that may contain a "scenarios" folder. The current folder,
+ * written as "", comes first. If the executable has embedded scenarios, their root is the only
+ * other one, because such an executable may have been copied anywhere. Otherwise PREFIX/ and
+ * PREFIX/share/raftsim/ follow, where the program is PREFIX/build/raftsim or PREFIX/bin/raftsim. */
+static void list_search_roots(struct paths *roots)
 {
     char program[4096];
-    struct text place = {0};
-    paths_add(places, "");
+    struct text root = {0};
+    paths_add(roots, "");
     if (path_is_folder(EMBEDDED_ROOT "scenarios")) {
-        paths_add(places, EMBEDDED_ROOT);
+        paths_add(roots, EMBEDDED_ROOT);
         return;
     }
     if (!system_program_path(program, sizeof program))
         return;
-    text_add(&place, "%s", program);
-    remove_last_component(&place);
-    remove_last_component(&place);
-    text_add(&place, "/");
-    paths_add(places, text_of(&place));
-    text_add(&place, "share/raftsim/");
-    paths_add(places, text_of(&place));
-    text_close(&place);
+    text_add(&root, "%s", program);
+    remove_last_component(&root);
+    remove_last_component(&root);
+    text_add(&root, "/");
+    paths_add(roots, text_of(&root));
+    text_add(&root, "share/raftsim/");
+    paths_add(roots, text_of(&root));
+    text_close(&root);
 }
 
 static bool may_exist(const char *path)
@@ -87,24 +87,25 @@ static bool path_matches_name(const char *path, const char *name)
     return named;
 }
 
-static void add_scenarios_under_prefix(struct paths *paths, const char *place)
+/* Adds all scenario files in the "scenarios" folder of `root`, which is "" or ends in "/". */
+static void add_scenarios_in_root(struct paths *paths, const char *root)
 {
     struct text folder = {0};
     struct error ignored;
-    text_add(&folder, "%sscenarios", place);
+    text_add(&folder, "%sscenarios", root);
     list_scenarios_below(paths, text_of(&folder), &ignored);
     text_close(&folder);
 }
 
-/* Returns the path `place` + `name` if it exists, as written or with a scenario's extension.
+/* Returns the path `root` + `name` if it exists, as written or with a scenario's extension.
  * Otherwise returns NULL. */
-static char *find_existing_path(const char *place, const char *name)
+static char *find_existing_path(const char *root, const char *name)
 {
     struct text path = {0};
-    text_add(&path, "%s%s", place, name);
+    text_add(&path, "%s%s", root, name);
     for (size_t i = 0; i < countof(endings) && !may_exist(text_of(&path)); i++) {
         text_clear(&path);
-        text_add(&path, "%s%s%s", place, name, endings[i]);
+        text_add(&path, "%s%s%s", root, name, endings[i]);
     }
     if (*name && may_exist(text_of(&path)))
         return path.data;
@@ -112,17 +113,17 @@ static char *find_existing_path(const char *place, const char *name)
     return NULL;
 }
 
-/* Returns the scenario or folder of this name in the scenarios/ folder under `place`, or NULL. Adds
+/* Returns the scenario or folder of this name in the "scenarios" folder of `root`, or NULL. Adds
  * all scenarios there to `known`. */
-static char *find_in_scenarios_folder(const char *place, const char *name, struct paths *known)
+static char *find_in_scenarios_folder(const char *root, const char *name, struct paths *known)
 {
     struct text path = {0};
     size_t first = known->count;
-    add_scenarios_under_prefix(known, place);
+    add_scenarios_in_root(known, root);
     for (size_t i = first; i < known->count; i++)
         if (path_matches_name(known->items[i], name))
             return copy_text(known->items[i]);
-    text_add(&path, "%sscenarios/%s", place, name);
+    text_add(&path, "%sscenarios/%s", root, name);
     if (*name && may_exist(text_of(&path)))
         return path.data;
     text_close(&path);
@@ -179,14 +180,14 @@ static void add_sibling_scenarios(struct paths *known, const char *name)
 
 /* Appends the searched folders to an error message, but only if none of them holds any scenario.
  * That happens if the program was copied without its scenarios. */
-static void describe_searched_folders(const struct paths *places, struct text *text)
+static void describe_searched_folders(const struct paths *roots, struct text *text)
 {
     struct paths found = {0};
-    for (size_t i = 0; i < places->count; i++)
-        add_scenarios_under_prefix(&found, places->items[i]);
-    for (size_t i = 0; found.count == 0 && i < places->count; i++) {
+    for (size_t i = 0; i < roots->count; i++)
+        add_scenarios_in_root(&found, roots->items[i]);
+    for (size_t i = 0; found.count == 0 && i < roots->count; i++) {
         text_add(text, "%s", i == 0 ? ", and no scenarios in ./" : " or ");
-        text_escape(text, places->items[i]);
+        text_escape(text, roots->items[i]);
         text_add(text, "scenarios");
     }
     paths_close(&found);
@@ -206,37 +207,41 @@ static bool looks_like_path(const char *name)
            starts_with(name, "scenarios/");
 }
 
-/* Searches every scenarios/ folder for `name`. With `names_only`, an argument that looks like a
- * path is never resolved: the search fails, and `error` suggests a similar scenario. */
+/* Looks for `name` in the "scenarios" folder of each search root, and stores the first match in
+ * `path`. If `names_only` is false, also tries `name` as a path relative to each root. A name that
+ * begins with "/", "./" or "../" is never found. If `names_only` is true, neither is a name such as
+ * "x.json" or "x/". On failure, `error` suggests a similar scenario, if there is one. */
 static bool search_scenarios(const char *name, bool names_only, char **path, struct error *error)
 {
-    struct paths places = {0}, known = {0};
+    struct paths roots = {0}, known = {0};
     bool only_here = names_only ? looks_like_path(name) : is_absolute_or_dot_path(name);
     *path = NULL;
     add_sibling_scenarios(&known, name);
-    add_search_prefixes(&places);
+    list_search_roots(&roots);
     if (only_here && name[0] != '/')
-        add_scenarios_under_prefix(&known, "");
-    for (size_t i = 0; i < places.count && !*path && !only_here; i++) {
-        *path = names_only ? NULL : find_existing_path(places.items[i], name);
+        add_scenarios_in_root(&known, "");
+    for (size_t i = 0; i < roots.count && !*path && !only_here; i++) {
+        *path = names_only ? NULL : find_existing_path(roots.items[i], name);
         if (!*path)
-            *path = find_in_scenarios_folder(places.items[i], name, &known);
+            *path = find_in_scenarios_folder(roots.items[i], name, &known);
     }
     const char *nearest = *path ? NULL : most_similar_scenario(name, &known);
     const char *what = names_only && !has_scenario_extension(name) ? "file or folder" : "file";
     struct text looked = {0};
     if (!*path && !only_here)
-        describe_searched_folders(&places, &looked);
+        describe_searched_folders(&roots, &looked);
     if (nearest)
         refuse(error, "cannot read %.200s: no such file; did you mean %.200s?", name, nearest);
     else if (!*path)
         refuse(error, "cannot read %.300s: no such %s%s", name, what, text_of(&looked));
     text_close(&looked);
-    paths_close(&places);
+    paths_close(&roots);
     paths_close(&known);
     return *path != NULL;
 }
 
+/* Treats `name` as a path, with or without a scenario's extension. Returns a copy of the path that
+ * exists, or NULL. "-" (standard input) is returned unchanged. */
 char *scenario_find_path(const char *name)
 {
     return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_existing_path("", name);
@@ -254,29 +259,34 @@ bool scenario_find(const char *name, char **path, struct error *error)
     return *path || search_scenarios(name, false, path, error);
 }
 
+/* Returns true if a scenario that was found by name belongs to raftsim, not to the user's project.
+ * A path that begins with "scenarios/" is in the current folder, so it is the user's, unless the
+ * current folder is raftsim's own checkout or installation. */
 bool scenario_is_shipped(const char *found)
 {
-    struct paths places = {0};
+    struct paths roots = {0};
     bool shipped = !starts_with(found, "scenarios/");
-    add_search_prefixes(&places);
-    for (size_t i = 0; i < places.count; i++)
-        shipped = shipped || path_is_same(places.items[i], ".");
-    paths_close(&places);
+    list_search_roots(&roots);
+    for (size_t i = 0; i < roots.count; i++)
+        shipped = shipped || path_is_same(roots.items[i], ".");
+    paths_close(&roots);
     return shipped;
 }
 
-/* Returns the first scenarios/ folder that contains a scenario, or NULL. */
+/* Returns the path of the first "scenarios" folder that contains a scenario, or NULL. Looks in the
+ * current folder first, then among raftsim's embedded or installed files. The caller frees the
+ * path. */
 char *scenario_folder(void)
 {
-    struct paths places = {0}, found = {0};
+    struct paths roots = {0}, found = {0};
     struct text folder = {0};
-    add_search_prefixes(&places);
-    for (size_t i = 0; i < places.count && found.count == 0; i++) {
-        add_scenarios_under_prefix(&found, places.items[i]);
+    list_search_roots(&roots);
+    for (size_t i = 0; i < roots.count && found.count == 0; i++) {
+        add_scenarios_in_root(&found, roots.items[i]);
         if (found.count > 0)
-            text_add(&folder, "%sscenarios", places.items[i]);
+            text_add(&folder, "%sscenarios", roots.items[i]);
     }
     paths_close(&found);
-    paths_close(&places);
+    paths_close(&roots);
     return folder.data;
 }

@@ -13,8 +13,9 @@ bool scenario_find(const char *name, char **path, struct error *error);
 /* Resolves the name only as a path, with or without its extension. Returns NULL if no such file
  * exists. Unlike scenario_find, it never substitutes a shipped scenario for a missing file. */
 char *scenario_find_path(const char *name);
-/* Looks only in the scenarios/ folders. Refuses a name that is written as a path, such as
- * "split-vote.json", "library/" or "scenarios". */
+/* Finds a scenario by a name such as "split-vote", looking only in the scenarios/ folders. Fails
+ * for anything that is written like a path: a name with a scenario's extension, with a leading "/",
+ * "./" or "../", with a trailing "/", or whose first component is "scenarios". */
 bool scenario_find_name(const char *name, char **path, struct error *error);
 /* Returns true if a result of scenario_find_name is part of raftsim rather than the user's
  * project. */
@@ -25,7 +26,9 @@ size_t scenario_stem_size(const char *path);
 /* Recursively adds the files below `folder` that end in ".json" or ".scenario.yaml". */
 bool list_scenarios_below(struct paths *paths, const char *folder, struct error *error);
 
-/* Returns the first scenarios/ folder that contains a scenario, or NULL. The caller frees it. */
+/* Returns the path of the first "scenarios" folder that contains a scenario, or NULL. Looks in the
+ * current folder first, then among raftsim's embedded or installed files. The caller frees the
+ * path. */
 char *scenario_folder(void);
 
 #endif

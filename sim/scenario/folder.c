@@ -119,7 +119,9 @@ static bool is_raftsim_output(const char *path, const cJSON *root)
             path_is_same(path, "/dev/stdout"));
 }
 
-/* Adds the settings files and sample files that are named below `parent`. */
+/* Searches the JSON value `parent` recursively for names of settings files and sample files, and
+ * adds the existing files to `inputs`. `names_files` is true inside a key that takes a file
+ * name. */
 static void add_referenced_files(struct paths *inputs, const char *scenario, const cJSON *parent,
                                  bool names_files)
 {
@@ -143,7 +145,7 @@ void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *ro
     add_referenced_files(inputs, path, root, false);
 }
 
-/* Classifies a folder's files by their content. */
+/* Holds a folder's files, classified by their content. */
 struct survey {
     struct paths others;  /* raftsim's output, and the files that scenarios read */
     struct paths certain; /* files with cluster.nodes, which are scenarios even if used as inputs */

@@ -16,7 +16,7 @@ static const cJSON *first_consumer(const cJSON *root)
 }
 
 /* Parses `text` into a new JSON value, whose errors are reported at the position of `origin`. */
-static cJSON *parse_default_value(struct json *json, const cJSON *origin, const char *text)
+static cJSON *parse_json_with_origin(struct json *json, const cJSON *origin, const char *text)
 {
     struct json parsed;
     struct error ignored;
@@ -76,11 +76,12 @@ void offsets_topic_fill_defaults(struct json *json)
     for (size_t i = 0; topic && i < countof(defaults); i++)
         if (!json_member(topic, defaults[i][0]))
             cJSON_AddItemToObject(topic, defaults[i][0],
-                                  parse_default_value(json, topic, defaults[i][1]));
+                                  parse_json_with_origin(json, topic, defaults[i][1]));
 }
 
 /* ---- groups ---- */
 
+/* Computes Kafka's Utils.abs(group.hashCode()), which selects the group's offsets partition. */
 uint32_t group_hash(const char *group)
 {
     uint32_t hash = 0;

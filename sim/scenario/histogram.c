@@ -51,8 +51,8 @@ static void refuse_mismatched_histogram(const char *file, const struct bucket_sa
     if (*only->name)
         refuse(error, "%.120s: no histogram %s found, only %.100s%s", file,
                text_shown(name->text).text, only->name,
-               name->or_only_other ? "; to use it, write [FILE, NAME]" : "");
-    else if (name->or_only_other)
+               name->allows_substitute ? "; to use it, write [FILE, NAME]" : "");
+    else if (name->allows_substitute)
         refuse(error,
                "%.200s: expected disk latencies, but the label To shows that these are round-trip "
                "times",
@@ -80,13 +80,13 @@ static const char *choose_histogram(const char *file, const struct bucket_sample
         refuse(error,
                "%.200s: no histogram found; expected lines such as NAME_bucket{le=\"0.001\"} 812",
                file);
-    else if (names > 1 && name->text && !name->or_only_other)
+    else if (names > 1 && name->text && !name->allows_substitute)
         refuse(error, "%.200s: no histogram %s found; the file has %.200s", file,
                text_shown(name->text).text, text_of(&known));
     else if (names > 1)
         refuse(error, "%.100s has %zu histograms; write [FILE, NAME], where NAME is one of %.250s",
                file, names, text_of(&known));
-    else if (!name->text || (name->or_only_other && can_substitute(samples->items, name->text)))
+    else if (!name->text || (name->allows_substitute && can_substitute(samples->items, name->text)))
         chosen = samples->items->name;
     else
         refuse_mismatched_histogram(file, samples->items, name, error);
@@ -133,9 +133,10 @@ static int by_bound(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Adds a sample's count to the bucket with the same upper bound. A series with a metric name may
- * repeat, once per cluster member; the counts are summed. A repeated series without a metric name
- * is refused, because it comes from a second query. */
+/* Adds a Prometheus sample's count to the bucket with the same upper bound. If a series has a
+ * metric name, it may repeat, once per cluster member, and the counts are summed. A series without
+ * a name is the result of a Prometheus query such as rate(). One query returns each series once, so
+ * a repeat means that the file mixes two queries, and is refused. */
 static bool add_to_bucket(struct histogram *histogram, const struct bucket_sample *sample,
                           struct error *error)
 {
@@ -244,14 +245,15 @@ bool histogram_read(const char *file, const struct histogram_name *name, struct 
 
 /* Replaces "metrics.txt" or ["metrics.txt", "NAME"] with the file's buckets. `key`, such as
  * "fsync", selects the default histogram. */
-static bool embed_histogram(struct json *json, cJSON *law, const char *key, struct error *error)
+static bool embed_histogram(struct json *json, cJSON *distribution, const char *key,
+                            struct error *error)
 {
     const struct reader reader = {.json = json, .error = error};
-    cJSON *value = json_member(law, "histogram");
+    cJSON *value = json_member(distribution, "histogram");
     must(value != NULL);
     const cJSON *file = cJSON_IsArray(value) ? value->child : value;
     const cJSON *metric = cJSON_IsArray(value) && file ? file->next : NULL;
-    struct histogram_name name = {.or_only_other = true};
+    struct histogram_name name = {.allows_substitute = true};
     if (!cJSON_IsString(file) || (metric && (!cJSON_IsString(metric) || metric->next)))
         return refuse_got(&reader, value, "a file with metrics, or [file, metric]");
     if (metric)
@@ -271,7 +273,7 @@ static bool embed_histogram(struct json *json, cJSON *law, const char *key, stru
         must(written);
         struct json_mark mark = json->marks[value->valueint];
         measurement_attach_source(inner.root, cJSON_GetStringValue(file), "", "");
-        cJSON_ReplaceItemInObjectCaseSensitive(law, "histogram", inner.root);
+        cJSON_ReplaceItemInObjectCaseSensitive(distribution, "histogram", inner.root);
         json_adopt(json, inner.root, &mark);
         inner.root = NULL;
     }
@@ -281,11 +283,12 @@ static bool embed_histogram(struct json *json, cJSON *law, const char *key, stru
     return ok;
 }
 
+/* Replaces each histogram's file name inside the JSON `value` with the buckets from that file. */
 static bool embed_histograms_below(struct json *json, cJSON *value, const char *key,
                                    struct error *error)
 {
-    const cJSON *law = cJSON_IsObject(value) ? json_member(value, "histogram") : NULL;
-    if (law && !law->next && law == value->child && !cJSON_IsObject(law))
+    const cJSON *source = cJSON_IsObject(value) ? json_member(value, "histogram") : NULL;
+    if (source && !source->next && source == value->child && !cJSON_IsObject(source))
         return embed_histogram(json, value, key, error);
     for (cJSON *child = value->child; child; child = child->next)
         if (!embed_histograms_below(json, child, child->string ? child->string : key, error))

@@ -20,9 +20,9 @@ bool metrics_read(const char *file, struct bucket_samples *samples, struct error
 /* Selects one histogram in a file. */
 struct histogram_name {
     const char *text; /* the name without "_bucket", or NULL for the file's only histogram */
-    /* If the file has no histogram of this name, accept its only histogram, provided that it
-     * plausibly measures the same thing. */
-    bool or_only_other;
+    /* If true, a file that has exactly one histogram may use another name than `text`. That name
+     * must suggest the same subject, such as "sync" or "disk" for fsync times, or be missing. */
+    bool allows_substitute;
 };
 
 /* Appends the histogram's buckets to `buckets` as a JSON object. Series with the same name and

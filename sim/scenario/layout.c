@@ -5,18 +5,20 @@
 #include "sim/scenario/placer.h"
 #include "sim/scenario/read.h"
 
-/* Each partition's list of brokers has this many slots until store_layout compacts the lists. */
-enum { ROOM = METADATA_REPLICAS_MAX };
+/* The array `broker_lists` holds each partition's list of brokers. Each list has this many slots
+ * until store_layout compacts the lists. */
+enum { LIST_SLOTS = METADATA_REPLICAS_MAX };
 
 /* Chooses the brokers that initially hold each of the topic's partitions. */
-static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *positions)
+static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *broker_lists)
 {
     const struct metadata_topic *own = &scenario->topics[topic];
     struct placer placer;
     placer_open(&placer, scenario, &scenario->brokers, topic);
     for (uint32_t partition = own->first; partition < own->first + own->count; partition++) {
         scenario->topic_of[partition] = (uint16_t)topic;
-        placer_next(&placer, own->replication_factor, positions + (size_t)partition * ROOM);
+        placer_next(&placer, own->replication_factor,
+                    broker_lists + (size_t)partition * LIST_SLOTS);
     }
     placer_close(&placer);
 }
@@ -25,44 +27,45 @@ static void place_topic(struct scenario *scenario, uint32_t topic, uint16_t *pos
 
 /* Returns the broker's 1-based position in a partition's list of brokers, appending the broker if
  * it is missing. Returns 0 if the list is full. */
-static uint8_t find_or_add_broker_position(uint16_t *positions, uint16_t broker)
+static uint8_t find_or_add_broker_position(uint16_t *list, uint16_t broker)
 {
     uint8_t position = 0;
-    while (position < ROOM && positions[position] && positions[position] != broker)
+    while (position < LIST_SLOTS && list[position] && list[position] != broker)
         position++;
-    if (position == ROOM)
+    if (position == LIST_SLOTS)
         return 0;
-    positions[position] = broker;
+    list[position] = broker;
     return position + 1;
 }
 
 /* Records `to` as the target brokers of one partition in this reassignment. */
-static bool set_reassignment_targets(const struct reader *reader, const struct item *item,
+static bool set_reassignment_targets(const struct reader *reader, const struct item *entry,
                                      uint32_t partition, const struct broker_list *to,
-                                     uint16_t *positions)
+                                     uint16_t *broker_lists)
 {
     struct scenario *scenario = reader->scenario;
-    const struct reassignment *reassignment = item->params;
+    const struct reassignment *reassignment = entry->params;
     size_t row = (size_t)(reassignment->number - 1) * scenario->layout.partition_count + partition;
     for (uint32_t i = 0; i < to->count; i++) {
-        uint8_t position =
-            find_or_add_broker_position(positions + (size_t)partition * ROOM, to->items[i]);
+        uint8_t position = find_or_add_broker_position(
+            broker_lists + (size_t)partition * LIST_SLOTS, to->items[i]);
         if (!position)
             return refuse_item(
-                reader, item,
-                "a partition can use at most %d different brokers across all reassignments", ROOM);
-        scenario->targets[row * ROOM + i] = position;
+                reader, entry,
+                "a partition can use at most %d different brokers across all reassignments",
+                LIST_SLOTS);
+        scenario->targets[row * LIST_SLOTS + i] = position;
     }
     return true;
 }
 
 /* Reassigns a whole topic like kafka-reassign-partitions.sh --generate: as if the topic were new
  * and only the target brokers existed. */
-static bool reassign_topic(const struct reader *reader, const struct item *item,
-                           uint16_t *positions)
+static bool reassign_topic(const struct reader *reader, const struct item *entry,
+                           uint16_t *broker_lists)
 {
     struct scenario *scenario = reader->scenario;
-    const struct reassignment *reassignment = item->params;
+    const struct reassignment *reassignment = entry->params;
     const struct metadata_topic *topic = &scenario->topics[reassignment->partitions.topic];
     struct raft_set brokers = {0};
     struct placer placer;
@@ -73,72 +76,78 @@ static bool reassign_topic(const struct reader *reader, const struct item *item,
     for (uint32_t number = 0; number < topic->count && ok; number++) {
         struct broker_list to = {.count = topic->replication_factor};
         placer_next(&placer, to.count, to.items);
-        ok = set_reassignment_targets(reader, item, topic->first + number, &to, positions);
+        ok = set_reassignment_targets(reader, entry, topic->first + number, &to, broker_lists);
     }
     placer_close(&placer);
     return ok;
 }
 
-static bool plan_reassignment(const struct reader *reader, const struct item *item,
-                              uint16_t *positions)
+/* Validates one "reassign" action, and records its target brokers in the scenario. Also adds those
+ * brokers to each affected partition's list of brokers in `broker_lists`. Returns false if the
+ * action is refused. */
+static bool record_reassignment(const struct reader *reader, const struct item *entry,
+                                uint16_t *broker_lists)
 {
     const struct scenario *scenario = reader->scenario;
-    const struct reassignment *reassignment = item->params;
+    const struct reassignment *reassignment = entry->params;
     const struct metadata_topic *topic = &scenario->topics[reassignment->partitions.topic];
     uint32_t count = reassignment->to.count;
     if (!reassignment->partitions.number_given && count < topic->replication_factor)
         return refuse_item(
-            reader, item,
+            reader, entry,
             "\"to\" needs at least %u brokers (the replication factor of topic %s), but has %u",
             topic->replication_factor, scenario->topic_names[reassignment->partitions.topic],
             count);
     if (!reassignment->partitions.number_given)
-        return reassign_topic(reader, item, positions);
-    if (count > ROOM)
-        return refuse_item(reader, item, "\"to\" can have at most %d brokers, but has %u", ROOM,
-                           count);
-    return set_reassignment_targets(reader, item,
+        return reassign_topic(reader, entry, broker_lists);
+    if (count > LIST_SLOTS)
+        return refuse_item(reader, entry, "\"to\" can have at most %d brokers, but has %u",
+                           LIST_SLOTS, count);
+    return set_reassignment_targets(reader, entry,
                                     topic->first + (uint32_t)reassignment->partitions.number,
-                                    &reassignment->to, positions);
+                                    &reassignment->to, broker_lists);
 }
 
-static bool plan_all_reassignments(const struct reader *reader, uint16_t *positions)
+/* Numbers the "reassign" actions from 1, and records their target brokers. Returns false if an
+ * action is refused. */
+static bool record_all_reassignments(const struct reader *reader, uint16_t *broker_lists)
 {
     struct scenario *scenario = reader->scenario;
     uint8_t count = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct item *item = &scenario->items[i];
-        if (!action_does(item->action, EFFECT(REASSIGNS)))
+        struct item *entry = &scenario->items[i];
+        if (!action_does(entry->action, EFFECT(REASSIGNS)))
             continue;
         if (count == METADATA_REASSIGNMENTS_MAX)
-            return refuse_item(reader, item, "expected at most %d reassignments",
+            return refuse_item(reader, entry, "expected at most %d reassignments",
                                METADATA_REASSIGNMENTS_MAX);
-        ((struct reassignment *)item->params)->number = ++count;
+        ((struct reassignment *)entry->params)->number = ++count;
     }
     if (count > 0)
-        scenario->targets = allocate((size_t)count * scenario->layout.partition_count * ROOM, 1);
+        scenario->targets =
+            allocate((size_t)count * scenario->layout.partition_count * LIST_SLOTS, 1);
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECT(REASSIGNS)) &&
-            !plan_reassignment(reader, &scenario->items[i], positions))
+            !record_reassignment(reader, &scenario->items[i], broker_lists))
             return false;
     return true;
 }
 
 /* ---- the whole layout ---- */
 
-/* Copies each partition's list of brokers into the scenario, trimmed to the length of the longest
- * list. */
-static void store_layout(struct scenario *scenario, const uint16_t *positions)
+/* Copies each partition's list of brokers into the scenario, dropping the slots that no partition
+ * uses. Every list gets as many slots as the longest list needs (layout->stride). */
+static void store_layout(struct scenario *scenario, const uint16_t *broker_lists)
 {
     struct metadata_layout *layout = &scenario->layout;
     size_t partitions = layout->partition_count;
     for (size_t i = 0; i < partitions; i++)
-        while (layout->stride < ROOM && positions[i * ROOM + layout->stride])
+        while (layout->stride < LIST_SLOTS && broker_lists[i * LIST_SLOTS + layout->stride])
             layout->stride++;
     scenario->replicas = allocate(partitions * layout->stride, sizeof *scenario->replicas);
     for (size_t i = 0; i < partitions; i++)
         for (uint32_t k = 0; k < layout->stride; k++)
-            scenario->replicas[i * layout->stride + k] = positions[i * ROOM + k];
+            scenario->replicas[i * layout->stride + k] = broker_lists[i * LIST_SLOTS + k];
     layout->broker_count = scenario->node_count;
     layout->topics = scenario->topics;
     layout->topic_of = scenario->topic_of;
@@ -149,14 +158,14 @@ static void store_layout(struct scenario *scenario, const uint16_t *positions)
 static bool place_all_replicas(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;
-    uint16_t *positions =
-        allocate((size_t)scenario->layout.partition_count * ROOM, sizeof *positions);
+    uint16_t *broker_lists =
+        allocate((size_t)scenario->layout.partition_count * LIST_SLOTS, sizeof *broker_lists);
     for (uint32_t topic = 0; topic < scenario->layout.topic_count; topic++)
-        place_topic(scenario, topic, positions);
-    bool ok = plan_all_reassignments(reader, positions);
+        place_topic(scenario, topic, broker_lists);
+    bool ok = record_all_reassignments(reader, broker_lists);
     if (ok)
-        store_layout(scenario, positions);
-    free(positions);
+        store_layout(scenario, broker_lists);
+    free(broker_lists);
     return ok;
 }
 
@@ -175,10 +184,10 @@ bool lay_out(const struct reader *reader)
     if (place_all_replicas(
             &(struct reader){.json = reader->json, .scenario = scenario, .error = &ignored}))
         return true;
-    /* Placing replicas by the default elector's rules (Kafka's) failed, so retry with the rules of
-     * the "fixed" elector. The scenario's reassignments may have been written for the fixed
-     * placement. Under Kafka's placement, the same reassignments can give one partition more
-     * brokers than raftsim allows. */
+    /* Kafka's placement of replicas, the default, failed. Retry with the placement of the "fixed"
+     * elector, which ignores racks and never shuffles. The reason: a partition may use at most
+     * LIST_SLOTS different brokers across all reassignments. Reassignments that were written for
+     * the fixed placement can exceed that limit under Kafka's. */
     const struct elector_rules *rules = scenario->elector;
     free(scenario->targets);
     scenario->targets = NULL;

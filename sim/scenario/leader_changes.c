@@ -16,12 +16,12 @@
  * members. */
 #define SCRAPES_MIN_NS (60 * NS_PER_S)
 
-enum figure { CHANGES, SYNCS, STARTED, COLLECTED, DATE, FIGURES };
+enum etcd_metric { CHANGES, SYNCS, STARTED, COLLECTED, DATE, METRIC_COUNT };
 
 static const struct {
     const char *name;
     uint64_t unit;
-} figures[FIGURES] = {
+} etcd_metrics[METRIC_COUNT] = {
     [CHANGES] = {"etcd_server_leader_changes_seen_total", 1},
     [SYNCS] = {HISTOGRAM_FSYNC, 1},
     [STARTED] = {"process_start_time_seconds", NS_PER_S},
@@ -32,7 +32,7 @@ static const struct {
 /* Holds what one member reported at one time. A missing value is 0. */
 struct scrape {
     uint64_t series, at_ns;
-    uint64_t values[FIGURES];
+    uint64_t values[METRIC_COUNT];
 };
 
 /* Groups the samples of a file by scrape. A file may hold several /metrics pages in a row, so the
@@ -68,21 +68,21 @@ static uint64_t http_date_ns(const char *text)
 
 static void add_sample_to_scrape(struct scrapes *scrapes, const struct bucket_sample *sample)
 {
-    enum figure figure = 0;
-    while (figure < FIGURES && strcmp(sample->name, figures[figure].name) != 0)
-        figure++;
-    if (figure == FIGURES || (sample->bound && strcmp(sample->bound, "+Inf") != 0))
+    enum etcd_metric metric = 0;
+    while (metric < METRIC_COUNT && strcmp(sample->name, etcd_metrics[metric].name) != 0)
+        metric++;
+    if (metric == METRIC_COUNT || (sample->bound && strcmp(sample->bound, "+Inf") != 0))
         return;
-    uint64_t n = (*map_put(&scrapes->seen, sample->series, figure, 0))++;
+    uint64_t n = (*map_put(&scrapes->seen, sample->series, metric, 0))++;
     size_t i = *map_put(&scrapes->positions, sample->series, n, scrapes->count);
     if (i == scrapes->count) {
         scrapes->items = make_room(scrapes->items, &scrapes->room, i + 1, sizeof *scrapes->items);
         scrapes->items[scrapes->count++] = (struct scrape){.series = sample->series};
     }
-    scrapes->items[i].values[figure] = figure == DATE
+    scrapes->items[i].values[metric] = metric == DATE
                                            ? http_date_ns(sample->count)
-                                           : parse_scaled(sample->count, figures[figure].unit);
-    if (figure == CHANGES)
+                                           : parse_scaled(sample->count, etcd_metrics[metric].unit);
+    if (metric == CHANGES)
         scrapes->items[i].at_ns = sample->at_ns;
 }
 
@@ -91,9 +91,9 @@ static void add_sample_to_scrape(struct scrapes *scrapes, const struct bucket_sa
 static void normalise_scrape(struct scrapes *scrapes, struct scrape *scrape)
 {
     uint64_t pages = *map_put(&scrapes->seen, scrape->series, CHANGES, 0);
-    for (enum figure figure = 0; figure < FIGURES; figure++)
-        if (*map_put(&scrapes->seen, scrape->series, figure, 0) != pages)
-            scrape->values[figure] = 0;
+    for (enum etcd_metric metric = 0; metric < METRIC_COUNT; metric++)
+        if (*map_put(&scrapes->seen, scrape->series, metric, 0) != pages)
+            scrape->values[metric] = 0;
     if (!scrape->at_ns)
         scrape->at_ns = scrape->values[DATE];
 }

@@ -15,7 +15,7 @@ struct placer {
     uint32_t offset; /* the rack where the next partition begins */
     uint32_t round;  /* partitions placed since the racks were shuffled */
     bool shuffles;
-    uint64_t key, draws;
+    uint64_t key, draws; /* the shuffles' seed, and how many random numbers they have used */
     struct placer_rack *racks;
     uint16_t *brokers;
 };

@@ -51,12 +51,12 @@ static const char *option_kraft_lacks(const struct raft_options *raft,
     return NULL;
 }
 
-/* Returns a feature that this action parameter needs and KRaft lacks, or NULL. */
-static const char *kraft_unsupported_in_parameter(const struct scenario *scenario,
-                                                  const struct item *item,
-                                                  const struct field *field)
+/* Returns the name of a feature that this action parameter needs and KRaft lacks, or NULL. */
+static const char *kraft_missing_feature_for_param(const struct scenario *scenario,
+                                                   const struct item *entry,
+                                                   const struct field *field)
 {
-    const void *member = (const char *)item->params + field->offset;
+    const void *member = (const char *)entry->params + field->offset;
     if (field->kind == FIELD_KINDS) {
         uint64_t kinds = *(const uint64_t *)member;
         return kinds != UINT64_MAX && kinds & PUSHED ? "appends or heartbeats for a fault to affect"
@@ -75,30 +75,32 @@ static const char *kraft_unsupported_in_parameter(const struct scenario *scenari
 }
 
 /* Returns a feature that this timeline entry needs and KRaft lacks, or NULL. */
-static const char *kraft_unsupported_in_action(const struct scenario *scenario,
-                                               const struct item *item)
+static const char *kraft_missing_feature_for_action(const struct scenario *scenario,
+                                                    const struct item *entry)
 {
     const char *lacked = NULL;
-    if (item->action->inputs >> ABILITY_JOINT_CHANGES & 1)
+    if (entry->action->inputs >> ABILITY_JOINT_CHANGES & 1)
         return "joint membership changes";
-    for (const struct field *field = item->action->fields; field && field->name && !lacked; field++)
-        lacked = kraft_unsupported_in_parameter(scenario, item, field);
+    for (const struct field *field = entry->action->fields; field && field->name && !lacked;
+         field++)
+        lacked = kraft_missing_feature_for_param(scenario, entry, field);
     return lacked;
 }
 
 /* Returns a feature that the scenario needs and KRaft lacks, or NULL. */
-static const char *kraft_unsupported_in_scenario(const struct scenario *scenario)
+static const char *kraft_missing_feature(const struct scenario *scenario)
 {
     const char *lacked = scenario->any_reads ? "client reads" : NULL;
     for (uint32_t id = 1; id <= scenario->node_count && !lacked; id++)
         lacked = option_kraft_lacks(&scenario->nodes[id].options, &scenario->nodes[id].host);
     for (uint32_t i = 0; i < scenario->item_count && !lacked; i++)
-        lacked = kraft_unsupported_in_action(scenario, &scenario->items[i]);
+        lacked = kraft_missing_feature_for_action(scenario, &scenario->items[i]);
     return lacked;
 }
 
-/* Sets up a node that does not run KRaft. Other Rafts avoid split votes by random timeouts, so
- * KRaft's fixed fetch timeout becomes a range. */
+/* Makes the node run the ordinary Raft core, unless it has another backend. Its options may still
+ * come from a KRaft preset, whose election timeout is fixed (election_min == election_max). Other
+ * Rafts need random timeouts to avoid split votes, so the maximum is then raised by a quarter. */
 static void use_ordinary_raft(struct node_plan *node)
 {
     struct raft_options *options = &node->options;
@@ -108,6 +110,9 @@ static void use_ordinary_raft(struct node_plan *node)
         options->election_max += options->election_min / 4;
 }
 
+/* Makes all nodes run KRaft if their options ask for it, no node has another backend, and KRaft
+ * supports the scenario. Otherwise each node without a backend gets the ordinary Raft core. Fails
+ * if the scenario names the kraft backend but cannot use it. */
 bool choose_protocol(const struct reader *reader, const cJSON *cluster)
 {
     struct scenario *scenario = reader->scenario;
@@ -118,7 +123,7 @@ bool choose_protocol(const struct reader *reader, const cJSON *cluster)
         demanded |= node->backend.fetches;
         other |= node->backend.open && !node->backend.fetches;
     }
-    const char *lacked = wanted && !other ? kraft_unsupported_in_scenario(scenario) : NULL;
+    const char *lacked = wanted && !other ? kraft_missing_feature(scenario) : NULL;
     if (demanded && (other || !wanted))
         return refuse_value(reader, cluster,
                             "the kraft backend needs a KRaft preset on all nodes, and cannot be "

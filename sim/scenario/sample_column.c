@@ -239,13 +239,15 @@ static enum column_fit score_column_match(const struct sample_file *file,
                                                                             : FIT_NONE;
 }
 
+/* Returns a score for how likely the column is to hold the measured durations; higher is likelier.
+ * A summary such as "rtt_max" scores just below a plain "rtt". */
 static int column_rank(const struct sample_column *column)
 {
     return column->fit ? 2 * (int)column->fit - is_statistic(column) : 0;
 }
 
-/* Returns true if the choice of column is ambiguous: `other` could also hold the samples, although
- * it ranks no higher than `best`. */
+/* Returns true if it is unclear whether column `best` or column `other` holds the measured
+ * durations, so that the user must choose. `best` has the highest column_rank. */
 static bool is_competing_column(const struct sample_column *best, const struct sample_column *other,
                                 const char *key)
 {
@@ -253,7 +255,8 @@ static bool is_competing_column(const struct sample_column *best, const struct s
     bool other_is_duration = other->fit >= FIT_DURATION && has_unit(other);
     if (best_is_vague && other->fit == best->fit)
         return true;
-    /* With equally good names, `best` wins only if it has a unit and `other` does not. */
+    /* Equally good names are ambiguous. The exception: only `best` has a unit, and `other` does not
+     * have a plain name such as "latency" either. */
     if (column_rank(other) == column_rank(best))
         return has_unit(other) || !has_unit(best) || is_any_of_words(other->name, PLAIN_NAMES);
     /* Even though `best` has the better name, it may hold a summary, a counter or timestamps. The
@@ -342,8 +345,9 @@ static const char *why_rows_are_not_samples(const struct sample_column *chosen,
     return NULL;
 }
 
-/* Refuses a table whose rows are not single samples. If the scenario chose the column explicitly,
- * accepts the table and sets `is_summary`, which causes a warning. */
+/* Refuses a table whose rows hold percentiles, counts or a mix of different operations, rather than
+ * one measurement each. If the scenario chose the column explicitly, accepts the table and sets
+ * `is_summary`, which causes a warning. */
 static bool check_rows_are_samples(struct sample_file *file, const struct sample_column *columns)
 {
     for (size_t i = 0; i < file->columns; i++) {

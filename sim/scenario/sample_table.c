@@ -22,7 +22,7 @@ static char separator_of(const char *line, char otherwise)
     return otherwise;
 }
 
-/* Counts a line's cells by kind. */
+/* Holds the number of cells of each kind in one line. */
 struct line_cells {
     size_t all, numbers, durations;
     /* `words` counts the cells that do not begin with a digit. `duration_names` counts the cells
@@ -59,6 +59,8 @@ static const char *first_line_with_number(const struct sample_file *file, char b
     return line < file->end ? line : file->end;
 }
 
+/* Returns the whole line as one cell, without the leading "#" and blanks if the line is a
+ * comment. */
 static struct sample_cell strip_comment_marker(const char *line)
 {
     const char *at = sample_is_blank_or_comment(line, false) ? line + strspn(line, "# \t") : line;
@@ -89,7 +91,8 @@ static struct sample_cell find_header(const struct sample_file *file, const char
     return header.size || count_line_cells(row, '\0').durations ? header : comment;
 }
 
-/* Reads the header and returns the first line after it, or NULL on an error. */
+/* Reads the header and chooses the column of samples. Returns the first line after the header, or
+ * the file's first line if there is no header. Returns NULL on an error. */
 static const char *read_header(struct sample_file *file, struct sample_cell *header)
 {
     char blank = *first_line_with_number(file, '\0') ? '\0' : ' ';

@@ -20,9 +20,9 @@ enum {
 
 /* ---- reading ---- */
 
-/* Parses comma-separated durations into law->samples. Modifies `text`. */
+/* Parses comma-separated durations into distribution->samples. Modifies `text`. */
 static bool parse_sample_list(struct reader *reader, const cJSON *value, char *text,
-                              struct distribution *law)
+                              struct distribution *distribution)
 {
     size_t room = 0;
     uint32_t number = 0;
@@ -36,10 +36,11 @@ static bool parse_sample_list(struct reader *reader, const cJSON *value, char *t
         number++;
         if (*begin == '\0' || *begin == '#')
             continue;
-        if (law->count == SAMPLES_MAX)
+        if (distribution->count == SAMPLES_MAX)
             return refuse_value(reader, value, "expected at most %d samples", SAMPLES_MAX);
-        law->samples = make_room(law->samples, &room, law->count + 1, sizeof *law->samples);
-        if (!duration_read(begin, &law->samples[law->count++], &error))
+        distribution->samples = make_room(distribution->samples, &room, distribution->count + 1,
+                                          sizeof *distribution->samples);
+        if (!duration_read(begin, &distribution->samples[distribution->count++], &error))
             return refuse_value(reader, value, "sample %u: %s", number, error.text);
     }
     return true;
@@ -52,10 +53,11 @@ static const cJSON *parent_of(const struct json *json, const cJSON *value)
 
 /* Reads the optional "column" and "unit" keys next to "empirical". Also finds which scenario key,
  * such as "rtt", the distribution is for. */
-static bool read_column_and_unit(struct reader *reader, const cJSON *law, struct sample_file *file)
+static bool read_column_and_unit(struct reader *reader, const cJSON *distribution,
+                                 struct sample_file *file)
 {
     static const char *const keys[] = {"empirical", "column", "unit"};
-    for (const cJSON *member = law->child; member; member = member->next) {
+    for (const cJSON *member = distribution->child; member; member = member->next) {
         struct suggestion suggestion = {.word = member->string};
         bool known = false;
         for (size_t i = 0; i < countof(keys); i++) {
@@ -67,13 +69,15 @@ static bool read_column_and_unit(struct reader *reader, const cJSON *law, struct
                               "only \"column\" and \"unit\" may stand beside \"empirical\"%s",
                               suggest_hint(&suggestion).text);
     }
-    const cJSON *column = json_member(law, "column"), *unit = json_member(law, "unit");
-    while (law != reader->json->root && (!law->string || strcmp(law->string, "mixture") == 0))
-        law = parent_of(reader->json, law);
-    file->wanted.key = law->string ? law->string : "delay";
-    file->wanted.subject = is_one_of("rtt latency", law->string) ? SAMPLES_OF_NETWORK
-                           : is_one_of("fsync", law->string)     ? SAMPLES_OF_DISK
-                                                                 : SAMPLES_OF_ANYTHING;
+    const cJSON *column = json_member(distribution, "column"),
+                *unit = json_member(distribution, "unit");
+    while (distribution != reader->json->root &&
+           (!distribution->string || strcmp(distribution->string, "mixture") == 0))
+        distribution = parent_of(reader->json, distribution);
+    file->wanted.key = distribution->string ? distribution->string : "delay";
+    file->wanted.subject = is_one_of("rtt latency", distribution->string) ? SAMPLES_OF_NETWORK
+                           : is_one_of("fsync", distribution->string)     ? SAMPLES_OF_DISK
+                                                                          : SAMPLES_OF_ANYTHING;
     file->wanted.column = cJSON_GetStringValue(column);
     if (unit && cJSON_IsString(unit))
         file->wanted.unit_ns = sample_unit(unit->valuestring, strlen(unit->valuestring));
@@ -96,8 +100,8 @@ static bool parse_sample_file(const char *name, char *text, struct sample_file *
 
 /* Reads a sample file or pipe. Refuses devices, which would give different samples each time. A
  * file that --set names is looked for in the working directory first, then beside the scenario. */
-static bool load_sample_file(struct reader *reader, const cJSON *value, struct distribution *law,
-                             struct sample_file *file)
+static bool load_sample_file(struct reader *reader, const cJSON *value,
+                             struct distribution *distribution, struct sample_file *file)
 {
     struct stat status;
     struct text text = {0};
@@ -113,8 +117,8 @@ static bool load_sample_file(struct reader *reader, const cJSON *value, struct d
     text_add(&text, "%s", ""); /* allocates text.data, even if the file is empty */
     ok = ok && read_saved_text_file(path, FILE_SIZE_MAX, &text, &file->error) &&
          parse_sample_file(path, text.data, file);
-    law->samples = file->samples;
-    law->count = file->count;
+    distribution->samples = file->samples;
+    distribution->count = file->count;
     text_close(&text);
     free(given);
     free(beside);
@@ -122,15 +126,15 @@ static bool load_sample_file(struct reader *reader, const cJSON *value, struct d
 }
 
 /* Reads the durations of an "empirical" distribution, from a file or from an inline list. */
-bool bind_samples(struct reader *reader, const cJSON *value, struct distribution *law)
+bool bind_samples(struct reader *reader, const cJSON *value, struct distribution *distribution)
 {
     if (cJSON_IsString(value) && *value->valuestring)
-        return load_sample_file(reader, value, law, &(struct sample_file){0});
+        return load_sample_file(reader, value, distribution, &(struct sample_file){0});
     const cJSON *samples = cJSON_IsObject(value) ? json_member(value, "samples") : NULL;
     if (!samples || !cJSON_IsString(samples) || value->child->next)
         return refuse_got(reader, value, "a file of durations");
     char *text = copy_text(samples->valuestring);
-    bool ok = parse_sample_list(reader, samples, text, law);
+    bool ok = parse_sample_list(reader, samples, text, distribution);
     free(text);
     return ok;
 }
@@ -172,7 +176,7 @@ static void add_sample_warnings(const struct sample_file *file, struct text *tex
 /* Replaces a sample file's name in the scenario with its samples, and returns the bytes added. The
  * samples are sorted and written in one notation, so that the file's order, units and comments do
  * not affect the scenario's hash. */
-static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name)
+static size_t embed_sample_file(struct json *json, cJSON *distribution, const cJSON *name)
 {
     struct error ignored;
     struct distribution read = {.kind = DISTRIBUTION_EMPIRICAL};
@@ -188,10 +192,10 @@ static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name
         add_sample_warnings(&file, &remark);
         measurement_attach_source(value, name->valuestring, file.column_name,
                                   text_of(&remark) + (remark.count > 0));
-        cJSON_ReplaceItemInObjectCaseSensitive(law, "empirical", value);
+        cJSON_ReplaceItemInObjectCaseSensitive(distribution, "empirical", value);
         json_adopt(json, value, &mark);
-        cJSON_DeleteItemFromObjectCaseSensitive(law, "column");
-        cJSON_DeleteItemFromObjectCaseSensitive(law, "unit");
+        cJSON_DeleteItemFromObjectCaseSensitive(distribution, "column");
+        cJSON_DeleteItemFromObjectCaseSensitive(distribution, "unit");
     }
     size_t size = text.count;
     text_close(&text);
@@ -200,7 +204,8 @@ static size_t embed_sample_file(struct json *json, cJSON *law, const cJSON *name
     return size;
 }
 
-/* Embeds all sample files below `value`. `*size` tracks the scenario's size in bytes. */
+/* Replaces each sample file's name inside the JSON `value` with that file's samples. `*size` tracks
+ * the scenario's size in bytes. */
 static bool embed_sample_files_below(struct json *json, cJSON *value, size_t *size,
                                      struct error *error)
 {

@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-/* Returns true if some system has a setting of this name, and no Raft option has it. */
+/* Returns true if some real system has a setting of this name, such as election-timeout, and none
+ * of raftsim's own keys in cluster.raft has that name. */
 bool is_setting_name(const char *key);
 
 #endif

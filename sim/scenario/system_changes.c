@@ -15,7 +15,9 @@ static struct node_options preset_with_raft_options(const char *preset,
 
 /* ---- what differs ---- */
 
-static bool other_options_differ(const struct raft_options *a, const struct raft_options *b)
+/* Returns true if `a` and `b` differ in an option that no real system's setting controls. */
+static bool unconfigurable_options_differ(const struct raft_options *a,
+                                          const struct raft_options *b)
 {
     return a->sticky != b->sticky || a->self_vote_durable != b->self_vote_durable ||
            a->leader_writes_first != b->leader_writes_first ||
@@ -29,20 +31,20 @@ static bool other_options_differ(const struct raft_options *a, const struct raft
            a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;
 }
 
-/* Returns the options that differ, as bits of `enum parts`. The bounds of the random election
+/* Returns the options that differ, as a set of `enum option_bit`. The bounds of the random election
  * timeout count only if they change by a different factor than the timeout itself. */
 static uint32_t differing_option_bits(const struct node_options *a, const struct node_options *b)
 {
-    uint32_t parts = other_options_differ(&a->raft, &b->raft) ? OTHER : 0;
-    for (uint32_t part = 1; part < OTHER; part <<= 1) {
-        bool same = node_option_value(a, part) == node_option_value(b, part);
-        if (part & (MINIMUM | SPREAD))
-            same = is_near(node_option_ratio(a, b, part), node_option_ratio(a, b, ELECTION));
-        else if (part & TIMERS)
-            same = is_near(node_option_value(a, part), node_option_value(b, part));
-        parts |= same ? 0 : part;
+    uint32_t bits = unconfigurable_options_differ(&a->raft, &b->raft) ? OTHER : 0;
+    for (uint32_t option_bit = 1; option_bit < OTHER; option_bit <<= 1) {
+        bool same = node_option_value(a, option_bit) == node_option_value(b, option_bit);
+        if (option_bit & (MINIMUM | SPREAD))
+            same = is_near(node_option_ratio(a, b, option_bit), node_option_ratio(a, b, ELECTION));
+        else if (option_bit & TIMERS)
+            same = is_near(node_option_value(a, option_bit), node_option_value(b, option_bit));
+        bits |= same ? 0 : option_bit;
     }
-    return parts;
+    return bits;
 }
 
 /* Returns true if the value may be recommended. It must be whole, because some systems truncate
@@ -65,10 +67,12 @@ bool system_can_change(const char *preset, const struct node_options *from,
              anew = changed & differing_option_bits(&was, to);
     if (!was.raft.tick_ns != !to->raft.tick_ns)
         return false;
-    for (uint32_t part = 1; part <= OTHER; part <<= 1) {
-        const struct setting *setting = anew & part ? recommended_setting_for(preset, part) : NULL;
-        if (anew & part &&
-            (!setting || !can_recommend_value(setting, setting_value(setting, &was, to)) ||
+    for (uint32_t option_bit = 1; option_bit <= OTHER; option_bit <<= 1) {
+        const struct setting *setting =
+            anew & option_bit ? recommended_setting_for(preset, option_bit) : NULL;
+        if (anew & option_bit &&
+            (!setting ||
+             !can_recommend_value(setting, setting_value_for_options(setting, &was, to)) ||
              !setting_can_express(setting, &was, to)))
             return false;
     }
@@ -88,6 +92,9 @@ bool system_can_change_raft_options(const char *preset, const struct raft_option
 
 /* ---- scaling timeouts ---- */
 
+/* Returns true if the leader's lease (`quorum_timeout`) should be scaled whenever the election
+ * timeout is. That holds if one setting controls both, or if the lease is at most the maximum
+ * election timeout. Any other lease is treated as an independent timer. */
 bool lease_scales_with_election(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
@@ -107,12 +114,14 @@ static double round_for_operator(double value)
     return step < 1 ? floor(value) : round(value / step) * step;
 }
 
-/* Returns `number`, the upper bound of the random election timeout, multiplied by `by`. A bound in
- * ns is rounded to four significant digits, because users do not set it directly. */
-static uint64_t scaled_maximum(const struct raft_options *was, uint64_t number, double by)
+/* Returns the maximum election timeout, `maximum`, multiplied by `factor`. With ticks, the
+ * exclusive bound (`maximum` + 1) is what scales. Without ticks, the result is rounded to four
+ * significant digits, because users do not set it directly. */
+static uint64_t scale_max_election_timeout(const struct raft_options *was, uint64_t maximum,
+                                           double factor)
 {
-    return was->tick_ns ? multiply_and_round(number + 1, by) - 1
-                        : round_near(multiply_and_round(number, by), 4);
+    return was->tick_ns ? multiply_and_round(maximum + 1, factor) - 1
+                        : round_near(multiply_and_round(maximum, factor), 4);
 }
 
 /* Switches to the named set of timers (profile) whose election timeout is closest to the current
@@ -144,7 +153,7 @@ static double nearest_allowed_factor(const char *preset, const struct setting *s
 {
     const struct node_options was = system_preset_options(preset),
                               now = preset_with_raft_options(preset, options);
-    double value = setting_value(setting, &was, &now);
+    double value = setting_value_for_options(setting, &was, &now);
     double wanted =
         setting_is_time(setting) ? round_for_operator(value * times) : floor(value * times);
     wanted = fmax(fmax(wanted, 1), fmax(setting->least, setting->advised_from));
@@ -161,10 +170,13 @@ static bool shorten_tick(const char *preset, struct raft_options *options, doubl
     return options->tick_ns > 0;
 }
 
-bool system_scale_election_timeouts(const char *preset, struct raft_options *options, uint64_t by,
-                                    uint64_t of)
+/* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as
+ * closely as the real system's setting allows. Returns false if the system has no such setting, or
+ * if the timeout would not change or would become too short. */
+bool system_scale_election_timeouts(const char *preset, struct raft_options *options,
+                                    uint64_t numerator, uint64_t denominator)
 {
-    double times = (double)by / (double)of;
+    double times = (double)numerator / (double)denominator;
     const struct setting *setting = NULL;
     if (!system_allows_any_option(preset)) {
         setting = recommended_setting_for(preset, ELECTION);
@@ -178,7 +190,7 @@ bool system_scale_election_timeouts(const char *preset, struct raft_options *opt
     uint64_t end = options->tick_ns > 0;
     options->election_base = multiply_and_round(before.election_base, times);
     options->election_min = multiply_and_round(before.election_min, times);
-    options->election_max = scaled_maximum(&before, before.election_max, times);
+    options->election_max = scale_max_election_timeout(&before, before.election_max, times);
     options->candidate_min = multiply_and_round(before.candidate_min, times);
     options->candidate_max = multiply_and_round(before.candidate_max, times);
     if (lease_scales_with_election(preset, &before))
@@ -193,6 +205,8 @@ bool system_scale_election_timeouts(const char *preset, struct raft_options *opt
     return options->election_min != before.election_min && options->election_min > end;
 }
 
+/* Sets the heartbeat interval, in ns, as closely as the real system's setting allows. Does nothing
+ * if the interval has no setting of its own. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat)
 {
     must(!options->tick_ns);
@@ -202,7 +216,8 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
         (election && election->unit == UNIT_OF_BEATS))
         return;
     const struct node_options was = system_preset_options(preset);
-    double was_ns = (double)was.raft.heartbeat, value = setting_value(setting, &was, &was);
+    double was_ns = (double)was.raft.heartbeat,
+           value = setting_value_for_options(setting, &was, &was);
     double wanted = fmax(round(value * (double)heartbeat / was_ns), fmax(setting->least, 1));
     options->heartbeat = (uint64_t)llround(was_ns * wanted / value);
 }
@@ -220,11 +235,11 @@ static bool is_same_value(double a, double b)
 static bool should_list_setting(const struct setting *setting, const struct node_options *was,
                                 const struct node_options *from, const struct node_options *to)
 {
-    double value = setting_value(setting, was, to);
+    double value = setting_value_for_options(setting, was, to);
     bool follows = setting->follows && is_same_value(value, setting_default(setting, was, to));
     if (!from)
         return setting->parts & TIMERS && !(follows && setting->unit == UNIT_OF_TICKS);
-    double before = setting_value(setting, was, from);
+    double before = setting_value_for_options(setting, was, from);
     if (setting->follows && is_same_value(before, setting_default(setting, was, from)))
         return !follows;
     return !is_same_value(before, value);
@@ -260,11 +275,11 @@ static void append_setting_changes(const char *preset, const struct node_options
     system_check_would_start(preset, values, to, &needed);
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (recommended_setting_for(preset, first_part(setting)) != setting)
+        if (recommended_setting_for(preset, first_option_bit(setting)) != setting)
             continue;
         bool needs = setting->parts & COMPANIONS && needed.instead[i] > 0 &&
                      needed.instead[i] != present.instead[i];
-        double value = needs ? needed.instead[i] : setting_value(setting, &was, to);
+        double value = needs ? needed.instead[i] : setting_value_for_options(setting, &was, to);
         if ((needs || should_list_setting(setting, &was, from, to)) &&
             can_recommend_value(setting, value)) {
             text_add(text, "%s", before);
@@ -274,12 +289,16 @@ static void append_setting_changes(const char *preset, const struct node_options
     }
 }
 
+/* Appends the real system's settings that change the options `from` into `to`, such as
+ * "election-timeout = 150 ms". If `from` is NULL, appends all timer settings. */
 void system_describe_changes(const char *preset, const struct node_options *from,
                              const struct node_options *to, struct text *text)
 {
     append_setting_changes(preset, from, to, false, text);
 }
 
+/* Appends all timers as the real system's settings, with values as its configuration file needs
+ * them, such as "election-timeout = 150". */
 void system_format_config_timers(const char *preset, const struct raft_options *timers,
                                  struct text *text)
 {

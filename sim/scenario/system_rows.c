@@ -27,7 +27,7 @@ static const char free_systems[] =
 #include "sim/scenario/systems/systems.def"
     ;
 
-/* ---- which rows apply to a preset ---- */
+/* ---- which settings a preset has ---- */
 
 size_t system_setting_count(void)
 {
@@ -62,7 +62,9 @@ static const char *bare_name(const struct setting *setting)
     return argument ? argument + 1 : setting->name;
 }
 
-/* Returns true if the preset's system has this setting, as its own or by inheritance. */
+/* Returns true if the preset's system has this setting, as its own or by inheritance. Returns false
+ * if an earlier setting of that system has the same name, because a system's own settings come
+ * first and hide inherited ones. */
 bool setting_applies(const struct setting *setting, const char *preset)
 {
     if (!is_own_or_inherited(setting, preset))
@@ -75,7 +77,7 @@ bool setting_applies(const struct setting *setting, const char *preset)
 }
 
 /* Resolves an alias: returns the preset's first setting that controls the same options. */
-const struct setting *setting_primary(const struct setting *setting, const char *preset)
+const struct setting *resolve_setting_alias(const struct setting *setting, const char *preset)
 {
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
         if (earlier->parts == setting->parts && setting_applies(earlier, preset))
@@ -83,22 +85,28 @@ const struct setting *setting_primary(const struct setting *setting, const char 
     return setting;
 }
 
-const struct setting *recommended_setting_for(const char *preset, uint32_t part)
+/* Returns the setting that advice should name for changing the option `option_bit`, such as
+ * ELECTION, or NULL. This is the system's first setting that controls the option and was verified
+ * against a source. A BUILT_IN system's users cannot change inherited settings, so those are
+ * skipped. */
+const struct setting *recommended_setting_for(const char *preset, uint32_t option_bit)
 {
     bool own_only = preset_is_of(built_in_systems, preset);
     for (const struct setting *setting = settings; setting < settings + countof(settings);
          setting++)
-        if (setting->parts & part && setting->source && setting_applies(setting, preset) &&
+        if (setting->parts & option_bit && setting->source && setting_applies(setting, preset) &&
             (!own_only || preset_is_of(setting->systems, preset)))
             return setting;
     return NULL;
 }
 
+/* Returns true if no real system restricts the options: there is no preset, or it is "paper". */
 bool system_allows_any_option(const char *preset)
 {
     return !preset || preset_is_of(free_systems, preset);
 }
 
+/* Returns true if the system's users can change at least one option. */
 bool system_has_settings(const char *preset)
 {
     return system_allows_any_option(preset) || recommended_setting_for(preset, UINT32_MAX);
@@ -109,30 +117,36 @@ bool system_can_set_election_timeout(const char *preset)
     return system_allows_any_option(preset) || recommended_setting_for(preset, ELECTION);
 }
 
+/* Returns true if raftsim knows what the system's users can change. Unlike system_has_settings,
+ * this is also true if they are known to be unable to change anything, as in NATS. */
 bool system_settings_are_known(const char *preset)
 {
     return system_has_settings(preset) || preset_is_of(built_in_systems, preset);
 }
 
-/* ---- parts of options ---- */
+/* ---- values of single options ---- */
 
 struct node_options system_preset_options(const char *preset)
 {
     return preset_options(preset_find(preset));
 }
 
-double node_option_value(const struct node_options *options, uint32_t part)
+/* Returns the value of the one option that `option_bit` selects, such as HEARTBEAT. A time is in
+ * ns, and a boolean is 0 or 1. */
+double node_option_value(const struct node_options *options, uint32_t option_bit)
 {
     const struct raft_options *raft = &options->raft;
     double unit = (double)timer_unit_ns(raft);
-    switch (part) {
+    switch (option_bit) {
     case TICK:
         return (double)raft->tick_ns;
     case ELECTION:
         return (double)(raft->tick_ns ? raft->election_base : raft->election_min) * unit;
     case MINIMUM:
         return (double)raft->election_min * unit;
-    case SPREAD: /* adds a tick, to turn the inclusive maximum into an exclusive one */
+    /* The maximum election timeout. Systems that count ticks configure an exclusive maximum, but
+     * election_max is inclusive, so add one tick. */
+    case SPREAD:
         return (double)(raft->election_max + (raft->tick_ns > 0)) * unit;
     case CANDIDATE:
         return (double)raft->candidate_min * unit;
@@ -173,10 +187,12 @@ double node_option_value(const struct node_options *options, uint32_t part)
     }
 }
 
-double node_option_ratio(const struct node_options *a, const struct node_options *b, uint32_t part)
+/* Returns an option's value in `a` divided by its value in `b`, or 1 if its value in `b` is 0. */
+double node_option_ratio(const struct node_options *a, const struct node_options *b,
+                         uint32_t option_bit)
 {
-    double before = node_option_value(b, part);
-    return before > 0 ? node_option_value(a, part) / before : 1;
+    double before = node_option_value(b, option_bit);
+    return before > 0 ? node_option_value(a, option_bit) / before : 1;
 }
 
 /* Returns true if `a` is within 1 % of `b`. */
@@ -192,7 +208,8 @@ bool is_whole(double value)
 
 /* ---- values ---- */
 
-/* Returns the index of the profile with these timers, or -1. */
+/* Returns the index of the profile that has these timers, or -1. A profile is a named set of
+ * timers, such as OpenShift's "Slower". The index is a double, like every setting's value. */
 static double find_profile_index(const struct node_options *options)
 {
     for (size_t i = 0; i < countof(profiles); i++) {
@@ -205,20 +222,22 @@ static double find_profile_index(const struct node_options *options)
     return -1;
 }
 
-/* Returns the value that this setting needs in order to produce `options`. */
-double setting_value(const struct setting *setting, const struct node_options *preset,
-                     const struct node_options *options)
+/* Returns the value that a user must give this setting to get the node options `options`. For
+ * example, election-timeout must be 1000 for 10 ticks of 100 ms. `preset` holds the default
+ * options. */
+double setting_value_for_options(const struct setting *setting, const struct node_options *preset,
+                                 const struct node_options *options)
 {
-    uint32_t part = first_part(setting);
-    double own = node_option_value(options, part);
+    uint32_t option_bit = first_option_bit(setting);
+    double own = node_option_value(options, option_bit);
     switch (setting->unit) {
     case UNIT_OF_MS:
     case UNIT_OF_DURATION:
     case UNIT_OF_TIME:
     case UNIT_OF_MULTIPLIER:
-        if (!setting->value || (part & COMPANIONS && own > 0))
+        if (!setting->value || (option_bit & COMPANIONS && own > 0))
             return own / NS_PER_MS;
-        return setting->value * node_option_ratio(options, preset, part);
+        return setting->value * node_option_ratio(options, preset, option_bit);
     case UNIT_OF_TICKS:
         return own / (double)timer_unit_ns(&options->raft);
     case UNIT_OF_BEATS:
@@ -232,15 +251,17 @@ double setting_value(const struct setting *setting, const struct node_options *p
     case UNIT_OF_OFF_SWITCH:
         return !(own > 0);
     case UNIT_OF_WORD:
-        return part == READ ? options->raft.read == RAFT_READ_INDEX : own;
+        return option_bit == READ ? options->raft.read == RAFT_READ_INDEX : own;
     }
     return 0;
 }
 
+/* Returns the value that the setting has if users omit it. Some defaults scale with another timer
+ * in `options`. */
 double setting_default(const struct setting *setting, const struct node_options *preset,
                        const struct node_options *options)
 {
-    double value = setting_value(setting, preset, preset);
+    double value = setting_value_for_options(setting, preset, preset);
     if (!setting->follows)
         return value;
     value *= node_option_ratio(options, preset, setting->follows);
@@ -248,17 +269,22 @@ double setting_default(const struct setting *setting, const struct node_options 
                                           : value;
 }
 
-/* Returns true if some value of this setting can produce `options`. */
+/* Returns true if one value of this setting can give every option that it controls the value in
+ * `options`. For example, a multiplier of several timers cannot double one of them and leave
+ * another unchanged. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
-    if (setting->parts == (LEAVES | HANDS_OVER)) /* handing over requires leaving */
+    /* With Consul's leave_on_terminate, a stopping leader hands over its leadership only if it also
+     * leaves the cluster. */
+    if (setting->parts == (LEAVES | HANDS_OVER))
         return options->host.leaves || !options->host.hands_over;
     if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
         return true;
-    double first = node_option_ratio(options, preset, first_part(setting));
-    for (uint32_t part = 1; part & TIMERS; part <<= 1)
-        if (setting->parts & part && !is_near(node_option_ratio(options, preset, part), first))
+    double first = node_option_ratio(options, preset, first_option_bit(setting));
+    for (uint32_t option_bit = 1; option_bit & TIMERS; option_bit <<= 1)
+        if (setting->parts & option_bit &&
+            !is_near(node_option_ratio(options, preset, option_bit), first))
             return false;
     return true;
 }

@@ -1,5 +1,7 @@
-/* Gives access to the SETTING rows of systems/systems.def, and converts between a setting's value
- * and a node's options. Only files in this folder include this header. */
+/* Gives access to the SETTING rows of systems/systems.def. A "setting" is what a real system's
+ * users configure, such as etcd's election-timeout. An "option" is raftsim's own parameter of a
+ * node, such as election_ticks. This module converts between the two. Only files in this folder,
+ * and tests, include this header. */
 #ifndef SIM_SCENARIO_SYSTEM_ROWS_H
 #define SIM_SCENARIO_SYSTEM_ROWS_H
 
@@ -7,7 +9,7 @@
 
 /* One bit for each node option that a real system's setting can control. If a setting controls
  * several options, its value is derived from the one with the lowest bit. */
-enum parts {
+enum option_bit {
     TICK = 1 << 0,
     ELECTION = 1 << 1,  /* the election timeout */
     MINIMUM = 1 << 2,   /* the minimum of the random timeout, if it has its own setting */
@@ -33,7 +35,8 @@ enum parts {
     SNAPSHOT_INTERVAL = 1 << 22,
     OTHER = 1 << 23, /* any option for which no system has a setting */
     TIMERS = TICK | ELECTION | MINIMUM | SPREAD | CANDIDATE | HEARTBEAT | LEASE,
-    /* Durations that the system checks against the timers, but that a scenario may leave unset. */
+    /* Durations that must fit the timers for the system to start, such as TiKV's read lease. If a
+     * scenario leaves one unset and its default does not fit, advice gives a value that fits. */
     COMPANIONS = READ_LEASE | STALE_CHECK | LEADER_MISSING
 };
 
@@ -45,10 +48,12 @@ enum unit_of_setting {
     UNIT_OF_BEATS,      /* the number of heartbeats per election timeout */
     UNIT_OF_MULTIPLIER, /* a multiplier that scales several timers */
     UNIT_OF_NUMBER,
-    UNIT_OF_PROFILE, /* a word that selects all timers; the value is the profile's index */
+    UNIT_OF_PROFILE, /* a word for a set of timers; the value is its index */
     UNIT_OF_SWITCH,
     UNIT_OF_OFF_SWITCH, /* a switch for which true turns the option off */
-    UNIT_OF_WORD        /* has no value; the name is the whole setting */
+    /* A fixed text that turns an option on, such as etcd's --consistency=l. The text is the
+     * setting's name, and takes no value. */
+    UNIT_OF_WORD
 };
 
 /* Describes a configuration setting of a real system. If two settings control the same options,
@@ -59,12 +64,16 @@ struct setting {
     /* The version and file in which the setting's name, default and limits were verified. If this
      * is UNCHECKED, the setting is read from files but never recommended. */
     const char *source;
-    uint32_t parts;   /* the options that this setting controls */
-    uint32_t follows; /* the option that the default scales with, or 0 if it is fixed */
+    /* The node options that this setting controls, as a set of `enum option_bit`. */
+    uint32_t parts;
+    /* The bit of the option that the default scales with, or 0 if the default is fixed. */
+    uint32_t follows;
     enum unit_of_setting unit;
+    /* How the system treats a value of 0, or a value below `least`. */
     enum { LESS_IS_REFUSED, LESS_IS_DEFAULT, ZERO_IS_DEFAULT, ZERO_IS_VALID } low;
-    /* The default (times in ms), or 0 to take it from the preset's option. For a REMOVES_DEAD
-     * switch, the delay that applies when the switch is on. */
+    /* The setting's default, with times in ms. If this is 0, the default is derived from the
+     * preset's options. For a switch that removes dead servers (REMOVES_DEAD), this is instead the
+     * delay before removal when the switch is on. */
     uint32_t value;
     uint32_t least, most;  /* valid range; `least` 0 means 1, and `most` 0 means no maximum */
     uint32_t advised_from; /* smallest value to recommend; below it the model is too optimistic */
@@ -76,7 +85,7 @@ struct setting {
     bool seconds; /* a time without a unit is in seconds */
 };
 
-/* ---- which rows apply to a preset (system_rows.c) ---- */
+/* ---- which settings a preset has (system_rows.c) ---- */
 
 const struct setting *setting_at(size_t position);
 size_t setting_position(const struct setting *setting);
@@ -84,9 +93,9 @@ size_t setting_position(const struct setting *setting);
 bool setting_applies(const struct setting *setting, const char *preset);
 /* Resolves an alias: returns the preset's first setting that controls the same options, which may
  * be `setting` itself. */
-const struct setting *setting_primary(const struct setting *setting, const char *preset);
-/* Returns the system's setting to recommend for changing the option `part`, or NULL. */
-const struct setting *recommended_setting_for(const char *preset, uint32_t part);
+const struct setting *resolve_setting_alias(const struct setting *setting, const char *preset);
+/* Returns the setting that advice should name for changing an option such as ELECTION, or NULL. */
+const struct setting *recommended_setting_for(const char *preset, uint32_t option_bit);
 
 /* A profile is a word that selects all timers at once (UNIT_OF_PROFILE). `preset` names the preset
  * that has those timers. */
@@ -103,30 +112,32 @@ static inline bool setting_is_time(const struct setting *setting)
     return setting->unit <= UNIT_OF_TIME;
 }
 
-/* Returns the bit of the first option that the setting controls. */
-static inline uint32_t first_part(const struct setting *setting)
+/* Returns the lowest `enum option_bit` among the options that the setting controls. */
+static inline uint32_t first_option_bit(const struct setting *setting)
 {
     return setting->parts & -setting->parts;
 }
 
 struct node_options system_preset_options(const char *preset);
 /* Returns the value of one option: a time in ns, a number, or a switch as 0 or 1. */
-double node_option_value(const struct node_options *options, uint32_t part);
+double node_option_value(const struct node_options *options, uint32_t option_bit);
 /* Returns an option's value in `a` divided by its value in `b`. Returns 1 if the value in `b` is
  * 0. */
-double node_option_ratio(const struct node_options *a, const struct node_options *b, uint32_t part);
+double node_option_ratio(const struct node_options *a, const struct node_options *b,
+                         uint32_t option_bit);
 /* Returns true if `a` is within 1 % of `b`. */
 bool is_near(double a, double b);
 bool is_whole(double value);
-/* Returns the value that the setting needs in order to produce `options`. The real system may
- * refuse that value. */
-double setting_value(const struct setting *setting, const struct node_options *preset,
-                     const struct node_options *options);
+/* Returns the value that a user must give this setting to get the node options `options`. The real
+ * system may refuse that value. */
+double setting_value_for_options(const struct setting *setting, const struct node_options *preset,
+                                 const struct node_options *options);
 /* Returns the value that the setting has if users omit it, given the other options. */
 double setting_default(const struct setting *setting, const struct node_options *preset,
                        const struct node_options *options);
-/* Returns true if some value of the setting can produce these options. If the setting controls
- * several timers, they must all differ from the preset's timers by the same factor. */
+/* Returns true if one value of this setting can give every option that it controls the value in
+ * `options`. If the setting controls several timers, they must all differ from the preset's timers
+ * by the same factor. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options);
 /* Appends the setting and its value, such as "election-timeout = 150 ms". */

@@ -8,15 +8,18 @@
 /* The largest value of a setting without its own maximum; every system stores at least 32 bits. */
 enum { VALUE_MAX = INT32_MAX };
 
-/* A constraint between two timers that the real system checks at startup. With `part` and `other`
- * as the timers, it requires: part >= times * other + ticks * (length of a tick). */
+/* A constraint between two timers that the real system checks at startup. For example, etcd's
+ * election timeout must be at least 5 heartbeat intervals. In general, the first timer must be at
+ * least `times` times the second timer, plus `ticks` ticks. */
 static const struct rule {
     const char *systems;
-    uint32_t part;
+    uint32_t part; /* the first timer, such as ELECTION */
     struct {
-        uint32_t other, times, ticks;
-        bool strict;    /* requires > instead of >= */
-        bool corrected; /* instead of refusing, the system sets `part` to twice `other` */
+        uint32_t other, times, ticks; /* `other` is the second timer, such as HEARTBEAT */
+        bool strict;                  /* requires > instead of >= */
+        /* If true, the system does not refuse to start, but sets the first timer to twice the
+         * second. */
+        bool corrected;
     } bound;
     const char *words;  /* the bound as worded in error messages */
     const char *source; /* where the rule was verified */
@@ -46,7 +49,8 @@ static bool accepts_fractions(const struct setting *setting)
 
 bool setting_accepts(const struct setting *setting, double value)
 {
-    if (setting->unit == UNIT_OF_WORD) /* such a setting can only be switched on */
+    /* A fixed text such as --consistency=l takes no value, so it can only turn its option on. */
+    if (setting->unit == UNIT_OF_WORD)
         return value > 0;
     if (setting->unit >= UNIT_OF_PROFILE)
         return value >= 0;
@@ -77,53 +81,61 @@ static bool check_unit_and_range(const char *preset, const struct setting *setti
 
 /* ---- rules ---- */
 
-/* Holds one side of a rule's inequality. */
-struct side {
-    const struct setting *setting; /* this timer's setting, in the system or its library */
+/* Holds one of the two timers that a startup rule compares. */
+struct rule_operand {
+    /* The setting that controls this timer. If the system has none, this is the setting of the
+     * system that it is built on, such as its Raft library. May be NULL. */
+    const struct setting *setting;
     size_t position;
     bool given;
     double ms; /* 0 if the options have no such timer */
 };
 
-static const struct setting *find_timer_setting(const char *preset, uint32_t part)
+/* Returns the system's first setting that gives the timer `option_bit`, such as ELECTION, as a time
+ * or a number of ticks. Returns NULL if there is none. */
+static const struct setting *find_timer_setting(const char *preset, uint32_t option_bit)
 {
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (setting->parts & part && setting->unit <= UNIT_OF_TICKS &&
+        if (setting->parts & option_bit && setting->unit <= UNIT_OF_TICKS &&
             setting_applies(setting, preset))
             return setting;
     }
     return NULL;
 }
 
-static struct side evaluate_rule_operand(const char *preset, const struct system_value *values,
-                                         const struct node_options *options,
-                                         const struct start_check *check, uint32_t part)
+static struct rule_operand evaluate_rule_operand(const char *preset,
+                                                 const struct system_value *values,
+                                                 const struct node_options *options,
+                                                 const struct start_check *check,
+                                                 uint32_t option_bit)
 {
     const char *base = preset_base(preset, INHERITS_BEHAVIOUR);
-    const struct setting *own = find_timer_setting(preset, part);
-    struct side side = {.setting = own ? own : find_timer_setting(base, part),
-                        .position = system_setting_count(),
-                        .ms = node_option_value(options, part) / NS_PER_MS};
+    const struct setting *own = find_timer_setting(preset, option_bit);
+    struct rule_operand operand = {.setting = own ? own : find_timer_setting(base, option_bit),
+                                   .position = system_setting_count(),
+                                   .ms = node_option_value(options, option_bit) / NS_PER_MS};
     if (!own)
-        return side;
-    side.position = setting_position(own);
-    side.given = values[side.position].given;
-    if (setting_is_time(own) && first_part(own) == part)
-        side.ms = check->instead[side.position] > 0 ? check->instead[side.position]
-                                                    : values[side.position].number;
-    return side;
+        return operand;
+    operand.position = setting_position(own);
+    operand.given = values[operand.position].given;
+    if (setting_is_time(own) && first_option_bit(own) == option_bit)
+        operand.ms = check->instead[operand.position] > 0 ? check->instead[operand.position]
+                                                          : values[operand.position].number;
+    return operand;
 }
 
-/* Returns true if this side of the rule is an optional duration, such as the read lease, that the
- * user has not set. Advice can then choose a value that satisfies the rule. */
-static bool is_unset_dependent_duration(const struct side *side)
+/* Returns true if the timer is an optional duration, such as TiKV's read lease, that the user has
+ * not set. If such a duration breaks a startup rule, raftsim can suggest a value that satisfies the
+ * rule. */
+static bool is_unset_optional_duration(const struct rule_operand *operand)
 {
-    return side->setting && side->setting->parts & COMPANIONS && !side->given;
+    return operand->setting && operand->setting->parts & COMPANIONS && !operand->given;
 }
 
-static void report_broken_rule(const char *preset, const struct rule *rule, const struct side *left,
-                               const struct side *right, struct start_check *check)
+static void report_broken_rule(const char *preset, const struct rule *rule,
+                               const struct rule_operand *left, const struct rule_operand *right,
+                               struct start_check *check)
 {
     check->blamed = left->given || !right->given ? left->position : right->position;
     refuse(&check->why, "%s must be %s in %s, but it is %.10g ms and %s is %.10g ms",
@@ -146,8 +158,9 @@ enum system_start system_check_would_start(const char *preset,
     for (const struct rule *rule = rules; rule < rules + countof(rules); rule++) {
         if (!preset_has_row(rule->systems, preset, INHERITS_BEHAVIOUR))
             continue;
-        struct side left = evaluate_rule_operand(preset, values, options, check, rule->part);
-        struct side right =
+        struct rule_operand left =
+            evaluate_rule_operand(preset, values, options, check, rule->part);
+        struct rule_operand right =
             evaluate_rule_operand(preset, values, options, check, rule->bound.other);
         double ticks_ms = rule->bound.ticks * node_option_value(options, TICK) / NS_PER_MS;
         double bound_ms = rule->bound.times * right.ms + ticks_ms;
@@ -157,13 +170,13 @@ enum system_start system_check_would_start(const char *preset,
             check->instead[left.position] = 2 * right.ms;
             continue;
         }
-        bool open = is_unset_dependent_duration(&left) || is_unset_dependent_duration(&right);
+        bool open = is_unset_optional_duration(&left) || is_unset_optional_duration(&right);
         if (!open || start == SYSTEM_STARTS)
             report_broken_rule(preset, rule, &left, &right, check);
         if (!open)
             return SYSTEM_REFUSES;
         start = SYSTEM_NEEDS_MORE;
-        if (is_unset_dependent_duration(&left))
+        if (is_unset_optional_duration(&left))
             check->instead[left.position] = ceil(bound_ms);
         else
             check->instead[right.position] = floor((left.ms - ticks_ms) / rule->bound.times);
@@ -184,7 +197,7 @@ void options_to_setting_values(const char *preset, const struct node_options *op
         if (!(setting->parts & (TIMERS | COMPANIONS)) || setting->unit == UNIT_OF_PROFILE ||
             !setting_applies(setting, preset))
             continue;
-        double value = setting_value(setting, &defaults, options);
+        double value = setting_value_for_options(setting, &defaults, options);
         bool differs = setting->parts & COMPANIONS
                            ? node_option_value(options, setting->parts) > 0
                            : value != setting_default(setting, &defaults, options);

@@ -24,9 +24,11 @@ enum system_start system_start_verdict(const char *preset, const struct node_opt
 
 /* ---- advice (system_changes.c) ---- */
 
-/* Returns true if the real system's verified settings can change the options `from` into `to`, and
- * the system would still start. Resetting an option to the preset's value is always possible.
- * Options outside the Raft core (`host`) are ignored unless some system has a setting for them. */
+/* Returns true if a user of the real system can change the node options `from` into `to`, and the
+ * system would still start. Only settings that were verified against the system's source or
+ * documentation count. Resetting an option to the preset's value is always possible. A difference
+ * in `host` (the program around the Raft library) is ignored, unless it is in an option that a real
+ * setting can control, such as snapshot intervals. */
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to);
 /* Appends the settings that change `from` into `to`, and any others that the system needs to start,
@@ -45,10 +47,11 @@ void system_describe_raft_changes(const char *preset, const struct raft_options 
 void system_format_config_timers(const char *preset, const struct raft_options *timers,
                                  struct text *text);
 
-/* Scales the election timeouts, and the timers tied to them, by the factor by / of, as closely as
- * the system's setting allows. Returns false if there is no such setting, or nothing changes. */
-bool system_scale_election_timeouts(const char *preset, struct raft_options *options, uint64_t by,
-                                    uint64_t of);
+/* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as
+ * closely as the real system's setting allows. Returns false if the system has no such setting, or
+ * if the timeout would not change or would become too short. */
+bool system_scale_election_timeouts(const char *preset, struct raft_options *options,
+                                    uint64_t numerator, uint64_t denominator);
 /* Sets the heartbeat interval, in ns, as closely as the system's setting allows. Does nothing if no
  * setting controls only heartbeats. The options must not use ticks. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat);
@@ -57,7 +60,7 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
  * controls both. */
 bool lease_scales_with_election(const char *preset, const struct raft_options *options);
 
-/* ---- the table (system_rows.c) ---- */
+/* ---- the table of all real systems' settings (system_rows.c) ---- */
 
 /* Returns true if raftsim knows which settings the preset's system has, even if it has none. */
 bool system_settings_are_known(const char *preset);
@@ -71,7 +74,7 @@ bool system_allows_any_option(const char *preset);
 enum { SYSTEM_SETTINGS_MAX = 180 };
 size_t system_setting_count(void);
 
-/* ---- values that users write, one for each row of the table (system_values.c) ---- */
+/* ---- values that users write, one for each real system's setting (system_values.c) ---- */
 
 struct system_value {
     /* GIVEN_BARE and GIVEN_WITH_UNIT mark a value that was parsed from text, without or with a
@@ -79,8 +82,9 @@ struct system_value {
     enum { NOT_GIVEN, GIVEN, GIVEN_BARE, GIVEN_WITH_UNIT } given;
     double number; /* in the setting's unit; times are in ms, and a switch is 0 or 1 */
 };
-/* Returns the name of the setting at this position of the table, or NULL if the preset does not
- * have it. A setting with two names has two positions. */
+/* Returns the name of the setting at index `position` among the SETTING rows of
+ * systems/systems.def. Returns NULL if the preset's system does not have the setting, or if the
+ * setting takes no value. A setting with two names has two positions. */
 const char *system_setting_name(const char *preset, size_t position);
 /* Returns the source in which the setting was verified, or NULL. Unverified settings are never
  * recommended. */
@@ -101,7 +105,8 @@ struct system_setup {
      * A nested key has a dot, as in "snapshot.keep". */
     struct option_text texts[SYSTEM_OPTIONS_MAX];
     uint32_t count;
-    /* After an error, holds the position of the value at fault, or system_setting_count(). */
+    /* After an error, holds the position of the setting whose value caused it. Holds
+     * system_setting_count() if the user gave no value for that setting. */
     size_t blamed;
 };
 /* Computes the options that result from these values, using the system's defaults for the rest.

@@ -30,7 +30,8 @@ struct program_table system_programs(void)
     return (struct program_table){programs, countof(programs)};
 }
 
-/* Returns the names of the preset's server in deployment files, or NULL for a library. */
+/* Returns how to recognise the system's server in a user's deployment files, such as by its program
+ * and image names. Returns NULL if the preset is for a library. */
 const struct program *system_program(const char *preset)
 {
     return preset_row_in(programs, preset, INHERITS_TOOLS);

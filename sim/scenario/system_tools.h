@@ -6,8 +6,9 @@
 #include "sim/config/lookup/names.h"
 
 struct program_table system_programs(void);
-/* Returns the names under which the preset's server appears in deployment files. Returns NULL for a
- * library, since any program may embed it and prefix its settings in any way. */
+/* Returns how to recognise the system's server in a user's deployment files, such as by its program
+ * and image names. Returns NULL for a library, since any program may embed it and prefix its
+ * settings in any way. */
 const struct program *system_program(const char *preset);
 
 /* A command is NULL if the system has none, or raftsim does not know it. */
@@ -29,8 +30,9 @@ struct system_logs {
     const char *preset;           /* used if the logs do not state their version */
     bool lacks_flags; /* advice must not name the log_format's flags: this program lacks them */
 };
-/* Returns the system that writes logs of this format and program. An unknown program gets the
- * "paper" preset, which has no recovery advice. */
+/* Returns the description of the system that writes logs of this format and program. An unknown
+ * program is treated as generic Raft: the preset "paper", after the Raft paper, which has no
+ * recovery advice. */
 const struct system_logs *system_logs(const char *format, const char *program);
 
 /* Identifies a piece of system-specific text in recovery advice. In these texts, commands are in
@@ -57,9 +59,10 @@ enum how {
     HOW_COUNT
 };
 
+/* Holds the texts of one system's recovery advice; it is a REMEDIES row of systems/systems.def. */
 struct system_remedies {
     const char *systems;
-    const char *source; /* how the row was verified */
+    const char *source; /* the manual, code or test that the advice is based on */
     unsigned before[2]; /* applies only before this major and minor version; {0} means always */
     const char *says[HOW_COUNT];
 };

@@ -12,12 +12,16 @@
 
 /* ---- names and values as text ---- */
 
+/* Returns the name of the real system's setting at index `position` among the SETTING rows of
+ * systems/systems.def. Returns NULL if the preset's system does not have the setting, or if the
+ * setting takes no value (UNIT_OF_WORD). */
 const char *system_setting_name(const char *preset, size_t position)
 {
     const struct setting *setting = setting_at(position);
     return setting->unit != UNIT_OF_WORD && setting_applies(setting, preset) ? setting->name : NULL;
 }
 
+/* Returns the version and file in which the setting was verified, or NULL if it was not. */
 const char *system_setting_source(size_t position)
 {
     return setting_at(position)->source;
@@ -63,19 +67,22 @@ static bool matches_name(const char *word, size_t size, const char *name)
     return false;
 }
 
+/* Returns true if `word` names the setting at `position` in any usual spelling, such as
+ * election-timeout, electionTimeout or ETCD_ELECTION_TIMEOUT. */
 bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size)
 {
     const char *name = system_setting_name(preset, position);
     const char *argument = name ? strchr(name, '=') : NULL; /* as in --etcd-arg=NAME */
     if (!name || !matches_name(word, size, argument ? argument + 1 : name))
         return false;
-    /* ETCD_ELECTION_TIMEOUT matches both names that Kubespray has for this setting. Accept only the
-     * match with the primary name. */
-    const struct setting *primary = setting_primary(setting_at(position), preset);
+    /* A word can match both a setting and its alias. In Kubespray, ETCD_ELECTION_TIMEOUT matches
+     * etcd_election_timeout and its alias election-timeout. In that case, reject the alias. */
+    const struct setting *primary = resolve_setting_alias(setting_at(position), preset);
     return primary == setting_at(position) || !matches_name(word, size, primary->name);
 }
 
-static bool switch_parse(const char *text, double *number)
+/* Parses a word such as "true", "off" or "yes" into 1 or 0. Returns false for any other text. */
+static bool parse_boolean(const char *text, double *number)
 {
     static const char *const words[] = {"false", "true", "0", "1", "off", "on", "no", "yes"};
     for (size_t i = 0; i < countof(words); i++)
@@ -86,7 +93,8 @@ static bool switch_parse(const char *text, double *number)
     return false;
 }
 
-static bool profile_parse(const char *text, double *number)
+/* Parses the name of a set of timers, such as OpenShift's "Slower", into its index. */
+static bool parse_profile_name(const char *text, double *number)
 {
     for (size_t i = 0; profile_at(i); i++)
         if (strcmp(text, profile_at(i)->word) == 0) {
@@ -96,11 +104,13 @@ static bool profile_parse(const char *text, double *number)
     return false;
 }
 
+/* Returns true if the real system's setting at this index of the SETTING rows controls a timer. */
 bool system_setting_is_timer(size_t position)
 {
     return (setting_at(position)->parts & TIMERS) != 0;
 }
 
+/* Returns true if the real system's setting at this index of the SETTING rows is a boolean. */
 bool system_setting_is_switch(size_t position)
 {
     return setting_at(position)->unit == UNIT_OF_SWITCH ||
@@ -112,9 +122,9 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
     const struct setting *setting = setting_at(position);
     bool time = false, read;
     if (system_setting_is_switch(position))
-        read = switch_parse(text, &value->number);
+        read = parse_boolean(text, &value->number);
     else if (setting->unit == UNIT_OF_PROFILE)
-        read = profile_parse(text, &value->number);
+        read = parse_profile_name(text, &value->number);
     else
         read = measure_parse(text, &value->number, &time) && (!time || setting_is_time(setting)) &&
                value->number >= 0;
@@ -126,8 +136,8 @@ bool system_value_parse(size_t position, const char *text, struct system_value *
 
 /* ---- timers ---- */
 
-/* Rounds the number and clamps it to 0..NS_MAX. It may still be out of range here, because ranges
- * are checked only after the options are computed. */
+/* Rounds the number and clamps it to 0..NS_MAX. Clamping is needed because the user's values are
+ * checked against the system's limits only after the options are computed. */
 static uint64_t round_and_clamp(double number)
 {
     return number > 0 ? (uint64_t)llround(fmin(number, (double)NS_MAX)) : 0;
@@ -139,13 +149,14 @@ static uint64_t to_timer_units(const struct raft_options *options, double ns)
     return round_and_clamp(floor(ns / (double)timer_unit_ns(options) + 1e-6));
 }
 
-static void set_timer(struct raft_options *options, const struct node_options *preset,
-                      uint32_t part, double ns)
+/* Stores the duration `ns` in the timer option that `option_bit` selects, such as HEARTBEAT. */
+static void set_timer_option(struct raft_options *options, const struct node_options *preset,
+                             uint32_t option_bit, double ns)
 {
     const struct raft_options *was = &preset->raft;
-    double times = ns / node_option_value(preset, part);
+    double times = ns / node_option_value(preset, option_bit);
     uint64_t end = was->tick_ns > 0;
-    switch (part) {
+    switch (option_bit) {
     case TICK:
         options->tick_ns = round_and_clamp(ns);
         break;
@@ -179,16 +190,16 @@ static void set_timers_from_setting(const struct setting *setting,
                                     const struct node_options *preset, struct node_options *options,
                                     double value)
 {
-    for (uint32_t part = 1; part & TIMERS; part <<= 1) {
-        if (!(setting->parts & part) || node_option_value(preset, part) <= 0)
+    for (uint32_t option_bit = 1; option_bit & TIMERS; option_bit <<= 1) {
+        if (!(setting->parts & option_bit) || node_option_value(preset, option_bit) <= 0)
             continue;
-        double ns =
-            node_option_value(preset, part) * value / setting_value(setting, preset, preset);
+        double ns = node_option_value(preset, option_bit) * value /
+                    setting_value_for_options(setting, preset, preset);
         if (setting->unit == UNIT_OF_TICKS)
             ns = value * node_option_value(options, TICK);
         else if (setting->unit == UNIT_OF_BEATS)
             ns = value * node_option_value(options, HEARTBEAT);
-        set_timer(&options->raft, preset, part, ns);
+        set_timer_option(&options->raft, preset, option_bit, ns);
     }
 }
 
@@ -273,7 +284,7 @@ static bool merge_aliases(const char *preset, const struct system_value *given,
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (!given[i].given || value_selects_default(setting_at(i), given[i].number))
             continue;
-        const struct setting *primary = setting_primary(setting_at(i), preset);
+        const struct setting *primary = resolve_setting_alias(setting_at(i), preset);
         struct system_value *value = &values[setting_position(primary)];
         if (value->given && value->number != given[i].number) {
             setup->blamed = i;
@@ -294,7 +305,7 @@ static void compute_timers(const char *preset, struct system_value *values,
     *options = was;
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (!setting_applies(setting, preset) || setting_primary(setting, preset) != setting)
+        if (!setting_applies(setting, preset) || resolve_setting_alias(setting, preset) != setting)
             continue;
         if (!values[i].given)
             values[i].number = setting_default(setting, &was, options);
@@ -311,7 +322,8 @@ static size_t position_as_given(const char *preset, const struct system_value *g
                                 size_t position)
 {
     for (size_t i = position; i < system_setting_count(); i++)
-        if (given[i].given && setting_position(setting_primary(setting_at(i), preset)) == position)
+        if (given[i].given &&
+            setting_position(resolve_setting_alias(setting_at(i), preset)) == position)
             return i;
     return system_setting_count();
 }

@@ -36,6 +36,7 @@ static uint64_t raft_messages_of_node(const struct traffic *traffic, const struc
     return kinds | BOTH_WAYS(APPEND) | (scenario->any_reads ? BOTH_WAYS(READ_INDEX) : 0);
 }
 
+/* Works out which nodes can ever run or vote, and which kinds of Raft message they can send. */
 struct traffic possible_traffic_of(const struct scenario *scenario)
 {
     struct traffic traffic = {.scenario = scenario};
@@ -88,7 +89,8 @@ static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t 
     return kinds;
 }
 
-/* Returns the kinds of message that can travel from node `from` to node `to`. */
+/* Returns the kinds of message that can travel from node `from` to node `to`, as a set of
+ * RAFT_MSG_BIT. */
 uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const uint64_t to_leader = RAFT_MSGS_OF_FOLLOWER | RAFT_MSG_BIT(PROPOSE) |

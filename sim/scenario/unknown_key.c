@@ -164,9 +164,10 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     bool close = nearest && suggestion.distance <= 1;
     const struct field *inner =
         keys->tables[0] == client_fields ? client_operation_with_key(key) : NULL;
-    /* If the key is a real system's setting, tell the user so, unless a similar valid key can be
-     * suggested. Among Raft options, suggest the similar key only if the value is a boolean or a
-     * string. A bare number, for example, may mean something else under the suggested key. */
+    /* `setting` selects the hint that the key belongs in a real system's configuration, as etcd's
+     * election-timeout does. Suggesting a similar valid key usually takes priority. But in a Raft
+     * options object, it does so only for a boolean or string value: a bare number, for example,
+     * may have another unit under the suggested key. */
     bool setting = is_setting_name(key) &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
