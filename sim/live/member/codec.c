@@ -34,8 +34,8 @@ void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *mes
 }
 
 /* Checks that the body is as long as the message's kind and entry count require, because the Raft
- * core relies on that. Also rejects membership changes. Built-in live nodes never make such a
- * change, and the core would use the node ids in it unchecked. */
+ * code relies on that length. Also rejects membership changes. Built-in live nodes never make such
+ * a change, and the Raft code would use its node ids unchecked. */
 static bool is_body_valid(const struct raft_message *message, const uint64_t *body, size_t words)
 {
     if (message->kind == RAFT_MSG_PROPOSE)

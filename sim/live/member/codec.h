@@ -1,11 +1,11 @@
-/* Encodes and decodes the core's messages as frame payloads. It does no I/O.
+/* Encodes and decodes Raft messages as frame payloads. It does no I/O.
  *
  * A payload consists of kind, flags and number of entries (4 bytes each); id, term, index, log term
  * and commit index (8 each); then the body as 8-byte numbers. An entry consists of its term and the
  * number of its command. Commands have no content.
  *
  * A peer with a valid certificate is trusted to follow Raft. Its messages are checked only enough
- * to keep the core from reading past their end. */
+ * to keep the Raft code from reading past their end. */
 #ifndef SIM_LIVE_MEMBER_CODEC_H
 #define SIM_LIVE_MEMBER_CODEC_H
 

@@ -30,8 +30,10 @@ static void report_entries(struct reporter *reporter, uint64_t from)
     } while (from <= last);
 }
 
-static void report_view(struct reporter *reporter, enum member_report_kind kind,
-                        const struct member_step *step)
+/* Sends the node's Raft state and the rest of `step` to raftsim, and remembers that state as
+ * reported. */
+static void report_raft_state(struct reporter *reporter, enum member_report_kind kind,
+                              const struct member_step *step)
 {
     reporter->report.step = *step;
     send_report(reporter, kind, &reporter->report.step + 1);
@@ -39,14 +41,16 @@ static void report_view(struct reporter *reporter, enum member_report_kind kind,
     reporter->reported.changed_from = 0;
 }
 
-void reporter_open(struct reporter *reporter, const void *core)
+/* Initialises the reporter, and sends raftsim the node's whole log and its initial Raft state. */
+void reporter_init_and_send_state(struct reporter *reporter, const void *core)
 {
     reporter->core = core;
     report_entries(reporter, 1);
-    report_view(reporter, MEMBER_OPENED, &(struct member_step){.view = *raft_core.view(core)});
+    report_raft_state(reporter, MEMBER_OPENED,
+                      &(struct member_step){.view = *raft_core.view(core)});
 }
 
-static bool is_same_view(const struct raft_view *a, const struct raft_view *b)
+static bool is_same_raft_state(const struct raft_view *a, const struct raft_view *b)
 {
     return a->role == b->role && a->vote == b->vote && a->lead == b->lead && a->term == b->term &&
            a->commit == b->commit && a->applied == b->applied && a->last == b->last &&
@@ -54,15 +58,18 @@ static bool is_same_view(const struct raft_view *a, const struct raft_view *b)
            a->configured == b->configured && a->transferee == b->transferee;
 }
 
+/* Sends raftsim what Raft's handling of the last input changed, if anything. */
 void reporter_send_step(struct reporter *reporter, const struct raft_output *output)
 {
     const struct raft_view *view = raft_core.view(reporter->core);
     struct member_step step = {.view = reporter->reported};
-    /* A burst of ticks can produce more notes than one report holds. Send the excess first, with
-     * the old view. */
+    /* Raft emits diagnostic notes, such as why a campaign began. A step that covers many ticks can
+     * emit more notes than one report holds, so send the excess in extra reports first. These
+     * repeat the previous Raft state, because the new state may refer to log entries that have not
+     * been reported yet. */
     for (uint32_t i = 0; i < output->note_count; i++) {
         if (step.note_count == MEMBER_NOTES_MAX) {
-            report_view(reporter, MEMBER_STEPPED, &step);
+            report_raft_state(reporter, MEMBER_STEPPED, &step);
             step.note_count = 0;
         }
         step.notes[step.note_count++] = output->notes[i];
@@ -75,8 +82,8 @@ void reporter_send_step(struct reporter *reporter, const struct raft_output *out
     if (view->changed_from)
         report_entries(reporter, view->changed_from);
     if (step.note_count || step.panicked || step.has_write ||
-        !is_same_view(view, &reporter->reported))
-        report_view(reporter, MEMBER_STEPPED, &step);
+        !is_same_raft_state(view, &reporter->reported))
+        report_raft_state(reporter, MEMBER_STEPPED, &step);
 }
 
 void reporter_send_event(struct reporter *reporter, struct record record)

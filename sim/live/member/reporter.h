@@ -6,14 +6,15 @@
 #include "sim/live/member/report.h"
 
 struct reporter {
-    const void *core;          /* an instance of raft_core */
-    struct raft_view reported; /* the last view that was reported */
+    const void *core;          /* the node's Raft instance, created by raft_core.open */
+    struct raft_view reported; /* the Raft state that was last sent to raftsim */
     struct member_report report;
 };
 
-/* Reports the whole log and the view of a core that has not stepped yet. */
-void reporter_open(struct reporter *reporter, const void *core);
-/* Reports what the core's last step changed, if anything. */
+/* Initialises the reporter, and sends the whole log and the Raft state. Call this before the Raft
+ * instance `core` handles its first input. */
+void reporter_init_and_send_state(struct reporter *reporter, const void *core);
+/* Sends what Raft's handling of the last input changed, if anything. */
 void reporter_send_step(struct reporter *reporter, const struct raft_output *output);
 void reporter_send_event(struct reporter *reporter, struct record record);
 

@@ -1,9 +1,11 @@
 /* The write-ahead log: term, vote, commit index and entries as records that are only ever appended.
- * This does no I/O. The file begins with "raftwal1", and each write of the core adds one record:
+ * This does no I/O. The file begins with "raftwal1", and each write that Raft requests adds one
+ * record:
  *
  *   bytes    field
  *   8, 4, 8  term, vote, commit index
- *   8        index of the first entry below, which replaces the log from there on; 0: the log stays
+ *   8        log index of this record's first entry. The record's entries replace the log from
+ *            that index on. 0 means that the record does not change the log's entries.
  *   4        number of entries
  *   4        checksum of the fields above
  *   16 each  entries

@@ -1,5 +1,5 @@
-/* Runs raftsim's built-in core as a live system, with each node in a fork of this process (see
- * sim/live/member). */
+/* Runs raftsim's own Raft implementation as real servers for `raftsim live`. Each node is a fork of
+ * this process (see sim/live/member). */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>

@@ -1,4 +1,5 @@
-/* Runs etcd 3.4 to 3.7. Its raft library logs every step of an election, with the term. */
+/* This file lets `raftsim live` find, configure and start etcd 3.4 to 3.7, and read its logs.
+ * etcd's raft library logs every step of an election, with the term. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,11 +12,12 @@
 #include "sim/live/servers/program.h"
 #include "sim/scenario/system_settings.h"
 
+/* Locates the etcd program, and fills in its path, version and preset. */
 static bool find_etcd(struct server *server, const char *path, struct error *error)
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "etcd", path, error) ||
-        !program_version(server->path, "--version", "etcd Version: ", &version, error))
+        !program_query_version(server->path, "--version", "etcd Version: ", &version, error))
         return false;
     snprintf(server->version, sizeof server->version, "%s", version.text);
     snprintf(server->preset, sizeof server->preset, "etcd-%" PRIu32 ".%" PRIu32, version.major,
@@ -27,8 +29,9 @@ static bool find_etcd(struct server *server, const char *path, struct error *err
 
 /* ---- settings ---- */
 
-static bool etcd_starts_with_timers(const struct node_options *options, const char **key,
-                                    struct error *error)
+/* Returns true if etcd's startup checks would accept these heartbeat and election timeouts. */
+static bool etcd_accepts_timeouts(const struct node_options *options, const char **key,
+                                  struct error *error)
 {
     struct text why = {0};
     bool starts = system_start_verdict("etcd-3.5", options, &why) == SYSTEM_STARTS;
@@ -56,8 +59,8 @@ static bool etcd_supports_options(const struct server *server, const struct scen
         possible.raft.election_base = possible.raft.election_min = options->raft.election_base;
         possible.raft.election_max = 2 * options->raft.election_base - 1;
     }
-    /* Accept any self_vote setting. etcd has no such option, but the setting changes the election
-     * time by at most one fsync. */
+    /* Accept any self_vote setting, although etcd has no such option. Ignoring the setting is
+     * harmless: it changes the election time by no more than one fsync. */
     possible.raft.self_vote_durable = options->raft.self_vote_durable;
     possible.raft.pre_vote = options->raft.pre_vote;
     possible.host.skip_first_ticks = options->host.skip_first_ticks;
@@ -71,8 +74,7 @@ static bool etcd_supports_options(const struct server *server, const struct scen
         return refuse_unsupported_option(
             server, *key,
             is_3_6_or_later(server) ? SETTABLE " up to 100, and snapshot.keep" : SETTABLE, error);
-    return etcd_starts_with_timers(options, key, error) &&
-           http_client_accepts(scenario, key, error);
+    return etcd_accepts_timeouts(options, key, error) && http_client_accepts(scenario, key, error);
 }
 
 static void add_address_flags(struct arguments *flags, const struct raft_members *members,
@@ -121,7 +123,7 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     if (options->host.snapshot.keep != usual.keep)
         arguments_add(&flags, "--snapshot-catchup-entries=%" PRIu64, options->host.snapshot.keep);
     bool started =
-        logged_start_member(deployment, id, (struct lab_process){.argv = flags.items}, error);
+        start_logged_member(deployment, id, (struct lab_process){.argv = flags.items}, error);
     arguments_close(&flags);
     return started;
 }
@@ -143,18 +145,18 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
 
 /* Returns the node with this etcd member id, or 0 if unknown. Each member logs its own id when its
  * Raft starts, so the id is known before any peer mentions it. */
-static uint32_t node_by_member_id(const struct deployment *deployment, uint64_t name)
+static uint32_t node_by_member_id(const struct deployment *deployment, uint64_t member_id)
 {
-    for (uint32_t id = 1; name && id <= deployment->scenario->node_count; id++)
-        if (logged_member(deployment, id)->name == name)
+    for (uint32_t id = 1; member_id && id <= deployment->scenario->node_count; id++)
+        if (logged_member(deployment, id)->name == member_id)
             return id;
     return 0;
 }
 
-static bool is_candidate_log_behind(const struct fact *fact)
+static bool is_candidate_log_behind(const struct fact *parsed)
 {
-    return fact->peer_term < fact->log_term ||
-           (fact->peer_term == fact->log_term && fact->peer_last < fact->log_index);
+    return parsed->peer_term < parsed->log_term ||
+           (parsed->peer_term == parsed->log_term && parsed->peer_last < parsed->log_index);
 }
 
 /* Emits a refused vote. The line gives the voter's term, vote and log but no reason, so the reason
@@ -162,68 +164,68 @@ static bool is_candidate_log_behind(const struct fact *fact)
 static void handle_vote_rejection(struct deployment *deployment, uint32_t id, uint32_t candidate,
                                   const struct match *match)
 {
-    const struct fact *fact = &match->fact;
+    const struct fact *parsed = &match->fact;
     uint64_t term = logged_member(deployment, candidate)->campaign_term;
     uint64_t vote = strtoull(match->word, NULL, 16);
     enum raft_note_kind why;
-    if (!fact->prevote && term != (fact->old_term ? fact->old_term : fact->term))
+    if (!parsed->prevote && term != (parsed->old_term ? parsed->old_term : parsed->term))
         return; /* the request belongs to an earlier campaign */
-    if (term < fact->term)
+    if (term < parsed->term)
         why = RAFT_NOTE_REFUSED_STALE;
-    else if (term == fact->term && vote && vote != fact->peer)
+    else if (term == parsed->term && vote && vote != parsed->peer)
         why = RAFT_NOTE_REFUSED_VOTED;
-    else if (is_candidate_log_behind(fact))
+    else if (is_candidate_log_behind(parsed))
         why = RAFT_NOTE_REFUSED_LOG;
-    else if (term == fact->term && !vote)
+    else if (term == parsed->term && !vote)
         why = RAFT_NOTE_REFUSED_LEADER;
     else
         return;
-    logged_emit_refusal(deployment, id, candidate, fact->prevote, why);
+    emit_logged_refusal(deployment, id, candidate, parsed->prevote, why);
 }
 
 /* The kinds of log line that translate directly into one trace event, which gets the line's term
  * and peer. */
 static const struct {
-    enum fact_kind fact;
+    enum fact_kind line_kind;
     enum record_kind record;
     enum raft_message_kind message;
 } direct_records[] = {
-    {.fact = FACT_START, .record = RECORD_STARTED},
-    {.fact = FACT_FOLLOWER, .record = RECORD_BECAME_FOLLOWER},
-    {.fact = FACT_PRECANDIDATE, .record = RECORD_BECAME_PRECANDIDATE},
-    {.fact = FACT_CANDIDATE, .record = RECORD_BECAME_CANDIDATE},
-    {.fact = FACT_LEADER, .record = RECORD_BECAME_LEADER},
-    {.fact = FACT_FOLLOWS, .record = RECORD_FOLLOWS},
-    {.fact = FACT_LEADER_LOST, .record = RECORD_FOLLOWS},
-    {.fact = FACT_VOTED, .record = RECORD_VOTED},
-    {.fact = FACT_QUORUM_LOST, .record = RECORD_STEPPED_DOWN},
-    {.fact = FACT_TRANSFER, .record = RECORD_TRANSFERRING},
-    {.fact = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
+    {.line_kind = FACT_START, .record = RECORD_STARTED},
+    {.line_kind = FACT_FOLLOWER, .record = RECORD_BECAME_FOLLOWER},
+    {.line_kind = FACT_PRECANDIDATE, .record = RECORD_BECAME_PRECANDIDATE},
+    {.line_kind = FACT_CANDIDATE, .record = RECORD_BECAME_CANDIDATE},
+    {.line_kind = FACT_LEADER, .record = RECORD_BECAME_LEADER},
+    {.line_kind = FACT_FOLLOWS, .record = RECORD_FOLLOWS},
+    {.line_kind = FACT_LEADER_LOST, .record = RECORD_FOLLOWS},
+    {.line_kind = FACT_VOTED, .record = RECORD_VOTED},
+    {.line_kind = FACT_QUORUM_LOST, .record = RECORD_STEPPED_DOWN},
+    {.line_kind = FACT_TRANSFER, .record = RECORD_TRANSFERRING},
+    {.line_kind = FACT_TIMEOUT_NOW, .record = RECORD_DELIVERED, .message = RAFT_MSG_TIMEOUT_NOW},
 };
 
 static void emit_events_for_line(struct deployment *deployment, uint32_t id,
                                  const struct match *match)
 {
-    const struct fact *fact = &match->fact;
-    if (fact->kind == FACT_START)
-        logged_member(deployment, id)->name = fact->node;
-    uint32_t peer = node_by_member_id(deployment, fact->peer);
-    if ((fact->peer && !peer) || (fact->kind == FACT_VOTED && fact->prevote))
+    const struct fact *parsed = &match->fact;
+    if (parsed->kind == FACT_START)
+        logged_member(deployment, id)->name = parsed->node;
+    uint32_t peer = node_by_member_id(deployment, parsed->peer);
+    if ((parsed->peer && !peer) || (parsed->kind == FACT_VOTED && parsed->prevote))
         return;
-    if (fact->kind == FACT_GRANT || fact->kind == FACT_REFUSAL)
-        logged_emit_vote_reply(deployment, id, peer, fact);
-    else if (fact->kind == FACT_IGNORED)
-        logged_emit_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
-    else if (fact->kind == FACT_REJECTED && peer)
+    if (parsed->kind == FACT_GRANT || parsed->kind == FACT_REFUSAL)
+        emit_logged_vote_reply(deployment, id, peer, parsed);
+    else if (parsed->kind == FACT_IGNORED)
+        emit_logged_refusal(deployment, id, peer, parsed->prevote, RAFT_NOTE_REFUSED_LEASE);
+    else if (parsed->kind == FACT_REJECTED && peer)
         handle_vote_rejection(deployment, id, peer, match);
     for (size_t i = 0; i < countof(direct_records); i++)
-        if (direct_records[i].fact == fact->kind)
-            logged_emit_event(deployment,
+        if (direct_records[i].line_kind == parsed->kind)
+            emit_logged_event(deployment,
                               (struct record){.kind = (uint8_t)direct_records[i].record,
                                               .message = (uint8_t)direct_records[i].message,
                                               .node = id,
                                               .peer = peer,
-                                              .term = fact->term});
+                                              .term = parsed->term});
 }
 
 /* The snapshot lines, which the etcd server logs in zap's JSON format. */
@@ -242,24 +244,25 @@ static void read_snapshot_line(struct deployment *deployment, uint32_t id, const
     for (size_t i = 0; i < countof(snapshot_lines); i++) {
         if (!strstr(line, snapshot_lines[i].message))
             continue;
-        uint32_t peer =
-            node_by_member_id(deployment, etcd_number_after(line, "\"remote-peer-id\":\"", 16));
+        uint32_t peer = node_by_member_id(
+            deployment, etcd_parse_number_after(line, "\"remote-peer-id\":\"", 16));
         if (peer || snapshot_lines[i].record == RECORD_SNAPSHOT_RESTORED)
-            logged_emit_event(
+            emit_logged_event(
                 deployment,
                 (struct record){.kind = (uint8_t)snapshot_lines[i].record,
                                 .node = id,
                                 .peer = peer,
-                                .index = etcd_number_after(line, snapshot_lines[i].index, 10),
-                                .value = etcd_number_after(line, "\"bytes\":", 10)});
+                                .index = etcd_parse_number_after(line, snapshot_lines[i].index, 10),
+                                .value = etcd_parse_number_after(line, "\"bytes\":", 10)});
     }
 }
 
 static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     read_snapshot_line(deployment, id, line);
-    etcd_members_read(deployment, id, line);
-    logged_read_line(deployment, id, line, &(struct log_reader){&log_etcd, emit_events_for_line});
+    etcd_emit_membership_from_line(deployment, id, line);
+    match_member_log_line(deployment, id, line,
+                          &(struct log_reader){&log_etcd, emit_events_for_line});
 }
 
 const struct system system_etcd = {

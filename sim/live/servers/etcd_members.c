@@ -9,15 +9,15 @@
 #include "sim/live/servers/http_client.h"
 
 struct etcd_member_entry {
-    uint64_t name;
-    uint32_t node;    /* 0 if not known yet */
-    bool was_learner; /* it was added as a learner */
+    uint64_t member_id; /* the id that etcd gave the member */
+    uint32_t node;      /* 0 if not known yet */
+    bool was_learner;   /* it was added as a learner */
     /* Which membership changes (counted from 1) added, promoted and removed this member; 0 if none
      * did. `added` is 0 for a founding member. */
     size_t added, promoted, removed;
 };
 
-uint64_t etcd_number_after(const char *line, const char *key, int base)
+uint64_t etcd_parse_number_after(const char *line, const char *key, int base)
 {
     const char *at = strstr(line, key);
     return at ? strtoull(at + strlen(key), NULL, base) : 0;
@@ -34,14 +34,15 @@ const struct raft_members *etcd_members(const struct deployment *deployment)
 }
 
 /* Returns the entry for this etcd member id, and adds one if it is new. */
-static struct etcd_member_entry *find_or_add_member(struct etcd_cluster *cluster, uint64_t name)
+static struct etcd_member_entry *find_or_add_member(struct etcd_cluster *cluster,
+                                                    uint64_t member_id)
 {
     for (size_t i = 0; i < cluster->entry_count; i++)
-        if (cluster->entries[i].name == name)
+        if (cluster->entries[i].member_id == member_id)
             return &cluster->entries[i];
     cluster->entries = make_room(cluster->entries, &cluster->entry_room, cluster->entry_count + 1,
                                  sizeof *cluster->entries);
-    cluster->entries[cluster->entry_count] = (struct etcd_member_entry){.name = name};
+    cluster->entries[cluster->entry_count] = (struct etcd_member_entry){.member_id = member_id};
     return &cluster->entries[cluster->entry_count++];
 }
 
@@ -61,7 +62,7 @@ bool etcd_was_added_later(const struct deployment *deployment, uint32_t id)
     return member && member->added;
 }
 
-/* Appends a membership change to the history, and returns its number. */
+/* Appends a membership change to the history, and returns its position there, counted from 1. */
 static size_t append_membership_change(struct deployment *deployment, struct raft_step step)
 {
     struct etcd_cluster *cluster = deployment->state;
@@ -85,7 +86,7 @@ static void emit_membership_change(struct deployment *deployment, uint32_t id, s
     for (uint32_t node = 1; node <= deployment->scenario->node_count; node++)
         bits |= (uint64_t)raft_set_has(&members->voters, node) << (node - 1) |
                 (uint64_t)raft_set_has(&members->learners, node) << (node - 1 + LAB_HOSTS_MAX);
-    logged_emit_event(
+    emit_logged_event(
         deployment,
         (struct record){.kind = RECORD_MEMBERS, .node = id, .index = number, .value = bits});
 }
@@ -100,11 +101,13 @@ static struct short_text peer_url(uint32_t id)
     return url;
 }
 
-/* Handles a log line about the addition of etcd member `name`. Returns the number of that change in
- * the membership history, or 0 if there is none. */
-static size_t read_member_addition(struct deployment *deployment, const char *line, uint64_t name)
+/* Appends the addition of an etcd member to the membership history, unless an earlier log line
+ * already did. The peer URL in `line` identifies the node. Returns the addition's position in the
+ * history, counted from 1, or 0 for a founding member or an unknown node. */
+static size_t record_member_addition(struct deployment *deployment, const char *line,
+                                     uint64_t member_id)
 {
-    struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
+    struct etcd_member_entry *member = find_or_add_member(deployment->state, member_id);
     for (uint32_t id = 1; !member->node && id <= deployment->scenario->node_count; id++) {
         if (!strstr(line, peer_url(id).text))
             continue;
@@ -117,11 +120,12 @@ static size_t read_member_addition(struct deployment *deployment, const char *li
     return member->added;
 }
 
-/* Handles the removal of etcd member `name`. Returns the number of that change in the membership
- * history, or 0 if there is none. */
-static size_t read_member_removal(struct deployment *deployment, uint64_t name)
+/* Appends the removal of an etcd member to the membership history, unless an earlier log line
+ * already did. Returns the removal's position in the history, counted from 1, or 0 if the member's
+ * node is unknown. */
+static size_t record_member_removal(struct deployment *deployment, uint64_t member_id)
 {
-    struct etcd_member_entry *member = find_or_add_member(deployment->state, name);
+    struct etcd_member_entry *member = find_or_add_member(deployment->state, member_id);
     if (member->node && !member->removed)
         member->removed =
             append_membership_change(deployment, (struct raft_step){RAFT_REMOVE, member->node});
@@ -133,15 +137,16 @@ static size_t read_member_removal(struct deployment *deployment, uint64_t name)
 static struct etcd_member_entry *parse_next_member(struct etcd_cluster *cluster, const char **list)
 {
     char *end = NULL;
-    uint64_t name = *list && **list != ')' && **list ? strtoull(*list + 1, &end, 10) : 0;
+    uint64_t member_id = *list && **list != ')' && **list ? strtoull(*list + 1, &end, 10) : 0;
     *list = end;
-    return name ? find_or_add_member(cluster, name) : NULL;
+    return member_id ? find_or_add_member(cluster, member_id) : NULL;
 }
 
-/* Finds learners and their promotions in a "switched to configuration" line, the only line that
- * shows them in etcd 3.4. Returns the number of the latest membership change that promoted one
- * of the listed voters, or 0. The raft library logs this line before the server logs the change. */
-static size_t read_configuration(struct deployment *deployment, const char *line)
+/* Records the learners and their promotions that a "switched to configuration" line shows; etcd 3.4
+ * logs them nowhere else. Returns the position in the membership history (from 1) of the latest
+ * promotion of a listed voter, or 0. The raft library logs this line before the server logs the
+ * change. */
+static size_t record_learners_and_promotions(struct deployment *deployment, const char *line)
 {
     const char *voters = strchr(line, '('), *learners = strstr(line, "learners=(");
     size_t latest = 0;
@@ -160,18 +165,19 @@ static size_t read_configuration(struct deployment *deployment, const char *line
 }
 
 /* Emits RECORD_MEMBERS if the log line shows that node `id` applied a membership change. */
-void etcd_members_read(struct deployment *deployment, uint32_t id, const char *line)
+void etcd_emit_membership_from_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     const struct etcd_cluster *cluster = deployment->state;
     const char *configuration = strstr(line, " switched to configuration voters=(");
-    uint64_t added = etcd_number_after(line, "\"added-peer-id\":\"", 16);
-    uint64_t removed = etcd_number_after(line, "\"removed-remote-peer-id\":\"", 16);
+    uint64_t added = etcd_parse_number_after(line, "\"added-peer-id\":\"", 16);
+    uint64_t removed = etcd_parse_number_after(line, "\"removed-remote-peer-id\":\"", 16);
     if (configuration)
-        emit_membership_change(deployment, id, read_configuration(deployment, configuration));
+        emit_membership_change(deployment, id,
+                               record_learners_and_promotions(deployment, configuration));
     else if (added)
-        emit_membership_change(deployment, id, read_member_addition(deployment, line, added));
+        emit_membership_change(deployment, id, record_member_addition(deployment, line, added));
     else if (removed && strstr(line, "\"msg\":\"removed member\""))
-        emit_membership_change(deployment, id, read_member_removal(deployment, removed));
+        emit_membership_change(deployment, id, record_member_removal(deployment, removed));
     else if (strstr(line, "\"msg\":\"applied snapshot\""))
         /* Assume that a snapshot includes all membership changes so far: etcd does not log
          * which. */
@@ -183,7 +189,7 @@ void etcd_members_read(struct deployment *deployment, uint32_t id, const char *l
 static uint64_t member_id_of(const struct deployment *deployment, uint32_t id)
 {
     const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
-    return member ? member->name : logged_member(deployment, id)->name;
+    return member ? member->member_id : logged_member(deployment, id)->name;
 }
 
 /* Returns the next step of a change, or NULL if none is left; etcd's API changes one member at a

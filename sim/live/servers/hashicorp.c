@@ -72,7 +72,7 @@ static uint32_t node_by_address_or_id(const struct deployment *deployment, const
 static void emit_event(struct deployment *deployment, enum record_kind kind, uint32_t id,
                        uint32_t peer, uint64_t term)
 {
-    logged_emit_event(
+    emit_logged_event(
         deployment, (struct record){.kind = (uint8_t)kind, .node = id, .peer = peer, .term = term});
 }
 
@@ -120,7 +120,7 @@ static void handle_campaign(struct deployment *deployment, uint32_t id, uint64_t
     if (leader) {
         logged_member(deployment, leader)->hands_over = false;
         emit_event(deployment, RECORD_TRANSFERRING, leader, id, 0);
-        logged_emit_event(deployment, (struct record){.kind = RECORD_DELIVERED,
+        emit_logged_event(deployment, (struct record){.kind = RECORD_DELIVERED,
                                                       .message = RAFT_MSG_TIMEOUT_NOW,
                                                       .node = id,
                                                       .peer = leader});
@@ -149,31 +149,32 @@ static uint32_t infer_refused_candidate(const struct deployment *deployment, uin
     return voter->vote_term == term && count == 1 ? rival : 0;
 }
 
-/* Emits a voter's answer to a campaign. A failed request is logged as an error and then as a
- * refusal; that refusal is ignored, because no peer sent it. */
+/* Emits the vote reply that candidate `id` logged for `voter`. If the voter is unreachable, the
+ * candidate logs an error and then logs a refusal too. That refusal is skipped, because the voter
+ * never sent it. */
 static void handle_vote_answer(struct deployment *deployment, uint32_t id, uint32_t voter,
-                               const struct fact *fact)
+                               const struct fact *parsed)
 {
-    if (!voter ||
-        (fact->kind == FACT_REFUSAL && logged_member(deployment, id)->unreached >> (voter - 1) & 1))
+    if (!voter || (parsed->kind == FACT_REFUSAL &&
+                   logged_member(deployment, id)->unreached >> (voter - 1) & 1))
         return;
-    if (!fact->prevote)
-        emit_for_follower(deployment, RECORD_VOTED, id, voter, fact->term);
-    logged_emit_vote_reply(deployment, id, voter, fact);
+    if (!parsed->prevote)
+        emit_for_follower(deployment, RECORD_VOTED, id, voter, parsed->term);
+    emit_logged_vote_reply(deployment, id, voter, parsed);
 }
 
 /* Returns true if this campaign line is out of date: a peer's log has already shown this node in
  * a higher term. Returns false if the node's own log showed the higher term, because then its
  * term really went backwards. Also updates `own_term`. */
 static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
-                                   const struct fact *fact)
+                                   const struct fact *parsed)
 {
     struct logged_member *member = logged_member(deployment, id);
-    if (!fact->term ||
-        (fact->kind != FACT_CAMPAIGN && fact->kind != FACT_CANDIDATE && fact->kind != FACT_ASKED))
+    if (!parsed->term || (parsed->kind != FACT_CAMPAIGN && parsed->kind != FACT_CANDIDATE &&
+                          parsed->kind != FACT_ASKED))
         return false;
-    uint64_t term = fact->term - (fact->kind == FACT_CAMPAIGN &&
-                                  server_preset_options(deployment->server).raft.pre_vote);
+    uint64_t term = parsed->term - (parsed->kind == FACT_CAMPAIGN &&
+                                    server_preset_options(deployment->server).raft.pre_vote);
     bool overtaken = term < member->term && term >= member->own_term;
     member->own_term = max_u64(member->own_term, term);
     return overtaken;
@@ -182,47 +183,47 @@ static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
 static void emit_events_for_line(struct deployment *deployment, uint32_t id,
                                  const struct match *match)
 {
-    const struct fact *fact = &match->fact;
+    const struct fact *parsed = &match->fact;
     struct logged_member *member = logged_member(deployment, id);
     uint32_t peer = node_by_address_or_id(deployment, match->peer);
-    if ((*match->peer && !peer) || is_stale_campaign_line(deployment, id, fact))
+    if ((*match->peer && !peer) || is_stale_campaign_line(deployment, id, parsed))
         return;
-    switch (fact->kind) {
+    switch (parsed->kind) {
     case FACT_START:
         emit_event(deployment, RECORD_STARTED, id, 0, 0);
         break;
     case FACT_FOLLOWER:
     case FACT_FOLLOWS:
-        handle_became_follower(deployment, id, peer, fact->term);
+        handle_became_follower(deployment, id, peer, parsed->term);
         break;
     case FACT_LEADER_LOST:
         member->timed_out = true;
         emit_event(deployment, RECORD_FOLLOWS, id, 0, 0);
         break;
     case FACT_CAMPAIGN:
-        handle_campaign(deployment, id, fact->term);
+        handle_campaign(deployment, id, parsed->term);
         break;
     case FACT_CANDIDATE:
     case FACT_ASKED:
-        if (member->role != RAFT_CANDIDATE || member->campaign_term != fact->term)
-            emit_event(deployment, RECORD_BECAME_CANDIDATE, id, 0, fact->term);
+        if (member->role != RAFT_CANDIDATE || member->campaign_term != parsed->term)
+            emit_event(deployment, RECORD_BECAME_CANDIDATE, id, 0, parsed->term);
         break;
     case FACT_LEADER:
         member->hands_over = false;
-        if (fact->term) /* only "election won" has a term; the line after it has none */
-            emit_event(deployment, RECORD_BECAME_LEADER, id, 0, fact->term);
+        if (parsed->term) /* only "election won" has a term; the line after it has none */
+            emit_event(deployment, RECORD_BECAME_LEADER, id, 0, parsed->term);
         break;
     case FACT_GRANT:
     case FACT_REFUSAL:
-        handle_vote_answer(deployment, id, peer, fact);
+        handle_vote_answer(deployment, id, peer, parsed);
         break;
     case FACT_IGNORED:
-        logged_emit_refusal(deployment, id, peer, fact->prevote, RAFT_NOTE_REFUSED_LEASE);
+        emit_logged_refusal(deployment, id, peer, parsed->prevote, RAFT_NOTE_REFUSED_LEASE);
         break;
     case FACT_REJECTED:
-        logged_emit_refusal(deployment, id,
-                            peer ? peer : infer_refused_candidate(deployment, id, fact->term),
-                            fact->prevote, peer ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_REFUSED_VOTED);
+        emit_logged_refusal(
+            deployment, id, peer ? peer : infer_refused_candidate(deployment, id, parsed->term),
+            parsed->prevote, peer ? RAFT_NOTE_REFUSED_LOG : RAFT_NOTE_REFUSED_VOTED);
         break;
     case FACT_TRANSFER:
         member->hands_over = true;
@@ -244,6 +245,6 @@ static void emit_events_for_line(struct deployment *deployment, uint32_t id,
 
 void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
-    logged_read_line(deployment, id, line,
-                     &(struct log_reader){&log_hashicorp, emit_events_for_line});
+    match_member_log_line(deployment, id, line,
+                          &(struct log_reader){&log_hashicorp, emit_events_for_line});
 }

@@ -23,7 +23,7 @@ bool hashicorp_accepts(const struct server *server, const struct scenario *scena
 /* Returns the server id that node `id` must be configured with, so that log lines can be matched to
  * it. */
 struct short_text hashicorp_server_id(uint32_t id);
-/* Parses one log line of node `id`. Implements `read` of struct system. */
+/* Parses one log line of node `id`, and emits the trace events that the line shows. */
 void hashicorp_read_log_line(struct deployment *deployment, uint32_t id, const char *line);
 
 #endif

@@ -18,11 +18,11 @@
 #include "sim/base/paths.h"
 #include "sim/base/stopwatch.h"
 
-enum { HEAD_MAX = 4096, ORDER_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
+enum { HEAD_MAX = 4096, COMMAND_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
 /* After the command "linger on", a write waits this long past its timeout for a response. Only the
- * first LINGERING_MAX connections get this extra time. */
+ * first LINGERING_MAX connections wait this long. */
 #define LINGER_NS (10 * NS_PER_S)
 enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 
@@ -37,19 +37,21 @@ struct connection {
     uint32_t node;
     uint64_t id, until_ns; /* the id and the deadline of the current write */
     struct text request, head;
-    char path[64];   /* the path of an operator's request; empty for a write */
-    size_t sent;     /* bytes of the request sent so far */
-    uint64_t unread; /* bytes of the response body still to read */
+    char path[64];      /* the path of an operator's request; empty for a write */
+    size_t sent;        /* bytes of the request sent so far */
+    uint64_t body_left; /* bytes of the response body still to read */
 };
 
 struct pool {
     const struct http_client *client;
     int input, output;
     bool lingers;
-    char order[ORDER_MAX]; /* the input line read so far */
-    size_t order_size;     /* ORDER_MAX if the line is too long */
+    char command[COMMAND_MAX]; /* the input line read so far */
+    size_t command_size;       /* COMMAND_MAX if the line is too long */
     struct connection connections[HTTP_WRITES_MAX];
-    char bytes[LAB_MESSAGE_MAX]; /* a smaller read would truncate a message from the lab */
+    /* The buffer for reading HTTP responses and raftsim's commands. Commands arrive on a
+     * message-based socket, so a smaller buffer could lose the end of a message. */
+    char bytes[LAB_MESSAGE_MAX];
 };
 
 static void print_outcome(const struct pool *pool, const char *outcome, uint64_t id)
@@ -207,9 +209,9 @@ static bool has_max_idle_connections(const struct pool *pool, uint32_t node)
 /* Discards `count` bytes of a response body. At its end, keeps or closes the connection. */
 static void skip_body(const struct pool *pool, struct connection *connection, size_t count)
 {
-    if (count < connection->unread)
-        connection->unread -= count;
-    else if (count == connection->unread && !has_max_idle_connections(pool, connection->node))
+    if (count < connection->body_left)
+        connection->body_left -= count;
+    else if (count == connection->body_left && !has_max_idle_connections(pool, connection->node))
         connection->phase = IDLE;
     else
         close_connection(connection);
@@ -227,8 +229,9 @@ static void print_denial(const struct pool *pool, const struct connection *conne
             (int)strcspn(why, "\"\r\n"), why);
 }
 
-/* Collects the response headers, and answers the write according to the status. The connection is
- * reused only if the body's length is known. */
+/* Adds `count` received bytes to the response's headers. Once the headers are complete, prints the
+ * request's outcome: "ok" for status 200 or 204, otherwise "unknown". The connection is reused only
+ * if the body's length is known. */
 static void read_response_head(const struct pool *pool, struct connection *connection, size_t count)
 {
     text_bytes(&connection->head, pool->bytes, count);
@@ -252,7 +255,7 @@ static void read_response_head(const struct pool *pool, struct connection *conne
         close_connection(connection);
         return;
     }
-    connection->unread = strtoull(length, NULL, 10);
+    connection->body_left = strtoull(length, NULL, 10);
     connection->phase = DRAINING;
     text_close(&connection->head);
     skip_body(pool, connection, body_count);
@@ -271,9 +274,10 @@ static void receive_response(struct pool *pool, struct connection *connection)
         read_response_head(pool, connection, (size_t)count);
 }
 
-/* ---- orders ---- */
+/* ---- commands from raftsim ---- */
 
-static bool parse_number(const char **at, uint64_t *number)
+/* Parses one space followed by a decimal number, and advances `*at` past both. */
+static bool parse_space_and_number(const char **at, uint64_t *number)
 {
     char *end;
     if ((*at)[0] != ' ' || (*at)[1] < '0' || (*at)[1] > '9')
@@ -291,7 +295,7 @@ static bool run_post_command(struct pool *pool, char *line)
     uint64_t node;
     struct http_write post = {.method = "POST", .port = pool->client->write.port};
     const char *at = starts_with(line, "post") ? line + strlen("post") : "";
-    char *gap = parse_number(&at, &node) && *at == ' ' ? strchr(at + 1, ' ') : NULL;
+    char *gap = parse_space_and_number(&at, &node) && *at == ' ' ? strchr(at + 1, ' ') : NULL;
     if (!gap)
         return false;
     *gap = '\0';
@@ -305,7 +309,8 @@ static void handle_command_line(struct pool *pool, char *line)
 {
     uint64_t id, node, bytes;
     const char *at = starts_with(line, "write") ? line + strlen("write") : "";
-    if (parse_number(&at, &id) && parse_number(&at, &node) && parse_number(&at, &bytes) && !*at)
+    if (parse_space_and_number(&at, &id) && parse_space_and_number(&at, &node) &&
+        parse_space_and_number(&at, &bytes) && !*at)
         begin_write(pool, &pool->client->write, id, node, bytes);
     else if (starts_with(line, "linger "))
         pool->lingers = strcmp(line, "linger on") == 0;
@@ -321,11 +326,11 @@ static bool read_commands(struct pool *pool)
         return count < 0 && is_errno_transient();
     for (ssize_t i = 0; i < count; i++) {
         if (pool->bytes[i] == '\n') {
-            pool->order[pool->order_size < ORDER_MAX ? pool->order_size : 0] = '\0';
-            pool->order_size = 0;
-            handle_command_line(pool, pool->order);
-        } else if (pool->order_size < ORDER_MAX) {
-            pool->order[pool->order_size++] = pool->bytes[i];
+            pool->command[pool->command_size < COMMAND_MAX ? pool->command_size : 0] = '\0';
+            pool->command_size = 0;
+            handle_command_line(pool, pool->command);
+        } else if (pool->command_size < COMMAND_MAX) {
+            pool->command[pool->command_size++] = pool->bytes[i];
         }
     }
     return true;
@@ -402,6 +407,7 @@ static int run_client_on_stdio(void *client, uint32_t host)
     return http_client_run(client, STDIN_FILENO, STDOUT_FILENO);
 }
 
+/* Starts a process that runs client `number` (from 1). `write` is the template for its requests. */
 bool http_client_start(struct deployment *deployment, uint32_t number,
                        const struct http_write *write, struct error *error)
 {
@@ -417,15 +423,16 @@ bool http_client_start(struct deployment *deployment, uint32_t number,
     return lab_start(deployment->lab, scenario->node_count + number, &process, error);
 }
 
-/* Makes raftsim's own client send an operator's POST request to the node. */
+/* Sends an administrative POST request, such as a membership change, to the node. The request goes
+ * through the extra client that raftsim runs besides the scenario's clients. */
 void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
                       const char *body)
 {
     const struct scenario *scenario = deployment->scenario;
-    char order[ORDER_MAX];
-    int size = snprintf(order, sizeof order, "post %" PRIu32 " %s %s\n", node, path, body);
-    must(size < ORDER_MAX);
-    lab_send(deployment->lab, scenario->node_count + scenario->client_count + 1, order,
+    char command[COMMAND_MAX];
+    int size = snprintf(command, sizeof command, "post %" PRIu32 " %s %s\n", node, path, body);
+    must(size < COMMAND_MAX);
+    lab_send(deployment->lab, scenario->node_count + scenario->client_count + 1, command,
              (size_t)size);
 }
 

@@ -1,6 +1,10 @@
-/* A client for servers that accept writes over HTTP/1.1. It executes the input lines that system.h
- * describes, many at once, and reuses its connections. Between the lines "linger on" and "linger
- * off", it also waits for responses that come after its timeout. */
+/* A client for servers that accept writes over HTTP/1.1. raftsim controls the client with one
+ * command per line of input. "write ID NODE BYTES" sends a write to that node, and the client later
+ * prints the outcome, such as "ok ID" (system.h lists all outcomes). Many writes can be in flight,
+ * and connections are reused.
+ *
+ * The command "linger on" makes the client wait up to 10 s past a write's timeout for its response.
+ * The command "linger off" ends that mode. */
 #ifndef SIM_LIVE_SERVERS_HTTP_CLIENT_H
 #define SIM_LIVE_SERVERS_HTTP_CLIENT_H
 
@@ -30,11 +34,13 @@ struct http_client {
  * status. */
 int http_client_run(const struct http_client *client, int input, int output);
 
-/* Starts client `number` in the lab. A system's `start_client` calls this. */
+/* Starts a process that runs client `number` (from 1) in the cluster's private network. `write` is
+ * the template for its requests. */
 bool http_client_start(struct deployment *deployment, uint32_t number,
                        const struct http_write *write, struct error *error);
-/* Makes raftsim's own client send an operator's POST request to the node. `path` must not contain
- * spaces. */
+/* Sends an administrative POST request, such as a membership change, to the node. The request goes
+ * through the extra client that raftsim runs besides the scenario's clients. `path` must not
+ * contain spaces. */
 void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
                       const char *body);
 bool http_client_accepts(const struct scenario *scenario, const char **key, struct error *error);

@@ -1,4 +1,5 @@
-/* Runs Apache Kafka with KRaft: finds its jars and Java, and starts its servers and clients. */
+/* This file lets `raftsim live` run Apache Kafka with KRaft. It finds Kafka's jars and Java, and
+ * starts the servers and clients. */
 #define _XOPEN_SOURCE 700 /* for realpath */
 
 #include <inttypes.h>
@@ -28,7 +29,7 @@ struct kafka {
 /* Kafka 4 differs from 3.9 in that it has pre-vote and uses Log4j 2. */
 static bool is_kafka_4(const struct server *server)
 {
-    return version_after(server->version, "").major >= 4;
+    return parse_version_after_label(server->version, "").major >= 4;
 }
 
 /* ---- what is installed ---- */
@@ -88,14 +89,14 @@ static bool find_jars(struct server *server, const char *home, struct error *err
         char folder[PATH_SIZE];
         snprintf(folder, sizeof folder, "%s%s", home, places[i]);
         /* In a name such as kafka_2.13-4.3.1.jar, Kafka's version follows Scala's. */
-        struct version version = version_after(find_jar(folder, "kafka_2.").text, "-");
+        struct version version = parse_version_after_label(find_jar(folder, "kafka_2.").text, "-");
         if (!version.text[0])
             continue;
         snprintf(server->version, sizeof server->version, "%s", version.text);
         if (version.major < 3 || (version.major == 3 && version.minor < 9))
             return refuse(error, "raftsim cannot read the log of Kafka %s: use 3.9 or later",
                           version.text);
-        return (path_absolute(server->path, sizeof server->path, folder) &&
+        return (make_path_absolute(server->path, sizeof server->path, folder) &&
                 !strchr(server->path, ':')) ||
                refuse(error, "Java cannot load jars from %s: use a shorter path without ':'",
                       folder);
@@ -128,9 +129,12 @@ static bool find_kafka(struct server *server, const char *path, struct error *er
     return require_java(java, error);
 }
 
-static bool kafka_supports_options(const struct server *server, const struct scenario *scenario,
-                                   const struct node_options *options, const char **key,
-                                   struct error *error)
+/* Returns true if Kafka can be configured like the scenario, and this machine has the javac that
+ * the clients need if the scenario has topics. */
+static bool supports_settings_and_has_javac(const struct server *server,
+                                            const struct scenario *scenario,
+                                            const struct node_options *options, const char **key,
+                                            struct error *error)
 {
     char javac[PATH_SIZE];
     if (!kafka_can_run(server, scenario, options, key, error))
@@ -288,14 +292,18 @@ static void add_producer_or_consumer_argument(struct arguments *arguments,
                       plan->from_ns / NS_PER_MS, plan->until_ns / NS_PER_MS);
 }
 
-static bool start_clients(struct deployment *deployment, uint32_t number, struct error *error)
+/* Starts the one JVM that runs all of the scenario's producers and consumers, and creates the
+ * topics. `number` is always 1: the JVM takes the network address and folder of client 1. */
+static bool start_jvm_for_all_clients(struct deployment *deployment, uint32_t number,
+                                      struct error *error)
 {
     const struct scenario *scenario = deployment->scenario;
     uint32_t host = scenario->node_count + number;
     const char *folder = lab_folder(deployment->lab, host);
     struct text text = {0};
     struct arguments arguments = {0};
-    /* The producers' buffers share the heap, which grows only as they fill. */
+    /* Let the heap grow to 50 % of RAM instead of the JVM's default 25 %, because it holds the
+     * buffers of all producers. The memory is used only as the buffers fill. */
     arguments_add(&arguments, "-XX:MaxRAMPercentage=50");
     arguments_add(&arguments, "Client.java");
     arguments_add(&arguments, "%s", scenario->elector_options.elr ? "true" : "false");
@@ -321,9 +329,9 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
 {
     struct kafka *kafka = deployment->state;
     must(id < countof(kafka->voters));
-    kafka_quorum_read(&kafka->voters[id], deployment, id, line);
+    kafka_quorum_read_log_line(&kafka->voters[id], deployment, id, line);
     if (deployment->scenario->layout.partition_count)
-        kafka_partitions_read(&kafka->partitions, deployment, id, line);
+        kafka_partitions_read_log_line(&kafka->partitions, deployment, id, line);
 }
 
 static void close_kafka(struct deployment *deployment)
@@ -340,15 +348,15 @@ const struct system system_kafka = {
     .has_topics = true,
     .shows_commits = true,
     /* Start all controllers at once, as the simulation does. A controller that started after the
-     * first election would have an unfair advantage in the next election. Rival candidates would be
-     * slow to get its vote: they must first connect to it, and its JVM has never served a
-     * request. */
+     * first election would nearly always win the next election, because its rivals would get its
+     * vote too slowly. A rival must first connect to the late controller, whose JVM must then load
+     * classes to serve its first request. */
     .starts_together = true,
     .starts_slowly = true,
     .find = find_kafka,
-    .accepts = kafka_supports_options,
+    .accepts = supports_settings_and_has_javac,
     .start_member = start_member,
-    .start_client = start_clients,
+    .start_client = start_jvm_for_all_clients,
     .read = read_log_line,
     .close = close_kafka,
 };

@@ -16,7 +16,9 @@ struct position {
  * PARTITION_CHANGED trace event, with only the fields that the controller set. */
 struct kafka_change {
     struct record record;
-    struct position written; /* where its operation ends in the metadata log */
+    /* The controller writes changes in batches, one per operation, such as fencing a broker. This
+     * is the end of this change's batch in the metadata log. */
+    struct position written;
     bool sets_leader, sets_isr, unclean;
 };
 
@@ -26,7 +28,7 @@ struct leadership {
 };
 
 struct kafka_partition {
-    struct record agreed;                     /* its last PARTITION_CHANGED */
+    struct record agreed;                     /* its last committed PARTITION_CHANGED event */
     struct leadership led[LAB_HOSTS_MAX + 1]; /* each broker's own view of whether it leads */
 };
 
@@ -105,8 +107,12 @@ static uint64_t broker_bitmask(const struct deployment *deployment,
 
 /* ---- changes take effect ---- */
 
-static void apply_change(struct kafka_partitions *partitions, const struct deployment *deployment,
-                         uint32_t id, const struct kafka_change *change)
+/* Emits the trace event for a committed metadata change: a broker's fencing or unfencing, or a
+ * partition's new leader or ISR. Fields that a partition change omits keep their previous
+ * values. */
+static void emit_committed_metadata_change(struct kafka_partitions *partitions,
+                                           const struct deployment *deployment, uint32_t id,
+                                           const struct kafka_change *change)
 {
     struct record record = change->record;
     record.node = id;
@@ -139,7 +145,7 @@ static void commit_up_to(struct kafka_partitions *partitions, const struct deplo
     for (size_t i = 0; i < changes->count; i++) {
         const struct kafka_change *change = &changes->items[i];
         if (change->written.epoch == to.epoch && change->written.offset <= to.offset)
-            apply_change(partitions, deployment, id, change);
+            emit_committed_metadata_change(partitions, deployment, id, change);
         else if (change->written.epoch >= to.epoch)
             changes->items[kept++] = *change;
     }
@@ -175,7 +181,9 @@ static void read_fencing(struct kafka_controller *controller, const struct deplo
         add_change(&controller->operation, &change);
 }
 
-/* Moves the finished operation's changes to the uncommitted list. `text` has the form "NAME(HASH)
+/* Handles the log line that ends a controller operation, such as fencing a broker. The metadata
+ * changes of that operation now have an offset, so they move to `partitions->uncommitted` to wait
+ * for its commit. Also emits the controller's leader decisions. `text` has the form "NAME(HASH)
  * will be completed when the log reaches offset N". */
 static void queue_operation_changes(struct kafka_partitions *partitions,
                                     const struct deployment *deployment, uint32_t id,
@@ -226,8 +234,8 @@ static void read_active_controller_line(struct kafka_partitions *partitions,
         controller->cause = find_cause_by_prefix(text);
 }
 
-/* Sets the epoch in which the controller is active (0 for a standby), and discards its unfinished
- * operation. */
+/* Sets the epoch in which the controller is active (0 for a standby), and discards the metadata
+ * changes that it has logged but not yet given an offset. */
 static void set_active_epoch(struct kafka_controller *controller, uint64_t epoch)
 {
     controller->epoch = epoch;
@@ -302,8 +310,9 @@ static void read_broker_line(struct kafka_partitions *partitions,
 }
 
 /* Reads broker fencing and partition leadership from one log line of node `id`. */
-void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
-                           uint32_t id, const char *line)
+void kafka_partitions_read_log_line(struct kafka_partitions *partitions,
+                                    const struct deployment *deployment, uint32_t id,
+                                    const char *line)
 {
     if (!partitions->items)
         partitions->items =

@@ -14,6 +14,8 @@ struct kafka_changes {
     size_t count, room;
 };
 
+/* What a controller's log has shown so far. An operation is one event that the controller handles,
+ * such as fencing a broker; it yields a batch of metadata changes. */
 struct kafka_controller {
     uint64_t epoch;                  /* the epoch in which it is active; 0 for a standby */
     struct kafka_changes operation;  /* the changes of the operation that it is carrying out */
@@ -23,13 +25,14 @@ struct kafka_controller {
 /* The state of the log reader. It starts zeroed. */
 struct kafka_partitions {
     struct kafka_controller controllers[LAB_HOSTS_MAX + 1];
-    struct kafka_changes uncommitted; /* in the order in which they were written */
+    struct kafka_changes uncommitted; /* changes that await their commit, oldest first */
     struct kafka_partition *items;    /* one element per partition */
     uint64_t operations;              /* counts the operations that changed something */
 };
 
-void kafka_partitions_read(struct kafka_partitions *partitions, const struct deployment *deployment,
-                           uint32_t id, const char *line);
+void kafka_partitions_read_log_line(struct kafka_partitions *partitions,
+                                    const struct deployment *deployment, uint32_t id,
+                                    const char *line);
 void kafka_partitions_close(struct kafka_partitions *partitions);
 
 #endif

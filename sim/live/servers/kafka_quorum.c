@@ -24,6 +24,7 @@ static const struct state states[] = {
     {"Leader", RAFT_LEADER, RECORD_BECAME_LEADER, "ReplicaKey(id=", "ReplicaKey(id="},
 };
 
+/* Returns the KRaft state whose name begins `text`, or NULL. */
 static const struct state *state_named(const char *text)
 {
     for (size_t i = 0; i < countof(states); i++)
@@ -134,8 +135,8 @@ static void read_first_commit(const struct deployment *deployment, uint32_t id, 
 }
 
 /* Turns one KRaft log line of node `id` into election trace events. */
-void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
-                       const char *line)
+void kafka_quorum_read_log_line(struct kafka_voter *voter, const struct deployment *deployment,
+                                uint32_t id, const char *line)
 {
     const char *text = kafka_text_after(kafka_text_after(line, " [RaftManager id="), "] ");
     if (!text)

@@ -14,7 +14,7 @@ struct kafka_voter {
     bool lost_quorum;         /* it leads, and is about to resign because it lost the quorum */
 };
 
-void kafka_quorum_read(struct kafka_voter *voter, const struct deployment *deployment, uint32_t id,
-                       const char *line);
+void kafka_quorum_read_log_line(struct kafka_voter *voter, const struct deployment *deployment,
+                                uint32_t id, const char *line);
 
 #endif

@@ -19,7 +19,9 @@ enum {
     REPLICA_FETCH_WAIT_MS = 500, /* the default of replica.fetch.wait.max.ms */
     LINGER_MS = 5,               /* the largest default of linger.ms in any version */
     RECORD_BYTES_MAX = 1000000,  /* with its batch header, this is below message.max.bytes */
-    PARTITIONS_MAX = 10000,      /* the limit on metadata records per request */
+    /* Creating a partition takes one metadata record, and Kafka allows at most this many records
+     * per request. */
+    PARTITIONS_MAX = 10000,
 };
 
 /* Rounds a time down to whole milliseconds, within the range that Kafka accepts. */
@@ -84,7 +86,7 @@ static bool supports_partition_options(const struct server *server, const struct
          "takes replica.lag.time.max.ms in whole milliseconds, from 500 ms to 11 days"},
         {"elector.rebalance", is->rebalance_ns % NS_PER_S == 0,
          "takes leader.imbalance.check.interval.seconds in whole seconds"},
-        {"elector.elr", !is->elr || version_after(server->version, "").major >= 4,
+        {"elector.elr", !is->elr || parse_version_after_label(server->version, "").major >= 4,
          "has no eligible leader replicas: use Kafka 4, or remove \"elr\""},
         {"elector.check", is->check_ns == own.check_ns,
          "has no setting for \"check\": remove it, and use the preset of this version"},

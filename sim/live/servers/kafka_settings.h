@@ -7,8 +7,9 @@
 /* Kafka's log directory, relative to the host's folder. */
 #define KAFKA_DATA "data"
 
-/* Checks that Kafka can be configured like the scenario. The parameters are those of `accepts` in
- * struct system. */
+/* Returns true if this Kafka version can be configured like the scenario, with `options` for one
+ * node. Otherwise `*key` names the unsupported scenario key, such as "elector.retry", and `error`
+ * says why. */
 bool kafka_can_run(const struct server *server, const struct scenario *scenario,
                    const struct node_options *options, const char **key, struct error *error);
 

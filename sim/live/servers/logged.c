@@ -13,7 +13,7 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
 }
 
 /* Starts a Go server's process, and forgets what its previous process logged. */
-bool logged_start_member(struct deployment *deployment, uint32_t id, struct lab_process process,
+bool start_logged_member(struct deployment *deployment, uint32_t id, struct lab_process process,
                          struct error *error)
 {
     /* Limit the Go server to one thread: many members share a few CPUs, and Go's idle threads would
@@ -41,8 +41,8 @@ static void forward_match(void *context, const struct log_format *format, struct
 }
 
 /* Matches a log line against the format's patterns, and passes each match to `reader`. */
-void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
-                      const struct log_reader *reader)
+void match_member_log_line(struct deployment *deployment, uint32_t id, const char *line,
+                           const struct log_reader *reader)
 {
     struct logged *logged = deployment->state;
     struct reading reading = {deployment, reader, id};
@@ -89,7 +89,7 @@ static void update_member_from_event(struct logged_member *member, const struct 
 }
 
 /* Passes an event parsed from a log to deployment->emit, unless its node has not started yet. */
-void logged_emit_event(struct deployment *deployment, struct record record)
+void emit_logged_event(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);
     member->started |= record.kind == RECORD_STARTED;
@@ -99,13 +99,13 @@ void logged_emit_event(struct deployment *deployment, struct record record)
     deployment->emit(deployment->context, record);
 }
 
-/* Emits that node `id` refused its vote to the latest campaign of `candidate`. */
-void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
+/* Emits an event: node `id` refused its vote to the latest campaign of `candidate`. */
+void emit_logged_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
                          bool prevote, enum raft_note_kind why)
 {
     const struct logged_member *asking = candidate ? logged_member(deployment, candidate) : NULL;
     if (asking && asking->campaign_term && asking->prevote == prevote)
-        logged_emit_event(deployment, (struct record){.kind = RECORD_REFUSED,
+        emit_logged_event(deployment, (struct record){.kind = RECORD_REFUSED,
                                                       .node = id,
                                                       .peer = candidate,
                                                       .term = asking->campaign_term,
@@ -113,20 +113,20 @@ void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t ca
                                                       .prevote = prevote});
 }
 
-/* Emits that candidate `id` received a vote or pre-vote reply from `voter`. */
-void logged_emit_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
-                            const struct fact *fact)
+/* Emits an event: candidate `id` received a vote or pre-vote reply from `voter`. */
+void emit_logged_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
+                            const struct fact *parsed)
 {
     const struct logged_member *member = logged_member(deployment, id);
-    if (voter && voter != id && member->campaign_term && member->prevote == fact->prevote)
-        logged_emit_event(
-            deployment,
-            (struct record){.kind = RECORD_DELIVERED,
-                            .node = id,
-                            .peer = voter,
-                            .term = member->campaign_term,
-                            .message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY,
-                            .reject = fact->kind == FACT_REFUSAL});
+    if (voter && voter != id && member->campaign_term && member->prevote == parsed->prevote)
+        emit_logged_event(deployment,
+                          (struct record){.kind = RECORD_DELIVERED,
+                                          .node = id,
+                                          .peer = voter,
+                                          .term = member->campaign_term,
+                                          .message = parsed->prevote ? RAFT_MSG_PREVOTE_REPLY
+                                                                     : RAFT_MSG_VOTE_REPLY,
+                                          .reject = parsed->kind == FACT_REFUSAL});
 }
 
 void logged_close(struct deployment *deployment)

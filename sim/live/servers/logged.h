@@ -37,30 +37,31 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
 
 /* Clears the state of the member's previous process, and starts `process`, which is a Go
  * program. */
-bool logged_start_member(struct deployment *deployment, uint32_t id, struct lab_process process,
+bool start_logged_member(struct deployment *deployment, uint32_t id, struct lab_process process,
                          struct error *error);
 
-/* A log format and its callback. logged_read_line finds the first place in a line where a pattern
- * of the format matches, and calls the callback for each match there. */
+/* A log format and its callback. match_member_log_line finds the first place in a line where a
+ * pattern of the format matches, and calls the callback for each match there. */
 struct log_reader {
     const struct log_format *format;
     void (*handle)(struct deployment *deployment, uint32_t id, const struct match *match);
 };
-void logged_read_line(struct deployment *deployment, uint32_t id, const char *line,
-                      const struct log_reader *reader);
+void match_member_log_line(struct deployment *deployment, uint32_t id, const char *line,
+                           const struct log_reader *reader);
 
 /* Updates the member's state from the trace event, and passes the event to deployment->emit. Events
  * before the member's RECORD_STARTED are dropped. */
-void logged_emit_event(struct deployment *deployment, struct record record);
+void emit_logged_event(struct deployment *deployment, struct record record);
 
-/* Emits that `id` refused the latest campaign of `candidate`. Does nothing unless `prevote` matches
- * that campaign. */
-void logged_emit_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
+/* Emits an event: node `id` refused its vote to the latest campaign of `candidate`. `prevote` is
+ * true if a pre-vote was refused. Emits nothing if the refusal is of a pre-vote and that campaign
+ * is a real election, or the other way round. */
+void emit_logged_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
                          bool prevote, enum raft_note_kind why);
-/* Emits that candidate `id` received a vote or pre-vote reply from `voter`. `fact` is the parsed
- * log line, of kind FACT_GRANT or FACT_REFUSAL. */
-void logged_emit_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
-                            const struct fact *fact);
+/* Emits an event: candidate `id` received a vote or pre-vote reply from `voter`. `parsed` is the
+ * parsed log line, of kind FACT_GRANT or FACT_REFUSAL. */
+void emit_logged_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
+                            const struct fact *parsed);
 
 void logged_close(struct deployment *deployment);
 

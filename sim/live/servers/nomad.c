@@ -1,4 +1,4 @@
-/* Runs Nomad 1.3 or later in server mode. */
+/* This file lets `raftsim live` find, configure and start Nomad 1.3 or later in server mode. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -14,7 +14,7 @@ static bool find_nomad(struct server *server, const char *path, struct error *er
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "nomad", path, error) ||
-        !program_version(server->path, "version", "Nomad v", &version, error))
+        !program_query_version(server->path, "version", "Nomad v", &version, error))
         return false;
     snprintf(server->version, sizeof server->version, "%s", version.text);
     snprintf(server->preset, sizeof server->preset, "%s", preset_of_version("nomad", version.text));
@@ -91,17 +91,18 @@ static bool start_member(struct deployment *deployment, uint32_t id,
         program_write_file(folder, "nomad.hcl", text_of(&config), error) &&
         program_write_file(text_of(&server_folder), "node-id", hashicorp_server_id(id).text,
                            error) &&
-        logged_start_member(deployment, id, (struct lab_process){.argv = command.items}, error);
+        start_logged_member(deployment, id, (struct lab_process){.argv = command.items}, error);
     arguments_close(&command);
     text_close(&server_folder);
     text_close(&config);
     return started;
 }
 
-/* Starts a scenario's client, or raftsim's probe for a new leader's first commit. A new Nomad
- * leader blocks ordinary writes until its autopilot has heard from every server, or for 1 s. The
- * scenario's clients wait for that, as real ones do. The probe must not wait, so it sends a `stale`
- * request, which goes to Raft at once and changes nothing when there are no jobs. */
+/* Starts one of the scenario's clients, or the probe: an extra client that sends test writes to
+ * detect a new leader's first commit. A new Nomad leader blocks ordinary writes until its autopilot
+ * has heard from every server, or for 1 s. The scenario's clients wait for that, as real ones do.
+ * The probe must not wait, so it sends a `stale` request, which goes to Raft at once and changes
+ * nothing when there are no jobs. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     static const struct http_write ordinary = {

@@ -15,6 +15,8 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario)
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
 }
 
+/* Returns true if any of the scenario's faults or operator actions does one of the things in the
+ * bit set `effects`. For example, EFFECT(PAUSES) asks whether any action pauses a process. */
 bool scenario_has_effect(const struct scenario *scenario, uint64_t effects)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -89,9 +91,9 @@ struct node_options requested_options(const struct server *server, const struct 
         snapshot->keep = own.keep;
     if (snapshot->interval_ns == preset.interval_ns)
         snapshot->interval_ns = own.interval_ns;
-    /* Use the server's own remove_dead_after if the scenario's value is off or comes from the
-     * preset. No live server removes dead members, so live_add_required_overrides turns that option
-     * off anyway. */
+    /* If remove_dead_after is off or comes from the scenario's preset, copy the value of the
+     * server's preset, so that the option is not refused as a mismatch. The value has no other
+     * effect: no live server removes dead members. */
     if (!options.host.dead_after_ns || options.host.dead_after_ns == preset_dead_after_ns(scenario))
         options.host.dead_after_ns =
             *server->preset ? server_preset_options(server).host.dead_after_ns : 0;

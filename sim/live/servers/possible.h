@@ -14,7 +14,8 @@ struct node_options requested_options(const struct server *server, const struct 
                                       struct node_options options);
 
 /* Returns the key of the first option in which `a` and `b` differ, or NULL. Ignores options that
- * have no effect in a live run: the tick phase, the kind of clock, and autopilot's limits. */
+ * have no effect in a live run: the offset of a node's ticks, the kind of clock, and autopilot's
+ * limits. */
 const char *first_differing_option(const struct node_options *a, const struct node_options *b);
 
 /* Sets an error that the server does not support this value of the option `key`, and returns false.
@@ -25,7 +26,8 @@ bool refuse_unsupported_option(const struct server *server, const char *key, con
  * does. */
 uint64_t preset_dead_after_ns(const struct scenario *scenario);
 
-/* Returns true if any action of the scenario has one of these effects. */
+/* Returns true if any of the scenario's faults or operator actions does one of the things in the
+ * bit set `effects`. For example, EFFECT(PAUSES) asks whether any action pauses a process. */
 bool scenario_has_effect(const struct scenario *scenario, uint64_t effects);
 
 #endif

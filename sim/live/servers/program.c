@@ -19,7 +19,7 @@ enum { PATH_SIZE = 4096, OUTPUT_MAX = 65536, EXIT_POLL_MS = 5 };
 
 #define VERSION_LIMIT_NS (20 * NS_PER_S)
 
-bool path_absolute(char *absolute, size_t size, const char *path)
+bool make_path_absolute(char *absolute, size_t size, const char *path)
 {
     char here[PATH_SIZE];
     if (path[0] == '/')
@@ -28,11 +28,13 @@ bool path_absolute(char *absolute, size_t size, const char *path)
            (size_t)snprintf(absolute, size, "%s/%s", here, path) < size;
 }
 
+/* Writes the absolute path of `file` to `path`. Returns false unless `file` is an executable
+ * file. */
 static bool resolve_executable(char *path, size_t size, const char *file)
 {
     struct stat status;
     return stat(file, &status) == 0 && S_ISREG(status.st_mode) && access(file, X_OK) == 0 &&
-           path_absolute(path, size, file);
+           make_path_absolute(path, size, file);
 }
 
 static bool find_in_folder(char *path, size_t size, const char *folder, size_t length,
@@ -166,7 +168,7 @@ static bool parse_number(const char **at, uint32_t *number)
     return digits > 0 && digits <= 6;
 }
 
-struct version version_after(const char *text, const char *label)
+struct version parse_version_after_label(const char *text, const char *label)
 {
     struct version version = {0};
     const char *begin = strstr(text, label);
@@ -181,13 +183,13 @@ struct version version_after(const char *text, const char *label)
     return version;
 }
 
-bool program_version(char *path, const char *argument, const char *label, struct version *version,
-                     struct error *error)
+bool program_query_version(char *path, const char *argument, const char *label,
+                           struct version *version, struct error *error)
 {
     struct text output = {0};
     char *argv[] = {path, copy_text(argument), NULL};
     bool ran = program_run_and_capture(argv, VERSION_LIMIT_NS, &output, error);
-    *version = version_after(text_of(&output), label);
+    *version = parse_version_after_label(text_of(&output), label);
     text_close(&output);
     free(argv[1]);
     return ran && (version->text[0] ||

@@ -6,7 +6,7 @@
 
 /* Makes `path` absolute without resolving symbolic links. Returns false if the result does not fit
  * into `size`. */
-bool path_absolute(char *absolute, size_t size, const char *path);
+bool make_path_absolute(char *absolute, size_t size, const char *path);
 
 /* Finds the absolute path of the program `name`. `given` is its file or its folder; if it is NULL,
  * PATH is searched. */
@@ -36,11 +36,11 @@ struct version {
 
 /* Parses the version that follows the first `label` in `text`. With an empty label, parses it from
  * the beginning. */
-struct version version_after(const char *text, const char *label);
+struct version parse_version_after_label(const char *text, const char *label);
 
 /* Runs `path argument` and reads the version after `label`. */
-bool program_version(char *path, const char *argument, const char *label, struct version *version,
-                     struct error *error);
+bool program_query_version(char *path, const char *argument, const char *label,
+                           struct version *version, struct error *error);
 bool version_is_before(const struct version *version, uint32_t major, uint32_t minor);
 
 /* Writes a file that a program reads, such as its settings. Creates the folder if needed. */

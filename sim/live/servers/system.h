@@ -15,28 +15,29 @@ struct server {
     char preset[32];  /* the preset that models this version, or "" */
 };
 
-/* One run's cluster. In the private network, node `id` is host `id`, and client `n` is host
- * node_count + n. */
+/* One run's cluster of real processes. `lab` is its private network. There, node `id` is host `id`,
+ * and client `n` is host node_count + n. */
 struct deployment {
     const struct server *server;
     const struct scenario *scenario;
     struct lab *lab;
     uint64_t seed;
     bool holds_syncs; /* raftsim intercepts and delays each sync */
-    /* Indexed by [from][to]: the reason (enum disconnect) for which a built-in node's dials must
-     * fail. */
+    /* Injected faults, indexed by [from][to]: the reason (enum disconnect) for which built-in node
+     * `to` must refuse connections from `from`, such as a bad certificate. 0 means no fault. */
     uint8_t spoiled[LAB_HOSTS_MAX + 1][LAB_HOSTS_MAX + 1];
     void *state; /* private to the system: state_size bytes, initially zero */
-    /* Receives each record that a log line yields about `record.node`. `term` is 0 if the line has
-     * none. The kinds are:
+    /* Receives each trace event that a log line yields. The event is about `record.node`, and its
+     * `term` is 0 if the line has none. The kinds of event are:
      *
-     * STARTED: the node's Raft is running. BECAME_*: also for each further campaign in the same
-     * role; `term` is the node's own. FOLLOWS, VOTED, REFUSED, STEPPED_DOWN and TRANSFERRING.
-     * DELIVERED: for a vote_reply, prevote_reply or timeout_now. COMMITTED: a leader committed in
-     * its term; `index` is 0 if unknown.
-     *
-     * MEMBERS: the node applied the cluster's `index`-th change. `value` has bit `id - 1` set for
-     * each voter, and the bit LAB_HOSTS_MAX places higher for each learner.
+     * - STARTED: the node's Raft is running.
+     * - BECAME_FOLLOWER, BECAME_CANDIDATE and so on: the node took that role; `term` is its own
+     *   term. A candidate or pre-candidate gets another such event for each new campaign.
+     * - FOLLOWS, VOTED, REFUSED, STEPPED_DOWN and TRANSFERRING, as in the simulator.
+     * - DELIVERED: the node received a vote_reply, prevote_reply or timeout_now.
+     * - COMMITTED: a leader committed an entry in its term; `index` is 0 if unknown.
+     * - MEMBERS: the node applied the cluster's `index`-th membership change. In `value`, bit
+     *   `id - 1` is set for each voter, and bit `LAB_HOSTS_MAX + id - 1` for each learner.
      *
      * With topics: BROKER_FENCED, BROKER_UNFENCED, PARTITION_DECIDED, PARTITION_CHANGED,
      * PARTITION_LED and PARTITION_LEFT. They have the same fields as in the simulator, except that
@@ -45,26 +46,32 @@ struct deployment {
     void *context;
 };
 
-/* Describes a system. Its clients follow a line protocol on standard input and output. A client
- * first prints "ready". It answers each "write ID TARGET BYTES", in any order, with "ok ID",
- * "refused ID" (certainly not applied) or "unknown ID". TARGET is a node, or for a producer the
- * scenario's number of a partition. It prints "denied NODE WHY" if a node refuses a request of
- * `operate`. Other lines are its log.
+/* Describes how to run one kind of real server, such as etcd, and its clients.
  *
- * With topics, the process of client 1 creates them and runs all clients. It reads "begin" at time
- * 0, and "write ID TARGET BYTES CLIENT". It prints "consumed ID CLIENT" for the last record of each
- * partition that a consumer receives. */
+ * raftsim controls each client process with lines on standard input and output. The client first
+ * prints "ready". The client answers each "write ID TARGET BYTES", in any order, with "ok ID",
+ * "refused ID" (certainly not applied) or "unknown ID". TARGET is a node id. For a Kafka producer,
+ * TARGET is a partition instead; partitions are numbered across all topics. The client prints
+ * "denied NODE WHY" if a node refuses an administrative request, such as a membership change. Any
+ * other output is the client's log.
+ *
+ * If the scenario has Kafka topics, one process (that of client 1) creates the topics and runs all
+ * clients. That process reads "begin" at time 0, and "write ID TARGET BYTES CLIENT" for each write.
+ * It prints "consumed ID CLIENT" for the last record of each partition that a consumer receives. */
 struct system {
     const char *name, *help;
     size_t state_size;
     uint64_t start_ns; /* the longest that members and clients may need to start */
-    bool has_topics;   /* its clients produce; otherwise they propose */
+    /* If true, clients produce records to Kafka topics. Otherwise they propose Raft commands. */
+    bool has_topics;
     bool shows_grants; /* a candidate logs each answer to its requests for votes */
     /* Leaders log each snapshot that they send, and followers log each that they restore. */
     bool shows_snapshots;
-    bool shows_commits; /* leaders log their first commit; otherwise a probe write detects it */
-    /* If true, all members start at once in the warm-up. Otherwise each starts when the previous
-     * one is running. */
+    /* If true, leaders log their first commit. Otherwise raftsim detects that commit by sending a
+     * test write. */
+    bool shows_commits;
+    /* If true, all members start at once in the warm-up, the time before the run's clock starts.
+     * Otherwise each starts when the previous one is running. */
     bool starts_together;
     bool starts_slowly; /* a start takes so much CPU time that it would disturb other runs */
     uint32_t inputs;    /* a bit for each supported input, such as 1u << RAFT_TRANSFER */
@@ -79,8 +86,8 @@ struct system {
      * up. */
     bool (*start_member)(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error);
-    /* Starts a client. Number client_count + 1 is raftsim's own client, which probes new
-     * leaders. */
+    /* Starts client `number`, counted from 1. Number client_count + 1 is an extra client that sends
+     * test writes to new leaders, to detect their first commit. */
     bool (*start_client)(struct deployment *deployment, uint32_t number, struct error *error);
     /* Parses one line of a member's log, given without its newline. `read` and `start_client` are
      * NULL for built-in nodes, which talk to raftsim directly (see sim/live/member/report.h). */

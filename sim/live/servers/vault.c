@@ -1,5 +1,6 @@
-/* Runs Vault with integrated storage. Its servers cannot form a cluster by a first election: one is
- * initialised and leads alone, and the others join it. All this happens in the warm-up. */
+/* This file lets `raftsim live` run Vault with integrated storage. Vault's servers cannot form a
+ * cluster by a first election: one is initialised and leads alone, and the others join it. All this
+ * happens before the run's clock starts. */
 #define _DEFAULT_SOURCE /* for MAP_ANONYMOUS; NOLINT */
 #include <errno.h>
 #include <inttypes.h>
@@ -18,9 +19,14 @@
 
 struct vault {
     struct logged logged;
-    struct vault_secrets *secrets; /* shared with the operators' processes */
-    /* These two arrays describe each member's current process. */
-    bool listens[LAB_HOSTS_MAX + 1]; /* it listens to peers; earlier Raft log lines are ignored */
+    /* The unseal key and root token, in memory shared with the helper processes that initialise and
+     * unseal the servers. */
+    struct vault_secrets *secrets;
+    /* `listens` and `settled` describe each member's current process. `listens` becomes true when
+     * the process starts the Raft instance that talks to peers. Until then, its log output about
+     * Raft is ignored: that output comes from a temporary instance that only initialises the
+     * storage. */
+    bool listens[LAB_HOSTS_MAX + 1];
     bool settled[LAB_HOSTS_MAX + 1]; /* its timeouts have dropped to the configured values */
     uint32_t voters;                 /* the number of voters in the latest configuration */
 };
@@ -29,7 +35,7 @@ static bool find_vault(struct server *server, const char *path, struct error *er
 {
     struct version version;
     if (!program_find(server->path, sizeof server->path, "vault", path, error) ||
-        !program_version(server->path, "version", "Vault v", &version, error))
+        !program_query_version(server->path, "version", "Vault v", &version, error))
         return false;
     snprintf(server->version, sizeof server->version, "%s", version.text);
     snprintf(server->preset, sizeof server->preset, "vault");
@@ -117,24 +123,26 @@ static bool start_member(struct deployment *deployment, uint32_t id,
     bool started =
         (vault->secrets || map_shared_secrets(vault, error)) &&
         program_write_file(lab_folder(deployment->lab, id), "vault.hcl", text_of(&config), error) &&
-        logged_start_member(
+        start_logged_member(
             deployment, id,
             (struct lab_process){.function = exec_vault_and_unseal, .context = deployment}, error);
     text_close(&config);
     return started;
 }
 
-/* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount.
- * raftsim's probing client disables request forwarding: a new leader acts as a standby until it has
- * set itself up, and would forward the probe to the old leader, which may hang. Concurrent writes
- * use different keys, because Vault locks a key while writing it (sdk/physical/cache.go). */
+/* Starts a client that writes to the cubbyhole, the only secrets store that needs no mount. */
 static bool start_client(struct deployment *deployment, uint32_t number, struct error *error)
 {
     const struct vault *vault = deployment->state;
     struct text headers = {0};
     text_add(&headers, "X-Vault-Token: %s\r\n", vault->secrets ? vault->secrets->token : "");
+    /* The extra client after the scenario's clients sends test writes to new leaders, and must not
+     * be forwarded. A new leader acts as a standby until it has set itself up. It would forward the
+     * test write to the old leader, which may hang. */
     if (number > deployment->scenario->client_count)
         text_add(&headers, "X-Vault-No-Request-Forwarding: true\r\n");
+    /* `numbered` gives concurrent writes different keys, because Vault locks a key while writing it
+     * (sdk/physical/cache.go). */
     struct http_write write = {.method = "PUT",
                                .path = "/v1/cubbyhole/raftsim-",
                                .numbered = true,
@@ -169,7 +177,7 @@ static void read_log_line(struct deployment *deployment, uint32_t id, const char
     /* Count acquiring the HA lock as the leader's first commit, because the lock is a Raft log
      * entry. A client's write would succeed only later, after Vault's postUnseal. */
     if (strstr(line, "acquired lock, enabling active operation"))
-        logged_emit_event(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
+        emit_logged_event(deployment, (struct record){.kind = RECORD_COMMITTED, .node = id});
 }
 
 /* Returns true once all servers are voters and use their configured timeouts. Both take time.

@@ -1,5 +1,5 @@
-/* Does what an operator must do after each start of a Vault server, over its HTTP API: initialises
- * or joins the cluster, and unseals the server. */
+/* Does what a human operator would have to do after each start of a Vault server, over its HTTP
+ * API: initialises or joins the cluster, and unseals the server. */
 #ifndef SIM_LIVE_SERVERS_VAULT_OPERATOR_H
 #define SIM_LIVE_SERVERS_VAULT_OPERATOR_H
 

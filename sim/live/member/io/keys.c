@@ -8,8 +8,8 @@ struct member_keys {
     uint64_t cluster;
     uint32_t node_count;
     struct {
-        struct credentials *good, *foreign;
-    } nodes[]; /* indexed by node id, 1 .. node_count */
+        struct credentials *good, *foreign; /* peers do not trust the signer of `foreign` */
+    } nodes[];                              /* indexed by node id, 1 .. node_count */
 };
 
 struct member_keys *member_keys_new(uint32_t node_count)
@@ -36,6 +36,8 @@ void member_keys_free(struct member_keys *keys)
     free(keys);
 }
 
+/* Builds the certificate, cluster id and version that node `id` presents to peers. To inject a
+ * fault, `flaw` makes one of the three wrong; DISCONNECT_NONE leaves all correct. */
 struct identity keys_identity(const struct member_keys *keys, uint32_t id, enum disconnect flaw)
 {
     must(id >= 1 && id <= keys->node_count);

@@ -1,7 +1,7 @@
 /* The event loop of a built-in live node. Messages, commands from raftsim, timeouts and finished
- * syncs become inputs of the Raft core. Its outputs go to the log file and to the peers. A node
- * always ends by exiting immediately, so a stop and a crash leave the same state behind, and
- * nothing here is freed. */
+ * syncs become inputs of raftsim's own Raft implementation (`raft_core`). Its outputs go to the log
+ * file and to the peers. A node always ends by exiting immediately, so a stop and a crash leave the
+ * same state behind, and nothing here is freed. */
 #include "sim/live/member/member.h"
 
 #include <errno.h>
@@ -36,26 +36,31 @@ struct member {
     uv_loop_t loop;
     struct reporter reporter;
 
-    void *core;
-    const struct raft_view *view;
+    void *core;                   /* this node's Raft instance */
+    const struct raft_view *view; /* its current state: role, term, commit index and so on */
     struct raft_output output;
     uint64_t apply_to;
 
-    struct ticker ticker;
-    uint64_t deadline_ns; /* in the core's time */
+    struct ticker ticker; /* the Raft clock: the time that the Raft code sees */
+    uint64_t deadline_ns; /* when Raft's next timeout is due, by the clock in `ticker` */
     int alarm;            /* a timerfd: libuv's timers count whole milliseconds */
     uv_poll_t alarm_poll, order_poll;
 
     struct storage storage;
     struct raft_write *writes; /* the writes after `persisted`, oldest first */
     size_t write_count, write_room;
-    /* Tickets number the writes. `durable` is the last write that is on disk; `persisted` is the
-     * last one that the core has been told is on disk. */
+    /* Sequence numbers of disk writes. `durable` is the last write that is on disk; `persisted` is
+     * the last write that Raft has been told is on disk. */
     uint64_t durable, persisted;
-    bool blocked; /* a sync is blocking the core's clock, sending and applying */
+    /* True while the node waits for a blocking disk sync. During that wait the Raft clock stands
+     * still, no message is sent and no entry is applied. */
+    bool blocked;
 
     struct mesh *mesh;
-    uint32_t channel; /* the simulation's number for the channel of Raft messages */
+    /* Only labels connect and disconnect events, so that they match a simulated run. The simulation
+     * numbers the connections between two nodes; this is the number of the connection that carries
+     * appends. */
+    uint32_t channel;
     struct held *held, **held_end;
     uint64_t message_count;
     struct bytes encoded;
@@ -179,17 +184,21 @@ static void send_output(struct member *member)
 
 /* ---- stepping ---- */
 
-static uint64_t core_time(struct member *member)
+/* Updates and returns the time that the Raft code sees. This clock stands still during a blocking
+ * disk sync. */
+static uint64_t read_raft_clock(struct member *member)
 {
     return member->blocked ? member->ticker.now_ns : ticker_read(&member->ticker, wall_ns());
 }
 
-static void step_core(struct member *member, struct raft_input input)
+/* Passes one input to Raft and reports the result to raftsim. Then queues the disk write, if any,
+ * and sends or defers the messages. */
+static void run_raft_step(struct member *member, struct raft_input input)
 {
     const struct member_plan *plan = member->plan;
     struct raft_output *output = &member->output;
     raft_output_clear(output);
-    input.now_ns = core_time(member);
+    input.now_ns = read_raft_clock(member);
     input.chance_key = rng_key(plan->seed, RNG_ELECTION, plan->id, 0);
     raft_core.step(member->core, &input, output);
     if (has_host_fault(member, HOST_NO_LOOP)) {
@@ -212,8 +221,8 @@ static void step_core(struct member *member, struct raft_input input)
     member->deadline_ns = output->deadline_ns;
 }
 
-/* Applies the committed entries. There is no state machine, so this only reports them and notifies
- * the core. */
+/* Applies the committed entries. The node has no application state, so this only reports the
+ * entries to raftsim and notifies Raft. */
 static void apply_committed(struct member *member)
 {
     if (member->apply_to <= member->view->applied || member->blocked)
@@ -222,9 +231,10 @@ static void apply_committed(struct member *member)
                                          .term = member->view->term,
                                          .index = member->apply_to,
                                          .value = member->view->applied});
-    step_core(member, (struct raft_input){.kind = RAFT_APPLIED, .value = member->apply_to});
+    run_raft_step(member, (struct raft_input){.kind = RAFT_APPLIED, .value = member->apply_to});
 }
 
+/* Sets the timerfd to Raft's next timeout or tick. Disarms the timerfd during a blocking sync. */
 static void set_alarm(struct member *member)
 {
     uint64_t at_ns = ticker_next_wake_ns(&member->ticker, member->deadline_ns);
@@ -235,6 +245,8 @@ static void set_alarm(struct member *member)
     must(timerfd_settime(member->alarm, TFD_TIMER_ABSTIME, &when, NULL) == 0);
 }
 
+/* Returns a random minimum duration for the next disk sync, or 0 if raftsim itself delays the
+ * syncs. */
 static uint64_t draw_sync_ns(const struct member *member)
 {
     const struct member_plan *plan = member->plan;
@@ -273,7 +285,7 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
         struct raft_write write = member->writes[consumed++];
         member->persisted = write.ticket;
         send_unblocked_messages(member);
-        step_core(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
+        run_raft_step(member, (struct raft_input){.kind = RAFT_PERSISTED, .write = &write});
         apply_committed(member);
     }
     member->write_count -= consumed;
@@ -295,8 +307,9 @@ static bool on_message_received(void *context, const struct mesh_message *receiv
         member->acknowledged[message->from] = message->index;
     report_event(member, trace_event_for_message(RECORD_DELIVERED, message, message->from,
                                                  decoded_message->id));
-    step_core(member, (struct raft_input){
-                          .kind = RAFT_RECEIVE, .message = message, .body = decoded_message->body});
+    run_raft_step(member, (struct raft_input){.kind = RAFT_RECEIVE,
+                                              .message = message,
+                                              .body = decoded_message->body});
     finish_event(member);
     return true;
 }
@@ -319,15 +332,15 @@ static void on_connection_changed(void *context, uint32_t peer, enum disconnect 
                                          .detail = (uint8_t)why});
 }
 
-/* Steps the core if its deadline has passed. There is no need to read the timerfd: finish_event
- * rearms the timer, and rearming clears the expiry. */
+/* Tells Raft that its timeout has expired, if that time has come. There is no need to read the
+ * timerfd: finish_event rearms the timer, and rearming clears the expiry. */
 static void on_alarm(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
     (void)events;
     must(status == 0);
-    if (core_time(member) >= member->deadline_ns)
-        step_core(member, (struct raft_input){.kind = RAFT_TIMEOUT});
+    if (read_raft_clock(member) >= member->deadline_ns)
+        run_raft_step(member, (struct raft_input){.kind = RAFT_TIMEOUT});
     finish_event(member);
 }
 
@@ -343,16 +356,20 @@ static void propose_command(struct member *member, const struct member_order *or
     }
     record.index = order->node;
     report_event(member, record);
-    step_core(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
+    run_raft_step(member, (struct raft_input){.kind = RAFT_PROPOSE, .value = order->value});
 }
 
-static void set_dial_fault(struct member *member, uint32_t peer, enum disconnect why)
+/* Injects a fault: future connections to `peer` present a wrong certificate, cluster id or version,
+ * as `why` selects. DISCONNECT_NONE removes the fault. */
+static void set_outgoing_identity_fault(struct member *member, uint32_t peer, enum disconnect why)
 {
     struct identity shown = keys_identity(member->plan->keys, member->plan->id, why);
     mesh_dial_as(member->mesh, peer, &shown);
 }
 
-static void on_driver_command(uv_poll_t *poll, int status, int events)
+/* Reads one command from raftsim on standard input, and executes it. Exits at the end of the
+ * input. */
+static void on_raftsim_command(uv_poll_t *poll, int status, int events)
 {
     struct member *member = poll->loop->data;
     struct member_order order;
@@ -364,12 +381,12 @@ static void on_driver_command(uv_poll_t *poll, int status, int events)
         _exit(0);
     must(size == sizeof order);
     if (order.kind == MEMBER_SPOIL_DIALS) {
-        set_dial_fault(member, order.node, (enum disconnect)order.value);
+        set_outgoing_identity_fault(member, order.node, (enum disconnect)order.value);
     } else if (order.input == RAFT_PROPOSE) {
         propose_command(member, &order);
     } else {
-        step_core(member, (struct raft_input){
-                              .kind = order.input, .node = order.node, .value = order.value});
+        run_raft_step(member, (struct raft_input){
+                                  .kind = order.input, .node = order.node, .value = order.value});
     }
     finish_event(member);
 }
@@ -390,7 +407,7 @@ static void dial_all_members(uv_timer_t *timer)
 
 /* ---- what etcd does at a start and at a stop ---- */
 
-/* Advances the core's clock until `left` ticks of the base election timeout remain. */
+/* Advances the Raft clock until `left` ticks of the base election timeout remain. */
 static void fast_forward_election_ticks(struct member *member, uint64_t left)
 {
     const struct raft_options *options = &member->plan->options->raft;
@@ -416,6 +433,8 @@ static void skip_ticks_when_connected(uv_timer_t *timer)
         fast_forward_election_ticks(member, 2);
 }
 
+/* Shortens the first election timeout after a start, as etcd's --initial-election-tick-advance
+ * does. */
 static void skip_first_ticks(struct member *member)
 {
     enum { POLL_MS = 50 };
@@ -439,7 +458,7 @@ static uint32_t choose_successor(const struct member *member)
 }
 
 /* Exits once another node leads, or when the time allowed for the leadership transfer is over. */
-static void exit_if_replaced(uv_timer_t *timer)
+static void exit_if_replaced_or_timed_out(uv_timer_t *timer)
 {
     const struct member *member = timer->loop->data;
     if ((member->view->role != RAFT_LEADER && member->view->lead) ||
@@ -463,8 +482,8 @@ static void on_sigterm(uv_poll_t *poll, int status, int events)
     member->stop_by_ns = wall_ns() + max_u64(request_limit_ns(member->host, options),
                                              2 * options->election_base * unit_ns);
     uint64_t beat_ms = max_u64(options->heartbeat * unit_ns / NS_PER_MS, 1);
-    uv_timer_start(&member->stop_timer, exit_if_replaced, beat_ms, beat_ms);
-    step_core(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
+    uv_timer_start(&member->stop_timer, exit_if_replaced_or_timed_out, beat_ms, beat_ms);
+    run_raft_step(member, (struct raft_input){.kind = RAFT_TRANSFER, .node = to});
     finish_event(member);
 }
 
@@ -488,6 +507,8 @@ static void open_storage(struct member *member, struct wal *wal)
     free(entries);
 }
 
+/* Returns the offset of this node's ticks within one tick interval. The offset is random unless the
+ * scenario sets it. */
 static uint64_t choose_tick_phase(const struct member_plan *plan)
 {
     const struct node_plan *node = &plan->scenario->nodes[plan->id];
@@ -499,7 +520,8 @@ static uint64_t choose_tick_phase(const struct member_plan *plan)
                                   : chance_between(bits, 0, tick_ns - 1);
 }
 
-static void open_core(struct member *member, const struct raft_durable *durable)
+/* Creates the node's Raft instance from the state on disk, and starts the Raft clock. */
+static void create_raft_node(struct member *member, const struct raft_durable *durable)
 {
     static const struct raft_members nobody = {0};
     const struct member_plan *plan = member->plan;
@@ -514,8 +536,9 @@ static void open_core(struct member *member, const struct raft_durable *durable)
         config.options.entries_max = CODEC_ENTRIES_MAX;
     member->core = raft_core.open(NULL, &config, durable);
     member->view = raft_core.view(member->core);
-    /* Count the core's time from one tick before origin_ns: the ticker requires that the time is
-     * never less than the tick phase. */
+    /* Put time 0 of the Raft clock one tick interval before origin_ns. The clock then never reads
+     * less than `phase_ns`, the time of this node's first tick. Counting ticks would underflow
+     * otherwise. */
     uint64_t behind_ns = plan->origin_ns - config.options.tick_ns;
     member->started_ns = wall_ns();
     member->ticker = (struct ticker){.tick_ns = plan->options->burst ? 0 : config.options.tick_ns,
@@ -541,6 +564,7 @@ static struct mesh_limits connection_limits(const struct member_plan *plan)
     };
 }
 
+/* Starts listening for peers, and sets up the outgoing connections with any injected faults. */
 static void open_mesh(struct member *member)
 {
     const struct member_plan *plan = member->plan;
@@ -559,7 +583,7 @@ static void open_mesh(struct member *member)
     if (!member->mesh)
         exit_with_error(error.text);
     for (uint32_t peer = 1; peer <= mesh.node_count; peer++)
-        set_dial_fault(member, peer, plan->spoiled[peer]);
+        set_outgoing_identity_fault(member, peer, plan->spoiled[peer]);
 }
 
 static bool watch_readable(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_poll_cb on_readable)
@@ -586,15 +610,16 @@ static void open_loop(struct member *member)
     member->alarm = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);
     if (uv_loop_init(loop) != 0 ||
         !watch_readable(loop, &member->alarm_poll, member->alarm, on_alarm) ||
-        !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_driver_command) ||
+        !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_raftsim_command) ||
         !watch_readable(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
         exit_with_error("cannot open an event loop: raise the limit of open files (ulimit -n)");
     uv_timer_init(loop, &member->dial_timer);
     uv_timer_init(loop, &member->start_timer);
     uv_timer_init(loop, &member->stop_timer);
     loop->data = member;
-    /* Restore blocking mode, because reports must block when the buffer is full. libuv made
-     * standard input non-blocking, and standard output is the same socket. */
+    /* Restore blocking mode: libuv made standard input non-blocking, and standard output is the
+     * same socket. The node sends its state and events to raftsim on standard output, and those
+     * writes must wait when the socket's buffer is full. */
     fcntl(STDIN_FILENO, F_SETFL, flags);
 }
 
@@ -611,10 +636,10 @@ void member_run(const struct member_plan *plan)
     open_loop(member);
     open_storage(member, &wal);
     open_mesh(member);
-    open_core(member, &wal.durable);
+    create_raft_node(member, &wal.durable);
     free(wal.entries);
-    reporter_open(&member->reporter, member->core);
-    step_core(member, (struct raft_input){.kind = RAFT_START});
+    reporter_init_and_send_state(&member->reporter, member->core);
+    run_raft_step(member, (struct raft_input){.kind = RAFT_START});
     finish_event(member);
     if (member->plan->scenario->connections.dial_ahead)
         uv_timer_start(&member->dial_timer, dial_all_members, DIAL_AHEAD_MS, DIAL_AHEAD_MS);

@@ -19,7 +19,7 @@ struct peer {
     uint32_t id;
     struct identity shown;   /* the identity presented when dialing this peer */
     struct stream *out, *in; /* the dialed and the accepted connection; each may be NULL */
-    bool connected;          /* `out` has received the greeting */
+    bool connected;          /* the peer has confirmed `out` with its greeting frame */
     enum disconnect failure; /* the last failure, until a dial succeeds */
     uv_timer_t backoff;      /* no dial starts while this timer runs */
     uint64_t backoff_ns;     /* the length of the last back-off; 0 after a success */

@@ -14,7 +14,9 @@
 #include "sim/live/member/io/stream.h"
 
 struct mesh_limits {
-    uint64_t dial_ns, timeout_ns;        /* see stream_plan */
+    /* `dial_ns` is the time limit for opening a connection, including the TLS handshake. A
+     * connection is closed if sent bytes stay unacknowledged by TCP for `timeout_ns`. */
+    uint64_t dial_ns, timeout_ns;
     uint64_t retry_min_ns, retry_max_ns; /* the back-off, which doubles with each failure */
     size_t queue_count, queue_bytes;     /* limits on the messages queued for one peer */
 };
@@ -56,7 +58,7 @@ void mesh_send(struct mesh *mesh, const struct mesh_message *message);
 /* Connects to the peer ahead of any message, unless it is already connected or backing off. */
 void mesh_dial(struct mesh *mesh, uint32_t peer);
 bool mesh_is_connected(const struct mesh *mesh, uint32_t peer);
-/* Sets the identity that later dials present to this peer. */
+/* Sets the identity that future connections to this peer present. */
 void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *identity);
 
 #endif

@@ -11,15 +11,17 @@ struct storage {
     const char *path;
     int file;
     struct bytes collected, batch; /* writes that wait for a sync, and those being synced */
-    uint64_t collected_ticket, batch_ticket; /* the ticket of the last write in each buffer */
-    bool syncing; /* while true, the sync thread owns `batch` and the next two fields */
-    uint64_t until_ns;
-    int failure; /* errno, or 0 */
+    /* A ticket is the sequence number of a write. These are the tickets of the last write in
+     * `collected` and in `batch`. */
+    uint64_t collected_ticket, batch_ticket;
+    bool syncing;      /* while true, the sync thread owns `batch` and the next two fields */
+    uint64_t until_ns; /* the earliest time at which the current sync may end */
+    int failure;       /* errno, or 0 */
     uv_work_t work;
     void *context;
-    /* Called when all writes up to `ticket` are durable, or with `error` set if the sync failed.
-     * The node must then exit: after a failed sync, the kernel may drop the data and let the next
-     * sync succeed. */
+    /* Called when a sync ends. If `error` is NULL, all writes up to sequence number `ticket` are
+     * durable. If `error` is set, the node must exit: after a failed sync, the kernel may drop the
+     * data and let the next sync succeed. */
     void (*synced)(void *context, uint64_t ticket, const struct error *error);
 };
 
