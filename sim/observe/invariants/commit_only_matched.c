@@ -13,9 +13,11 @@ struct follower {
     uint64_t term;       /* the highest term that the follower was seen in */
     uint64_t matched;    /* upper bound on the index that it has matched in that term */
     uint64_t unanswered; /* number of unanswered appends in that term */
-    uint64_t event;      /* the event that delivered the only unanswered append, or 0 */
-    uint64_t commit;     /* index committed in that event, which the next reply must cover, or 0 */
-    uint32_t leader;     /* the sender of the latest request */
+    /* The simulation event (cluster->popped) that delivered the latest request, if that request was
+     * the only unanswered append. Otherwise 0, and no commit is checked. */
+    uint64_t event;
+    uint64_t commit; /* index committed in that event, which the next reply must cover, or 0 */
+    uint32_t leader; /* the sender of the latest request */
 };
 
 struct followers {
@@ -78,8 +80,10 @@ static void check_follower_commits(void *state, const struct cluster_state *clus
     struct follower *follower = &((struct followers *)state)->of[record->node];
     uint64_t term = record->kind == RECORD_LOG ? cluster->nodes[record->node]->term : record->term;
     bool reply = record->message == RAFT_MSG_APPEND_REPLY;
+    /* Cancel the pending check of a commit. After a new message or a crash, the next reply might
+     * not be the reply to the append that caused the commit. */
     if (record->kind == RECORD_DELIVERED || record->kind == RECORD_CRASHED)
-        follower->commit = 0; /* the next reply may answer another request */
+        follower->commit = 0;
     if (term > follower->term)
         *follower = (struct follower){.term = term};
     if (term < follower->term)

@@ -1,8 +1,8 @@
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/judge/promise.h"
 
-/* The brokers that lost their disk or page cache. This rule assumes that such a broker holds every
- * record, because the broker may have held the record before the loss. */
+/* The brokers that lost their disk or page cache. To avoid false reports, this rule counts such a
+ * broker as a holder of every record: the broker may have held the record before the loss. */
 struct losses {
     struct raft_set brokers;
 };

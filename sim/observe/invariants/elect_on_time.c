@@ -27,9 +27,9 @@ static void check_election_deadlines(void *state, const struct cluster_state *cl
         if (deadline)
             deadline_report_missed(cluster, &invariant_elect_on_time, deadline,
                                    "%s %s, although its replica %s is unfenced%s",
-                                   contract_partition_name(cluster, i).text,
+                                   partition_name_with_id(cluster, i).text,
                                    is->assigned ? "got no leader" : "was not created",
-                                   contract_first_replica_name(cluster, i, candidates).text,
+                                   first_replica_name_with_id(cluster, i, candidates).text,
                                    !is->assigned ? ""
                                    : candidates & is->isr
                                        ? " and in the ISR"

@@ -13,18 +13,18 @@ static void check_fencing_deadlines(void *state, const struct cluster_state *clu
         const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){id, view_is_unfenced(view, id) && (expired || session.stops),
-                                     .starts = expired || contract_is_heartbeat_from(cluster, id)});
+                                     .starts = expired || is_handling_heartbeat_from(cluster, id)});
         if (deadline && expired)
             deadline_report_missed(
                 cluster, &invariant_fence_on_time, deadline,
                 "%s was not fenced, although its registered incarnation sent no heartbeat "
                 "for %s and the timeout is %s",
-                contract_broker_name(cluster, id).text, short_span(silence_ns).text,
+                broker_name_with_id(cluster, id).text, short_span(silence_ns).text,
                 short_duration(view->options->timeout_ns).text);
-        else if (deadline && contract_is_heartbeat_from(cluster, id))
+        else if (deadline && is_handling_heartbeat_from(cluster, id))
             deadline_report_missed(cluster, &invariant_fence_on_time, deadline,
                                    "%s was not fenced, although its heartbeats have \"stops\" set",
-                                   contract_broker_name(cluster, id).text);
+                                   broker_name_with_id(cluster, id).text);
     }
 }
 

@@ -5,7 +5,7 @@ struct fences {
     bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
-/* Starts a run with no check of a newly fenced broker pending. */
+/* Resets the rule's state for a new run. */
 static void reset_fence_flag(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;
@@ -13,8 +13,8 @@ static void reset_fence_flag(void *state, const struct cluster_state *cluster)
 }
 
 /* Reports a fenced broker in the partition's ISR. As an exception, the last in-sync replica may
- * stay in the ISR if it does not lead: no other replica could become leader later (ignoring
- * KIP-966's eligible leader replicas). */
+ * stay in the ISR if it does not lead. Otherwise the ISR would be empty, and no replica could be
+ * elected from it later (ignoring KIP-966's eligible leader replicas). */
 static void check_partition_isr(const struct cluster_state *cluster, uint32_t node,
                                 uint32_t partition)
 {

@@ -1,5 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
+/* Returns true if the controller must grant the latest ISR request. That request must come from the
+ * current leader, in the current partition epoch, and name only healthy replicas. */
 static bool is_isr_change_due(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_partition *is = &view->intended.partitions[partition];
@@ -30,7 +32,7 @@ static void check_change_updates_isr(const struct cluster_state *cluster,
             return;
     cluster_break(cluster, invariant_isr_request_granted.name, record->node, 0,
                   "the leader of %s requested another ISR, but the change keeps the old one",
-                  contract_partition_name(cluster, change.partition).text);
+                  partition_name_with_id(cluster, change.partition).text);
 }
 
 static void check_isr_request_deadlines(void *state, const struct cluster_state *cluster,
@@ -50,7 +52,7 @@ static void check_isr_request_deadlines(void *state, const struct cluster_state 
                 "the leader of %s requests to %s its ISR of %u (min_insync is %u), but no "
                 "change in partition epoch "
                 "%u was proposed",
-                contract_partition_name(cluster, i).text,
+                partition_name_with_id(cluster, i).text,
                 input->isr == is->isr   ? "confirm"
                 : input->isr & ~is->isr ? "expand"
                                         : "shrink",

@@ -1,7 +1,9 @@
 #include "sim/observe/judge/contract.h"
 
-static void check_healthy_leader_kept(void *state, const struct cluster_state *cluster,
-                                      const struct record *record)
+/* Reports a change that takes a partition's leadership from a healthy broker, unless a rebalance or
+ * an operator's request for the preferred replica justifies the change. */
+static void check_healthy_leader_not_replaced(void *state, const struct cluster_state *cluster,
+                                              const struct record *record)
 {
     (void)state;
     const struct proposed_change change = proposed_change_of(cluster, record);
@@ -14,8 +16,8 @@ static void check_healthy_leader_kept(void *state, const struct cluster_state *c
         return;
     cluster_break(cluster, invariant_leader_stays.name, record->node, old,
                   "%s lost the leadership of %s although it was healthy, and %s",
-                  contract_broker_name(cluster, old).text,
-                  contract_partition_name(cluster, change.partition).text,
+                  broker_name_with_id(cluster, old).text,
+                  partition_name_with_id(cluster, change.partition).text,
                   !change.leader ? "no other broker got it"
                   : is_requested ? "the new leader is not the preferred replica"
                                  : "neither \"rebalance\" nor an operator asked for that");
@@ -27,5 +29,5 @@ const struct invariant invariant_leader_stays = {
             "operator's request",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_CHANGE),
-    .observe = check_healthy_leader_kept,
+    .observe = check_healthy_leader_not_replaced,
 };

@@ -29,10 +29,10 @@ static uint32_t first_differing_node(const struct cluster_state *cluster,
     return id;
 }
 
-/* Checks that the node's configuration matches the membership changes in its log. It runs when the
- * configuration changes. It also runs at elections, to catch a node that still uses the
- * configuration of a truncated entry. An election is skipped if the same step changed the log,
- * because that change has not been traced yet. */
+/* Checks that the node's configuration matches the membership changes in its log. The check runs
+ * when the configuration changes. It also runs at elections, to catch a node that still uses the
+ * configuration of a truncated entry. At an election, the check is skipped if the node has just
+ * changed its log too, because observers have not been told of that change yet. */
 static void check_members_match_log(const struct cluster_state *cluster,
                                     const struct record *record)
 {

@@ -8,7 +8,7 @@ static bool is_registration_due(const struct controller_view *view, uint32_t bro
 {
     const struct metadata_broker *known = &view->intended.brokers[broker];
     uint64_t heard_ns = max_u64(view_session_of(view, broker).heard_ns, view->sessions_ns);
-    return contract_wants_to_join(view, broker) &&
+    return is_broker_alive_and_not_stopping(view, broker) &&
            view->brokers[broker].newest > known->incarnation &&
            (!known->epoch ||
             (known->fenced && view->now_ns > heard_ns + view->options->timeout_ns));
@@ -19,15 +19,15 @@ static void check_registration_deadlines(void *state, const struct cluster_state
 {
     const struct controller_view *view = view_of(cluster, record);
     for (uint32_t id = 1; id <= view->applied->layout->broker_count; id++) {
-        bool is_heartbeat = contract_is_heartbeat_from(cluster, id);
+        bool is_heartbeat = is_handling_heartbeat_from(cluster, id);
         const struct deadline *deadline = deadline_update_and_get_overdue(
             state, cluster, record,
             (struct deadline_update){id, is_registration_due(view, id), .starts = is_heartbeat});
         if (deadline && is_heartbeat)
-            deadline_report_missed(
-                cluster, &invariant_register_on_time, deadline,
-                "%s sends heartbeats with incarnation %" PRIu64 ", but was not registered",
-                contract_broker_name(cluster, id).text, view->brokers[id].newest);
+            deadline_report_missed(cluster, &invariant_register_on_time, deadline,
+                                   "%s sends heartbeats with incarnation %" PRIu64
+                                   ", but was not registered",
+                                   broker_name_with_id(cluster, id).text, view->brokers[id].newest);
     }
 }
 

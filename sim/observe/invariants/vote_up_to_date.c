@@ -46,19 +46,22 @@ static void remember_candidate_log(struct candidacy *candidacy, const struct nod
         *candidacy = (struct candidacy){term, log};
 }
 
-/* Reports a vote for a candidate whose log is less up to date than the voter's. It compares the
- * actual logs, so it also catches a candidate that overstates its log. Three library behaviours are
- * allowed: comparing only the durable part of the voter's log, writing the candidate's entries
- * late, and storing the current leader as the vote. */
+/* Reports a vote for a candidate whose log is less up to date than the voter's. The actual logs are
+ * compared, so this also catches a candidate that overstates its log. */
 static void check_candidate_is_up_to_date(const struct candidacy *candidacy,
                                           const struct cluster_state *cluster,
                                           const struct record *record)
 {
     const struct node_state *voter = cluster->nodes[record->node];
     struct log_end own = log_end_of(voter);
+    /* Allow a vote for the leader that the voter already follows, because some libraries store
+     * their current leader as their vote. */
     if (!is_less_up_to_date(candidacy->log, own) || voter->view->lead == record->peer)
         return;
     struct log_end stored = {log_last_term(&voter->disk.log), voter->disk.log.last};
+    /* Allow a vote if the candidate is not behind the voter's disk, because a library may compare
+     * only its durable entries. Also allow it if the candidate's log has caught up since the
+     * campaign began, because a library may have had entries that it had not written yet. */
     if (!is_less_up_to_date(candidacy->log, stored) ||
         !is_less_up_to_date(log_end_of(cluster->nodes[record->peer]), own))
         return;

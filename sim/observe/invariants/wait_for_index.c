@@ -2,8 +2,11 @@
 
 #include "sim/observe/judge/contract.h"
 
-static void check_controller_caught_up(void *state, const struct cluster_state *cluster,
-                                       const struct record *record)
+/* Reports a command that the elector proposes before its node is the active controller. A new Raft
+ * leader becomes active once it has applied the log up to view->index. The elector is given that
+ * index when its Raft role changes (the `role` call in docs/own-elector.md). */
+static void check_proposer_is_active_controller(void *state, const struct cluster_state *cluster,
+                                                const struct record *record)
 {
     (void)state;
     const struct controller_view *view = view_of(cluster, record);
@@ -19,5 +22,5 @@ const struct invariant invariant_wait_for_index = {
     .help = "a new controller proposes nothing before it has applied all earlier entries",
     CONTRACT_RULE,
     .kinds = KINDS(RECORD_ELECTOR_COMMAND),
-    .observe = check_controller_caught_up,
+    .observe = check_proposer_is_active_controller,
 };

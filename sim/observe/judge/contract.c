@@ -15,38 +15,41 @@ struct proposed_change proposed_change_of(const struct cluster_state *cluster,
                                     metadata_bit(view->applied->layout, partition, record->peer)};
 }
 
-struct contract_name contract_broker_name(const struct cluster_state *cluster, uint32_t broker)
+/* Returns a name for violation messages, such as "b2 (broker 2)". */
+struct name_with_id broker_name_with_id(const struct cluster_state *cluster, uint32_t broker)
 {
-    struct contract_name name;
+    struct name_with_id name;
     snprintf(name.text, sizeof name.text, "%.30s (broker %u)", node_name(cluster, broker), broker);
     return name;
 }
 
-struct contract_name contract_partition_name(const struct cluster_state *cluster,
-                                             uint32_t partition)
+/* Returns a name for violation messages, such as "orders/0 (partition 3)". */
+struct name_with_id partition_name_with_id(const struct cluster_state *cluster, uint32_t partition)
 {
-    struct contract_name name;
+    struct name_with_id name;
     snprintf(name.text, sizeof name.text, "%.40s (partition %u)",
              partition_name(cluster->scenario, partition).text, partition);
     return name;
 }
 
-struct contract_name contract_first_replica_name(const struct cluster_state *cluster,
-                                                 uint32_t partition, uint16_t set)
+/* Returns the name of the first broker in `set`, a bit mask of the partition's replicas. */
+struct name_with_id first_replica_name_with_id(const struct cluster_state *cluster,
+                                               uint32_t partition, uint16_t set)
 {
     must(set != 0);
-    return contract_broker_name(cluster,
-                                metadata_first(&cluster->scenario->layout, partition, 0, set));
+    return broker_name_with_id(cluster,
+                               metadata_first(&cluster->scenario->layout, partition, 0, set));
 }
 
-bool contract_is_heartbeat_from(const struct cluster_state *cluster, uint32_t broker)
+/* Returns true if the input that the user's elector is handling is a heartbeat from this broker. */
+bool is_handling_heartbeat_from(const struct cluster_state *cluster, uint32_t broker)
 {
     const struct elector_input *input = own_elector_of(cluster)->input;
     return input->kind == ELECTOR_HEARTBEAT && input->broker == broker;
 }
 
 /* Returns true if the broker's newest incarnation sent a recent heartbeat and is not stopping. */
-bool contract_wants_to_join(const struct controller_view *view, uint32_t broker)
+bool is_broker_alive_and_not_stopping(const struct controller_view *view, uint32_t broker)
 {
     const struct view_broker *known = &view->brokers[broker];
     return known->newest && known->heartbeat.incarnation == known->newest &&
@@ -60,10 +63,11 @@ void deadlines_close(void *state)
 {
     struct deadlines *deadlines = state;
     for (size_t i = 0; i < deadlines->count; i++)
-        free(deadlines->items[i].first);
+        free(deadlines->items[i].starting_call);
     free(deadlines->items);
 }
 
+/* Allocates one inactive deadline per node and per broker or partition, for a new run. */
 void deadlines_open(void *state, const struct cluster_state *cluster)
 {
     struct deadlines *deadlines = state;
@@ -83,14 +87,16 @@ const struct deadline *deadline_update_and_get_overdue(void *state,
 {
     const struct deadlines *deadlines = state;
     const struct controller_view *view = view_of(cluster, record);
-    struct deadline *deadline = &deadlines->items[record->node * deadlines->per_node + update.item];
+    struct deadline *deadline =
+        &deadlines->items[record->node * deadlines->per_node + update.subject];
     deadline->is_open &=
         update.is_due && deadline->round == view->round && deadline->stamp == update.stamp;
     if (!deadline->is_open && update.is_due && update.starts) {
         *deadline = (struct deadline){true, view->round, update.stamp, view->idle_ns,
-                                      deadline->first ? deadline->first
-                                                      : allocate(1, sizeof *deadline->first)};
-        *deadline->first = exchange_describe(cluster, &own_elector_of(cluster)->source);
+                                      deadline->starting_call
+                                          ? deadline->starting_call
+                                          : allocate(1, sizeof *deadline->starting_call)};
+        *deadline->starting_call = exchange_describe(cluster, &own_elector_of(cluster)->source);
     }
     bool is_late = deadline->is_open && view->idle_ns - deadline->idle_ns > view_grace_ns(view);
     return is_late && view_is_idle(view) && view->wake_ns > view->now_ns ? deadline : NULL;
@@ -105,12 +111,12 @@ void deadline_report_missed(const struct cluster_state *cluster, const struct in
     text_add_list(&words, what, arguments);
     va_end(arguments);
     bool was_broken = cluster->stream->judge.broken;
-    if (own_elector_of(cluster)->views[deadline->first->node].was_dropped)
+    if (own_elector_of(cluster)->views[deadline->starting_call->node].was_dropped)
         text_add(&words, " (this controller has had a \"dropped\" call)");
-    cluster_break(cluster, rule->name, deadline->first->node, 0,
+    cluster_break(cluster, rule->name, deadline->starting_call->node, 0,
                   "%s; that was due %s ago, at this call", text_of(&words),
-                  short_span(cluster->now_ns - deadline->first->at_ns).text);
+                  short_span(cluster->now_ns - deadline->starting_call->at_ns).text);
     if (!was_broken && cluster->stream->judge.broken)
-        cluster->stream->blamed = *deadline->first;
+        cluster->stream->blamed = *deadline->starting_call;
     text_close(&words);
 }

@@ -6,8 +6,7 @@
 #include "raft/raft.h"
 #include "sim/base/quantity.h"
 
-/* TCP's minimum retransmission timeout, which doubles with each loss. If a delay is longer than the
- * retransmissions can explain, the text says that packet loss caused it only "partly". */
+/* TCP's minimum retransmission timeout, which doubles with each loss. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
 struct short_text message_noun(uint8_t kind)
@@ -31,6 +30,7 @@ struct short_text message_noun(uint8_t kind)
     return noun;
 }
 
+/* Appends why a message was delayed, such as " because a TCP packet was lost". */
 void stall_reason_text(const struct record *stall, struct text *text)
 {
     static const char *const reasons[] = {
@@ -43,6 +43,7 @@ void stall_reason_text(const struct record *stall, struct text *text)
         [STALL_BACKOFF] = "the next connection attempt was not yet due",
     };
     bool resent = stall->detail == STALL_PACKET;
+    /* Say "partly" if the delay is longer than the retransmissions can explain. */
     bool partly = resent && stall->value > FIRST_RETRY_NS << (min_u64(stall->index, 20) + 1);
     text_add(text, "%s because %s", partly ? ", partly" : "", reasons[stall->detail]);
     if (resent && stall->index > 1)

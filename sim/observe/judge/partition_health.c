@@ -13,6 +13,8 @@ static bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, ui
 
 /* ---- acknowledgements ---- */
 
+/* Returns true if the broker is up and is not paused or blocked. A broker still counts as running
+ * if only its Raft loop is blocked, by a write to the metadata log. */
 bool broker_runs(const struct cluster_state *cluster, uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
@@ -58,6 +60,8 @@ enum leader_state leader_state(const struct partition_health *health,
     return reached == own && running != own ? LEADER_FAILED : LEADER_WAITS;
 }
 
+/* Returns true if some replica could lead and acknowledge records once the failed replicas have
+ * left the ISR. */
 bool partition_can_fail_over(const struct partition_health *health,
                              const struct cluster_state *cluster, const struct replica_group *group)
 {
@@ -82,12 +86,8 @@ bool partition_can_fail_over(const struct partition_health *health,
 
 /* ---- why a broker's heartbeats stopped ---- */
 
-/* Returns the time at which a fault began to block the broker's heartbeats to the controller, and
- * whether the fault cut the links between the two. If the links have been down since the first
- * missed heartbeat, the result is the time at which they went down. That time is right even after a
- * controller change, which restarts all sessions. Otherwise the result is the fault's start. A
- * fault such as packet loss may have begun much earlier, so the result goes back at most one
- * session timeout plus one check interval. */
+/* Returns since when a fault has blocked the broker's heartbeats to the controller `elector`, and
+ * whether a fault cut the links between them. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector)
@@ -104,14 +104,18 @@ struct silence_cause broker_silence_cause(const struct partition_health *health,
                                         .to = elector,
                                         .both = true,
                                         .lasting = true};
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &between, deed));) {
-        if (!fault_affects_link(cluster, deed, between))
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &between, fault));) {
+        if (!fault_affects_link(cluster, fault, between))
             continue;
-        fault_ns = min_u64(fault_ns, deed->began_ns);
-        cut |= deed->turns > 0;
+        fault_ns = min_u64(fault_ns, fault->began_ns);
+        cut |= fault->turns > 0;
     }
     if (fault_ns == NS_MAX)
         return (struct silence_cause){.since_ns = cluster->now_ns};
+    /* If the links have been down since the first missed heartbeat, the silence began when they
+     * went down. That time is right even after a controller change, which restarts all sessions.
+     * Otherwise the silence began with the fault, but at most one session timeout plus one check
+     * interval ago. A fault such as packet loss may be much older than the silence. */
     bool exact = apart->to_ns > latest_ns && apart->from_ns <= latest_ns + options->heartbeat_ns;
     return (struct silence_cause){max_u64(fault_ns, exact ? apart->from_ns : earliest_ns), cut};
 }
@@ -131,19 +135,19 @@ static void update_controller_reachability(struct partition_health *health,
     }
 }
 
-/* Updates the set of brokers with hung disks, and returns false if this action cannot affect the
- * set. The set is tracked here because an action is traced before it takes effect, and because a
- * heal may end a fault on only some nodes. */
+/* Updates health->hung, the brokers whose disks hang, when an action begins or ends. Returns false
+ * if the action cannot affect that set. The list of active faults cannot replace the set: observers
+ * see an action before it takes effect, and a heal may end a fault on only some nodes. */
 static bool update_hung_disks(struct partition_health *health, const struct cluster_state *cluster,
-                              const struct deed *deed)
+                              const struct deed *fault_or_heal)
 {
     struct raft_set stalled = {{0}};
-    if (action_does(deed->action, EFFECT(HEALS))) {
-        set_remove_all(&health->hung, &deed->nodes);
-    } else if (!action_does(deed->action, EFFECT(HANGS_WRITES))) {
+    if (action_does(fault_or_heal->action, EFFECT(HEALS))) {
+        set_remove_all(&health->hung, &fault_or_heal->nodes);
+    } else if (!action_does(fault_or_heal->action, EFFECT(HANGS_WRITES))) {
         return false;
-    } else if (deed->running) {
-        set_add_all(&health->hung, &deed->nodes);
+    } else if (fault_or_heal->running) {
+        set_add_all(&health->hung, &fault_or_heal->nodes);
     } else {
         const struct fault_query hangs = {.running = true, .effects = EFFECT(HANGS_WRITES)};
         for (const struct deed *other = NULL; (other = fault_next(cluster, &hangs, other));)
@@ -170,7 +174,9 @@ bool partition_health_observe(struct partition_health *health, const struct clus
     return true;
 }
 
-static bool topic_uses_acks_all(const struct scenario *scenario, uint32_t topic)
+/* Returns true if the topic's leaders must be able to acknowledge acks=all writes. That holds if a
+ * producer of the topic uses acks=all, and by default if the topic has no producer. */
+static bool is_topic_judged_as_acks_all(const struct scenario *scenario, uint32_t topic)
 {
     bool produced = false;
     for (uint32_t i = 0; i < scenario->client_count; i++) {
@@ -184,6 +190,7 @@ static bool topic_uses_acks_all(const struct scenario *scenario, uint32_t topic)
     return !produced;
 }
 
+/* Resets `health` for a new run. */
 void partition_health_open(struct partition_health *health, const struct cluster_state *cluster)
 {
     uint32_t topics = cluster->scenario->layout.topic_count;
@@ -194,7 +201,7 @@ void partition_health_open(struct partition_health *health, const struct cluster
     for (uint32_t id = 0; id <= cluster->node_count; id++)
         health->separations[id] = (struct separation){0, NS_MAX};
     for (uint32_t topic = 0; topic < topics; topic++)
-        health->acks_all[topic] = topic_uses_acks_all(cluster->scenario, topic);
+        health->acks_all[topic] = is_topic_judged_as_acks_all(cluster->scenario, topic);
     health->controller = RAFT_NONE;
     health->hung = (struct raft_set){{0}};
 }

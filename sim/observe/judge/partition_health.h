@@ -11,7 +11,8 @@ struct separation {
     uint64_t from_ns, to_ns; /* to_ns is NS_MAX while the period lasts */
 };
 
-/* The state behind these checks. Zero-initialize it before the first partition_health_open. */
+/* The state of links and disks that the functions below need to judge a partition's leader.
+ * Zero-initialize it before the first partition_health_open. */
 struct partition_health {
     struct separation *separations; /* indexed by broker */
     bool *acks_all; /* per topic: true if a producer uses acks=all, or there is no producer */

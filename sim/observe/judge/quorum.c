@@ -3,6 +3,8 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/health.h"
 
+/* Returns all nodes whose disks hold the entry at `index` of this node's log. The caller decides
+ * whether they form a quorum. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     struct raft_set holders = {{0}};
@@ -13,9 +15,9 @@ struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t nod
     return holders;
 }
 
-/* Returns true if `holders` are a quorum of any configuration that the node replaced in this step.
- * There may be several: in one step, a node may commit and apply a membership change, commit more
- * entries under the new members, and apply the next change. */
+/* Returns true if `holders` are a quorum of any configuration that the node replaced while handling
+ * its current input. There may be several: on one input, a node may commit and apply a membership
+ * change, commit more entries under the new members, and apply the next change. */
 static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, uint32_t node,
                                          const struct raft_set *holders)
 {
@@ -39,8 +41,8 @@ bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t no
 }
 
 /* At a membership change, remembers the last entry that a quorum of the old members holds. A
- * library may report one commit in several parts. So even after the change, it may report commits
- * up to this entry that rely on the old quorum. */
+ * library may advance its commit index by many entries at once, but report them a few at a time. So
+ * even after the change, it may report commits up to this entry that rely on the old quorum. */
 static void save_replicated_index(struct log_chain *log, const struct cluster_state *cluster,
                                   uint32_t node)
 {

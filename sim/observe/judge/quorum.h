@@ -9,9 +9,10 @@
 /* Returns the nodes whose disks hold the entry at this index of the node's log. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
-/* Returns true if the entry is on the disks of a quorum. The quorum may be of any configuration
- * that the node used in its last step. An earlier configuration counts too, if its quorum already
- * held the entry when the node replaced that configuration. */
+/* Returns true if the entry at `index` of the node's log is on the disks of a quorum. That may be a
+ * quorum of the node's current configuration, or of one that the node replaced while handling its
+ * latest input. A user's library may report commits late. So for its leader, it is also enough that
+ * a quorum of the old members held the entry at the time of a membership change. */
 bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index);
 
 /* Subscribes to membership changes and node starts. Call it after chains_open and before the

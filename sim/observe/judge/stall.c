@@ -45,8 +45,9 @@ uint64_t typical_timeout_ns(const struct scenario *scenario)
     return median_timeout_ns(scenario, longest_timeout_ns(scenario));
 }
 
-/* Returns twice the time of a commit over the slowest link, using the given quantile of each delay.
- * The leader and a follower each add one message, one disk write and one processing step. */
+/* Returns how long a healthy leader may wait for a commit: the commit latency over the slowest
+ * link, doubled as a margin. In that latency, the leader and a follower each add one message, one
+ * disk write and their processing time. Each delay is taken at the given quantile. */
 static uint64_t commit_wait_ns(const struct scenario *scenario,
                                uint64_t (*quantile)(const struct distribution *distribution))
 {
@@ -63,16 +64,17 @@ static uint64_t usual_commit_wait_ns(const struct scenario *scenario)
     return commit_wait_ns(scenario, distribution_median);
 }
 
-/* Returns how long a leader may pause before the pause counts as an outage. The limit is the usual
- * commit time plus the shortest election timeout, which is also how long a disk write may take. The
- * limit is capped at the longest election timeout. */
+/* Returns how long a leader may pause before the pause counts as an outage: the usual wait for a
+ * commit plus the shortest election timeout, but at most `longest_ns`. The same timeout decides
+ * when a slow disk write counts as blocking a node (see node_runs). */
 static uint64_t tolerated_pause_ns(const struct cluster_state *cluster,
                                    const struct scenario *scenario, uint64_t longest_ns)
 {
     return min_u64(cluster->shortest_timeout_ns + usual_commit_wait_ns(scenario), longest_ns);
 }
 
-/* Resets the detector of stalled leaders, and derives its time limits from the scenario. */
+/* Initializes the detector of stalled leaders for a new run, with time limits derived from the
+ * scenario. */
 void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     uint64_t longest_ns = longest_timeout_ns(cluster->scenario);
@@ -120,10 +122,10 @@ bool stall_is_watching(const struct stall_watch *stall, const struct cluster_sta
     return id == stall->leader && cluster->nodes[id]->view->term == stall->term;
 }
 
-/* Returns since when the leader has had queued work, or NS_MAX. Commands and heartbeats in a busy
- * node's queue are not traced, so their wait is assumed to start at the returned time. A leader
- * that is merely silent has no queued work: with a slow clock it sends nothing for a while, but
- * would commit at once. */
+/* Returns the time at which the leader's backlog of unprocessed work began, or NS_MAX if it has
+ * none. Observers cannot see the commands and heartbeats in that backlog, so the backlog's age
+ * stands in for their wait. Silence alone is not a backlog: a leader with a slow clock sends
+ * nothing for a while, but could commit at once. */
 static uint64_t backlog_since_ns(const struct stall_watch *stall,
                                  const struct cluster_state *cluster)
 {
@@ -149,6 +151,7 @@ void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *c
     stall->noted_ns = cluster->now_ns;
 }
 
+/* Tells the stall detector that the leader appended an entry, and so waits for a commit. */
 void stall_on_append(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->appended_ns = cluster->now_ns;
@@ -156,6 +159,8 @@ void stall_on_append(struct stall_watch *stall, const struct cluster_state *clus
         stall->waiting_ns = min_u64(backlog_since_ns(stall, cluster), cluster->now_ns);
 }
 
+/* Tells the stall detector that the leader committed up to `index`. If uncommitted entries remain,
+ * a new wait begins. */
 void stall_on_commit(struct stall_watch *stall, const struct cluster_state *cluster, uint64_t index)
 {
     const struct raft_view *view = cluster->nodes[stall->leader]->view;
@@ -164,7 +169,8 @@ void stall_on_commit(struct stall_watch *stall, const struct cluster_state *clus
     stall->waiting_ns = view->last > index ? cluster->now_ns : NS_MAX;
 }
 
-/* Returns since when at least half of the voters have had an unanswered request, or NS_MAX. */
+/* Returns the time since which at least half of the voters have had an unanswered request from the
+ * leader, or NS_MAX if fewer have one. */
 static uint64_t half_unanswered_since_ns(const struct cluster_state *cluster,
                                          const struct raft_set *voters)
 {
@@ -192,7 +198,8 @@ static bool replies_are_labelled(const struct cluster_state *cluster)
            fates[RAFT_MSG_METADATA_FETCH * MESSAGE_RECORDS + RECORD_SENT] > 0;
 }
 
-/* Returns since when the leader has lacked replies from a quorum, or NS_MAX. */
+/* Returns the point in time (not a duration) at which the leader began to lack replies from a
+ * quorum. Returns NS_MAX if it has those replies, or if replies cannot be recognized. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {
@@ -203,8 +210,8 @@ uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct clust
     return max_u64(since_ns, stall->committed_ns);
 }
 
-/* Returns since when the leader has waited for a commit or replies, and when that becomes an
- * outage. */
+/* Returns two points in time: when the leader's current wait for a commit or for replies began, and
+ * when that wait will count as an outage. */
 struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {

@@ -11,12 +11,15 @@ struct stall_watch {
     uint64_t term;
     uint64_t appended_ns, committed_ns; /* times of the leader's last append and last commit */
     uint64_t commit;                    /* the last index that has been counted as committed */
-    uint64_t deferred;            /* the last index whose commit counts only once it is applied */
-    uint64_t waiting_ns;          /* since when entries have waited without any commit, or NS_MAX */
-    uint64_t behind_ns, noted_ns; /* start of the leader's backlog, as saved at time noted_ns */
-    uint64_t timeout_ns;          /* the longest election timeout of any node */
-    uint64_t typical_timeout_ns;  /* election timeout (upper end) of the median voter */
-    uint64_t heartbeat_ns;        /* the leader's heartbeat interval */
+    /* A slow disk can delay applying, and so the replies to clients. A commit then ends the
+     * leader's wait only when it is applied. This is the index of the last such commit. */
+    uint64_t deferred;
+    uint64_t waiting_ns; /* since when entries have waited without any commit, or NS_MAX */
+    /* When the leader's queue of unprocessed work began (behind_ns), as saved at time noted_ns. */
+    uint64_t behind_ns, noted_ns;
+    uint64_t timeout_ns;         /* the longest election timeout of any node */
+    uint64_t typical_timeout_ns; /* election timeout (upper end) of the median voter */
+    uint64_t heartbeat_ns;       /* the leader's heartbeat interval */
     uint64_t usual_ns; /* a wait up to this length is normal for the network and the disks */
     uint64_t tolerated_pause_ns; /* usual_ns plus the shortest election timeout */
     /* The leader counts as stalled if it waits longer than this for a commit, or for replies. Both
@@ -38,11 +41,13 @@ void stall_on_append(struct stall_watch *stall, const struct cluster_state *clus
 void stall_on_commit(struct stall_watch *stall, const struct cluster_state *cluster,
                      uint64_t index);
 
-/* Returns since when the leader has lacked replies from a quorum, or NS_MAX if it has them. */
+/* Returns the point in time at which the leader began to lack replies from a quorum, or NS_MAX if
+ * it has those replies. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
 
-/* The leader's current wait for replies, for a commit or for its own backlog. */
+/* The leader's current wait: for replies, for a commit, or to get through its queue of unprocessed
+ * work. */
 struct stall_wait {
     uint64_t since_ns; /* NS_MAX if the leader is not waiting */
     uint64_t limit_ns; /* the time at which this wait, or one that begins now, becomes an outage */
@@ -50,8 +55,8 @@ struct stall_wait {
 struct stall_wait stall_wait(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
 
-/* Returns the time of this many heartbeat intervals plus the normal network and disk delay. A
- * healthy leader gets a reply within that time. */
+/* Returns how long a healthy leader may wait for a reply: `heartbeats` heartbeat intervals plus the
+ * normal network and disk delay. */
 static inline uint64_t healthy_reply_wait_ns(const struct stall_watch *stall, uint32_t heartbeats)
 {
     return heartbeats * stall->heartbeat_ns + stall->usual_ns;

@@ -5,7 +5,7 @@
 
 #include "sim/base/quantity.h"
 
-void catch_ups_open(struct catch_ups *all)
+void catch_ups_reset(struct catch_ups *all)
 {
     all->count = all->snapshot_transfer_count = 0;
 }
@@ -55,6 +55,7 @@ static void end_catch_up(struct catch_ups *all, const struct cluster_state *clus
     all->open[one->node] = 0;
 }
 
+/* Starts timing how long the follower takes to apply everything that is committed now. */
 static void begin_catch_up_round(const struct cluster_state *cluster, struct catch_up *one)
 {
     one->round_ns = cluster->now_ns;
@@ -199,6 +200,8 @@ void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster
     }
 }
 
+/* Returns the longest unfinished catch-up, or the longest of all if every one has ended. Returns
+ * NULL if there was no catch-up. */
 const struct catch_up *catch_ups_worst(const struct catch_ups *all)
 {
     const struct catch_up *worst = NULL;
@@ -213,6 +216,7 @@ const struct catch_up *catch_ups_worst(const struct catch_ups *all)
     return worst;
 }
 
+/* Appends a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
 void catch_up_text(const struct cluster_state *cluster, const struct catch_up *one,
                    struct text *text)
 {

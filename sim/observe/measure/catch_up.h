@@ -13,9 +13,9 @@ struct snapshot_transfer {
     /* end_ns: when it was restored, lost or replaced; NS_MAX in transit. */
     uint64_t sent_ns, end_ns;
     bool restored;
-    /* 0, unless the follower restored this snapshot but needed another, because the leader had
-     * compacted its log past this one. Then it is the leader's first log index when it sent the
-     * next snapshot. */
+    /* Nonzero if this snapshot was outdated: the follower restored it but needed another, because
+     * the leader had already compacted the entries after it. The value is the leader's first log
+     * index when the next snapshot was sent. */
     uint64_t outdated_by;
     uint64_t written; /* entries that were committed between sent_ns and end_ns */
 };
@@ -31,14 +31,16 @@ struct catch_up {
     enum catch_up_end end;
     uint64_t begin_ns, end_ns; /* if still open, end_ns is the end of the run */
     uint64_t restored_ns;      /* when the first snapshot was restored, or NS_MAX */
-    uint32_t sent, outdated;   /* numbers of snapshots sent, and outdated when restored */
-    size_t snapshot_transfer;  /* index of the latest snapshot transfer in struct catch_ups */
-    uint64_t sent_commit;      /* the commit index when the latest snapshot was sent */
+    /* How many snapshots were sent, and how many of those were outdated by the time the follower
+     * had restored them. */
+    uint32_t sent, outdated;
+    size_t snapshot_transfer; /* index of the latest snapshot transfer in struct catch_ups */
+    uint64_t sent_commit;     /* the commit index when the latest snapshot was sent */
     uint64_t round_ns, round_index;
     uint64_t lag; /* if still open: committed entries that the node lacks at the end */
 };
 
-/* All catch-ups of a run. Zero-initialize it before the first catch_ups_open. */
+/* All catch-ups of a run. Zero-initialize it before the first catch_ups_reset. */
 struct catch_ups {
     struct catch_up *items;
     struct snapshot_transfer *snapshot_transfers;
@@ -48,7 +50,7 @@ struct catch_ups {
     size_t open_room;
 };
 
-void catch_ups_open(struct catch_ups *all);
+void catch_ups_reset(struct catch_ups *all);
 /* Handles RECORD_SNAPSHOT_SENT. The other trace events are subscribed to only at the first
  * snapshot, so a run without snapshots does no work per applied entry. */
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,

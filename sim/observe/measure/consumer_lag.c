@@ -39,9 +39,9 @@ static struct unread_record *find_record(const struct consumer_lag *lag, uint32_
 void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset)
 {
     lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);
-    /* Put the record back on the unread list if the consumer has already received it. A broker may
-     * store the record a second time. lag_on_records_received must then find the record if it is
-     * the last of a fetched batch. */
+    /* A broker may store a record a second time, after the consumer has received the first copy.
+     * Add such a record to the unread list again, because lag_on_records_received looks up the last
+     * record of each fetched batch in that list. */
     if (!find_record(lag, number)) {
         lag_on_record_produced(lag, UINT32_MAX, NS_MAX);
         size_t at = first_position_after_record(lag, number);
@@ -98,8 +98,10 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
     return oldest_ns;
 }
 
-/* Returns when the oldest unread record that a broker has stored was produced, or NS_MAX. */
-uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
+/* Returns the produce time of the oldest record that a broker has stored and the consumer has not
+ * received. Returns NS_MAX if there is no such record. */
+uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
+                                       const struct cluster_state *cluster)
 {
     for (size_t i = lag->first; i < lag->end; i++)
         if (lag->items[i].produced_ns != NS_MAX && is_stored(lag, cluster, &lag->items[i]))
@@ -107,9 +109,10 @@ uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_stat
     return NS_MAX;
 }
 
-/* Returns when the oldest record that is still awaiting its acknowledgement was produced, or
- * NS_MAX. */
-uint64_t lag_pending_ns(const struct consumer_lag *lag, const struct cluster_state *cluster)
+/* Returns the produce time of the oldest unread record that still awaits its acknowledgement, or
+ * NS_MAX if there is none. */
+uint64_t oldest_unacked_produce_time_ns(const struct consumer_lag *lag,
+                                        const struct cluster_state *cluster)
 {
     for (size_t i = lag->first; i < lag->end; i++)
         if (lag->items[i].produced_ns != NS_MAX &&

@@ -8,7 +8,10 @@ struct unread_record {
     uint64_t produced_ns;
     uint64_t end; /* 1 + its offset, or 0 if no broker was seen to store it */
     uint32_t number;
-    uint32_t reach; /* the highest record number that can precede it in the log */
+    /* Records are numbered in the order in which they were produced, but may be stored in another
+     * order. No record with a number above `reach` precedes this record in the log. That bounds the
+     * search for the records that the consumer received before this one. */
+    uint32_t reach;
 };
 
 struct consumer_lag {
@@ -25,8 +28,10 @@ void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t of
 uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
                                  uint32_t number);
 /* Returns the produce time of the oldest unread record that a broker has stored, or NS_MAX. */
-uint64_t lag_oldest_ns(const struct consumer_lag *lag, const struct cluster_state *cluster);
+uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
+                                       const struct cluster_state *cluster);
 /* Returns the produce time of the oldest record that its producer is still sending, or NS_MAX. */
-uint64_t lag_pending_ns(const struct consumer_lag *lag, const struct cluster_state *cluster);
+uint64_t oldest_unacked_produce_time_ns(const struct consumer_lag *lag,
+                                        const struct cluster_state *cluster);
 
 #endif

@@ -5,7 +5,7 @@
 /* Adds a wait, and merges it with the previous wait if they are less than a second apart. A
  * coordinator that cannot write still answers heartbeats between failed commits, which would
  * otherwise split one outage into many waits. */
-static void add_answered_wait(struct intervals *all, struct interval wait)
+static void add_or_merge_wait(struct intervals *all, struct interval wait)
 {
     if (all->count && wait.from_ns - all->items[all->count - 1].to_ns < NS_PER_S)
         wait.from_ns = all->items[--all->count].from_ns;
@@ -13,6 +13,7 @@ static void add_answered_wait(struct intervals *all, struct interval wait)
     all->items[all->count++] = wait;
 }
 
+/* Ends the consumer's current wait for its coordinator, and updates the longest wait. */
 void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
 {
     if (wait->since_ns < at_ns &&
@@ -32,11 +33,12 @@ static void track_coordinator_wait(void *state, const struct cluster_state *clus
         wait->since_ns = min_u64(wait->since_ns, cluster->now_ns);
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
         if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S)
-            add_answered_wait(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
+            add_or_merge_wait(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
         coordinator_wait_end(wait, cluster->now_ns);
     }
 }
 
+/* Starts measuring each consumer's waits for its coordinator. Returns one entry per client. */
 struct coordinator_wait *coordinator_waits_open(const struct cluster_state *cluster)
 {
     struct coordinator_wait *waits = allocate(cluster->scenario->client_count, sizeof *waits);

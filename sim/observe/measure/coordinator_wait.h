@@ -10,7 +10,9 @@ struct coordinator_wait {
     uint64_t since_ns;         /* when the current wait began, or NS_MAX */
     struct interval longest;   /* the longest wait that has ended */
     struct intervals answered; /* the waits of a second or more that a reply ended */
-    bool found; /* the coordinator is known, so replies come from it and not from a lookup */
+    /* The consumer knows its coordinator. Until then, a reply only answers the search for the
+     * coordinator, and does not end the wait. */
+    bool found;
 };
 
 /* Returns an array with one entry per client, which is updated as the run proceeds. The caller

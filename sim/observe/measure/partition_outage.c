@@ -11,24 +11,26 @@ static uint64_t overlap_ns(const struct partition_outage *a, const struct partit
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
-static bool has_downtime(const struct partition_episode *episode)
+static bool has_downtime(const struct partition_episode *failover)
 {
-    return episode->outcome == PARTITION_OPEN || !episode->lost ||
-           episode->stopped_ns < episode->end_ns;
+    return failover->outcome == PARTITION_OPEN || !failover->lost ||
+           failover->stopped_ns < failover->end_ns;
 }
 
 /* Returns true if this partition failover is part of the outage: the partition lost the same broker
  * at the same instant, for the same cause. Failovers with and without downtime are never part of
  * the same outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
-                               const struct partition_episode *episode)
+                               const struct partition_episode *failover)
 {
     const struct partition_episode *own = outage->episode;
-    return own && own->begin_ns == episode->begin_ns && own->lost == episode->lost &&
-           own->cause == episode->cause && has_downtime(own) == has_downtime(episode) &&
-           (own->outcome == PARTITION_OPEN) == (episode->outcome == PARTITION_OPEN);
+    return own && own->begin_ns == failover->begin_ns && own->lost == failover->lost &&
+           own->cause == failover->cause && has_downtime(own) == has_downtime(failover) &&
+           (own->outcome == PARTITION_OPEN) == (failover->outcome == PARTITION_OPEN);
 }
 
+/* Returns true if a fault caused a failover, but the old leader kept working at first. The failover
+ * (from_ns to to_ns) then took longer than the time without a working leader (length_ns). */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage)
 {
     return outage->episode && partition_cause_is_fault(outage->episode->cause) &&
@@ -53,42 +55,45 @@ static bool is_worse(const struct partition_outage *a, const struct partition_ou
     return open_first && a->open != b->open ? a->open : a->length_ns > b->length_ns;
 }
 
-/* Merges `one` with a matching outage, or inserts it in order. Returns the new count. */
+/* Adds an outage to `outages`, which is sorted worst first, and returns the new count. If the list
+ * has the same outage for another partition, the two are merged and the worse one is kept. If the
+ * list is full, the mildest outage is dropped. Worse means longer, except that with `open_first` an
+ * unfinished outage is worse than any finished one. */
 static uint32_t merge_or_insert_outage(struct partition_outage *outages, uint32_t count,
-                                       struct partition_outage one, bool open_first)
+                                       struct partition_outage added, bool open_first)
 {
     uint32_t at = 0;
-    while (at < count && !is_same_outage(&outages[at], &one))
+    while (at < count && !is_same_outage(&outages[at], &added))
         at++;
     if (at < count) {
-        one.alike = outages[at].alike + 1;
-        if (!is_worse(&one, &outages[at], open_first)) {
+        added.alike = outages[at].alike + 1;
+        if (!is_worse(&added, &outages[at], open_first)) {
             outages[at].alike++;
             return count;
         }
     } else if (count < PARTITION_OUTAGES_MAX) {
         count++;
-    } else if (!is_worse(&one, &outages[--at], open_first)) {
+    } else if (!is_worse(&added, &outages[--at], open_first)) {
         return count;
     }
-    for (; at > 0 && is_worse(&one, &outages[at - 1], open_first); at--)
+    for (; at > 0 && is_worse(&added, &outages[at - 1], open_first); at--)
         outages[at] = outages[at - 1];
-    outages[at] = one;
+    outages[at] = added;
     return count;
 }
 
 static struct partition_outage outage_from_failover(const struct measures *measures,
-                                                    const struct partition_episode *episode)
+                                                    const struct partition_episode *failover)
 {
-    bool open = episode->outcome == PARTITION_OPEN;
-    uint64_t stopped_ns = episode->lost ? episode->stopped_ns : episode->begin_ns;
-    uint64_t to_ns = open ? measures_end_ns(measures) : episode->end_ns;
-    return (struct partition_outage){.from_ns = episode->begin_ns,
+    bool open = failover->outcome == PARTITION_OPEN;
+    uint64_t stopped_ns = failover->lost ? failover->stopped_ns : failover->begin_ns;
+    uint64_t to_ns = open ? measures_end_ns(measures) : failover->end_ns;
+    return (struct partition_outage){.from_ns = failover->begin_ns,
                                      .to_ns = to_ns,
                                      .length_ns = stopped_ns < to_ns ? to_ns - stopped_ns : 0,
-                                     .partition = episode->partition,
+                                     .partition = failover->partition,
                                      .open = open,
-                                     .episode = episode};
+                                     .episode = failover};
 }
 
 static struct partition_outage outage_from_stall(struct stall stall, uint32_t partition)
@@ -100,10 +105,10 @@ static struct partition_outage outage_from_stall(struct stall stall, uint32_t pa
                                      .open = stall.open};
 }
 
-static bool is_outage(const struct partition_episode *episode)
+static bool is_outage(const struct partition_episode *failover)
 {
-    return episode->outcome != PARTITION_KEPT &&
-           (episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN);
+    return failover->outcome != PARTITION_KEPT &&
+           (failover->cause != PARTITION_LOST_START || failover->outcome == PARTITION_OPEN);
 }
 
 /* Moves each leader loss ahead of the producer waits that it mostly overlaps, because the loss
@@ -132,11 +137,11 @@ static bool is_loss_part_of_longer_wait(const struct partition_outage *loss,
            loss->to_ns <= wait->to_ns + LONG_WAIT_NS;
 }
 
-/* The leader losses of each partition, as linked lists. A link is 1 + an index into `episodes`, or
+/* The leader losses of each partition, as linked lists. A link is 1 + an index into `failovers`, or
  * 0 at the end of a list. */
 struct losses {
     const struct measures *measures;
-    const struct partition_episode *episodes;
+    const struct partition_episode *failovers;
     uint32_t *latest;  /* per partition: the link to its latest loss */
     uint32_t *earlier; /* per loss: the link to the partition's previous loss */
 };
@@ -148,7 +153,7 @@ static bool is_long_wait_despite_leader(const struct losses *losses,
     uint64_t leaderless_ns = 0;
     for (uint32_t link = losses->latest[wait->partition]; link; link = losses->earlier[link - 1]) {
         struct partition_outage loss =
-            outage_from_failover(losses->measures, &losses->episodes[link - 1]);
+            outage_from_failover(losses->measures, &losses->failovers[link - 1]);
         leaderless_ns += overlap_ns(&loss, wait);
     }
     return wait->length_ns >= LONG_WAIT_NS && 2 * leaderless_ns < wait->length_ns;
@@ -163,8 +168,7 @@ static int compare_longest_first(const void *a, const void *b)
 }
 
 /* Adds to `outages` the long producer waits during which the partition mostly had a leader, and
- * returns the new count. Waits that overlap are merged. The longest are added first, because
- * otherwise a whole chain of overlapping waits could merge into one outage. */
+ * returns the new count. Waits that mostly overlap are merged into the longest of them. */
 static uint32_t add_waits_despite_leader(const struct losses *losses,
                                          struct partition_outage *outages, uint32_t count,
                                          bool open_first)
@@ -181,6 +185,8 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
         if (is_long_wait_despite_leader(losses, &one))
             stalls[stall_count++] = one;
     }
+    /* Add the longest waits first. Otherwise each longer wait would replace the one that it merges
+     * with and could then overlap the next, until a chain of waits became one outage. */
     stable_sort(stalls, stall_count, sizeof *stalls, compare_longest_first);
     for (size_t i = 0; i < stall_count; i++)
         count = merge_or_insert_outage(outages, count, stalls[i], open_first);
@@ -194,12 +200,12 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
 {
     const struct service *service = measures_service(measures);
     struct losses losses = {.measures = measures};
-    uint32_t episode_count = measures_partitions(measures, &losses.episodes), count = 0;
+    uint32_t failover_count = measures_partitions(measures, &losses.failovers), count = 0;
     losses.latest =
         allocate(service->cluster->scenario->layout.partition_count + 1U, sizeof *losses.latest);
-    losses.earlier = allocate(episode_count + 1U, sizeof *losses.earlier);
-    for (uint32_t i = 0; i < episode_count; i++) {
-        struct partition_outage loss = outage_from_failover(measures, &losses.episodes[i]);
+    losses.earlier = allocate(failover_count + 1U, sizeof *losses.earlier);
+    for (uint32_t i = 0; i < failover_count; i++) {
+        struct partition_outage loss = outage_from_failover(measures, &losses.failovers[i]);
         struct partition_outage wait =
             outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
         if (is_loss_part_of_longer_wait(&loss, &wait))

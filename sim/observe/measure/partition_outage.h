@@ -27,12 +27,12 @@ enum { PARTITION_OUTAGES_MAX = 16 };
 uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 
-/* Returns true if a fault caused the failover but the old leader kept working for part of it, so
- * that the failover took longer than the outage. */
+/* Returns true if a fault caused a failover, but the old leader kept working at first. The failover
+ * (from_ns to to_ns) then took longer than the time without a working leader (length_ns). */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage);
 
 /* Returns true if this partition failover is one of those that were merged into the outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
-                               const struct partition_episode *episode);
+                               const struct partition_episode *failover);
 
 #endif

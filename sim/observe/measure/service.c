@@ -8,11 +8,17 @@
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
-/* A period of slow requests lasts while most recent successes are slow. SLOW_CREDIT_MAX fast
- * successes in a row always end the period, even if a failover caused many slow successes before.
- * The period counts as a backlog only if it has at least BACKLOG_LEAST slow requests; fewer may be
- * chance. */
-enum { SLOW_CREDIT_MAX = 4, BACKLOG_LEAST = 3 };
+
+/* A period of slow requests lasts while most recent successes are slow. Each slow success adds 1 to
+ * a counter, each fast success subtracts 1, and the period ends when the counter reaches 0. */
+enum {
+    /* The counter's maximum. So this many fast successes in a row always end the period, even if a
+     * failover caused many slow successes before. */
+    SLOW_CREDIT_MAX = 4,
+    /* A period shows that requests are queueing up (a backlog) only if it has at least this many
+     * slow successes; fewer may be chance. */
+    BACKLOG_LEAST = 3
+};
 
 /* The time that a healthy consumer group may need to join. A new group waits 3 s for more members
  * (group.initial.rebalance.delay.ms). Finding the coordinator and fetching the offsets may each
@@ -23,8 +29,8 @@ static const struct row_type owner_type = {.size = sizeof(uint32_t)};
 
 static void observe_record_stored(void *state, const struct cluster_state *cluster,
                                   const struct record *record);
-static void open_consumers(struct service *service);
-static void close_consumers(struct service *service);
+static void start_tracking_consumers(struct service *service);
+static void free_consumer_statistics(struct service *service);
 
 bool sends_without_acks(const struct client_plan *plan)
 {
@@ -39,8 +45,8 @@ bool any_sends_without_acks(const struct scenario *scenario)
     return false;
 }
 
-/* Resets the record of how well clients and partitions are served, for a new run. */
-void service_open(void *state, const struct cluster_state *cluster)
+/* Resets the statistics of client, partition and consumer waits for a new run. */
+void service_reset_statistics(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
     const struct scenario *scenario = cluster->scenario;
@@ -65,9 +71,9 @@ void service_open(void *state, const struct cluster_state *cluster)
     service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
     service->backlog = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
-    close_consumers(service);
+    free_consumer_statistics(service);
     if (scenario->consumer_count)
-        open_consumers(service);
+        start_tracking_consumers(service);
     if (any_sends_without_acks(scenario) && cluster_knows(cluster, KNOWS_REPLICAS))
         cluster_subscribe(
             cluster, KINDS(RECORD_APPENDED),
@@ -77,7 +83,7 @@ void service_open(void *state, const struct cluster_state *cluster)
 void service_close(void *state)
 {
     struct service *service = state;
-    close_consumers(service);
+    free_consumer_statistics(service);
     free(service->clients);
     free(service->partitions);
     free(service->waits);
@@ -87,12 +93,12 @@ void service_close(void *state)
 
 /* ---- shared by clients, partitions and consumers ---- */
 
-static void begin_request(struct service *service, struct flow *flow, enum flow_kind kind,
+static void begin_request(struct service *service, struct flow *requests, enum flow_kind kind,
                           uint64_t at_ns)
 {
     service->any[kind] = true;
-    flow->since_ns = min_u64(flow->since_ns, at_ns);
-    flow->pending++;
+    requests->since_ns = min_u64(requests->since_ns, at_ns);
+    requests->pending++;
 }
 
 static void keep_longest_duration(uint64_t *longest_ns, uint64_t from_ns, uint64_t to_ns)
@@ -111,7 +117,9 @@ static void update_longest_waits(struct service *service, enum flow_kind kind, s
                               min_u64(wait.to_ns, scenario->windows[i].to_ns));
 }
 
-static void record_wait(struct service *service, struct service_wait wait)
+/* Updates service->later and service->calm_ns, the longest waits after a first success. Also adds
+ * the wait to service->waits if it lasted at least LONG_WAIT_NS. */
+static void add_wait_to_statistics(struct service *service, struct service_wait wait)
 {
     struct interval *later = &service->later[wait.flow.kind];
     if (!wait.first && wait_length_ns(&wait) > later->to_ns - later->from_ns) {
@@ -137,9 +145,10 @@ static bool is_longer_period(const struct stretch *a, const struct stretch *b)
     return a->to_ns - a->from_ns > b->to_ns - b->from_ns;
 }
 
-/* Adds one successful request to the current period of slow requests, and keeps the longest such
- * period as the backlog. A period is measured by the arrival times of the replies. After a failover
- * the slow replies arrive all at once, but during a backlog they keep coming. */
+/* Updates the current period of slow requests with one success, which took `took_ns`. The run's
+ * longest such period is saved as its backlog: the time in which requests were queueing up. A
+ * period is measured by the arrival times of the replies. So a failover, whose slow replies arrive
+ * all at once, gives only a short period. */
 static void update_backlog(struct service *service, struct slow_stretch *slow, struct flow_id id,
                            uint64_t took_ns)
 {
@@ -179,8 +188,8 @@ static void on_client_success(struct service *service, struct flow_id id)
     struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
     if (wait.from_ns != NS_MAX) {
         update_longest_waits(service, id.kind, wait);
-        record_wait(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
-                                                   .first = !client->flow.served});
+        add_wait_to_statistics(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
+                                                              .first = !client->flow.served});
         if (!client->flow.served)
             client->first = wait;
     }
@@ -210,10 +219,8 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     record_client_latency(service, id, sent_ns);
 }
 
-/* Counts a failed request, and extends the client's period of intermittent failures. A burst of
- * consecutive failures extends the period only once. A new burst is recognized by a gap in the
- * sequence numbers of the successful requests. Arrival order would not work, because refusals
- * arrive at once and timeouts arrive late. */
+/* Counts a failed request. Also tracks the period in which the client keeps failing now and then,
+ * and counts the bursts of consecutive failures in that period. */
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -225,6 +232,9 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
         client->skipped = true; /* the first failure of a period always counts */
     }
     client->failing_credit += FAILING_ONE_IN - 1;
+    /* Count each burst once. A success that skips sequence numbers shows that a run of unsuccessful
+     * requests has ended, so the next failure counts as a new burst. Arrival order would not show
+     * this, because refusals arrive at once and timeouts arrive late. */
     if (!client->skipped)
         return;
     client->skipped = false;
@@ -234,9 +244,7 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
         client->worst_failing = client->failing;
 }
 
-/* Stores the wait of a client that is still unserved at the end of the run. For the metric
- * client.outage_ms, the wait ends no later than when the client would give up on its last request.
- * In service->waits, it ends at the last request or failure if the client has stopped sending. */
+/* Adds the wait of a client that is still waiting for a success at the end of the run. */
 static void store_final_client_wait(struct service *service, struct flow_id id)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -245,11 +253,16 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
     uint64_t give_up_ns = plan->kind == CLIENT_PRODUCES ? plan->give_up_ns : plan->timeout_ns;
     if (from_ns == NS_MAX)
         return;
+    /* For the metric client.outage_ms, the wait ends at the latest when the client would give up on
+     * its last request. */
     update_longest_waits(service, id.kind,
                          (struct interval){from_ns, min_u64(client->asked_ns + give_up_ns, to_ns)});
+    /* For the other statistics, a client that has stopped sending waits only until its last request
+     * or failure. */
     if (flow_has_stopped(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
-    record_wait(service, (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
+    add_wait_to_statistics(service,
+                           (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
     if (!client->flow.served)
         client->first = (struct interval){from_ns, to_ns};
 }
@@ -257,18 +270,19 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
 /* ---- a partition: it waits while it has records that are neither acknowledged nor given up ----
  */
 
-/* Ends the partition's wait. The wait for its first acknowledgement is listed, but does not count
- * toward the longest wait, because it only measures the election of the first leader. */
+/* Ends the partition's wait for an acknowledgement. The wait for its very first acknowledgement may
+ * be added to service->waits. But that wait does not count toward the longest wait, because it only
+ * measures the election of the first leader. */
 static void end_partition_wait(struct service *service, uint32_t number, bool acked)
 {
     struct partition_flow *partition = &service->partitions[number];
     struct interval wait = {partition->flow.since_ns, service->cluster->now_ns};
     bool first = acked && !partition->flow.served;
-    record_wait(service, (struct service_wait){wait.from_ns,
-                                               wait.to_ns,
-                                               {number, FLOW_PARTITION},
-                                               .open = !acked && partition->flow.pending,
-                                               .first = first});
+    add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
+                                                          wait.to_ns,
+                                                          {number, FLOW_PARTITION},
+                                                          .open = !acked && partition->flow.pending,
+                                                          .first = first});
     if (first)
         return;
     update_longest_waits(service, FLOW_PARTITION, wait);
@@ -285,8 +299,9 @@ static void raise_ack_risk(struct service *service, const struct produced *produ
     client->risk = risk > client->risk ? risk : client->risk;
 }
 
-/* Records that this acknowledged record may have only one copy: the topic is unreplicated, the
- * producer uses acks=1, or the ISR has one member. */
+/* Notes in the producer's statistics that it risks data loss, if one copy of the record was enough
+ * for the acknowledgement. That is so if the topic is unreplicated, the producer uses acks=1, or
+ * the ISR has one member. */
 static void track_single_copy_acks(struct service *service, const struct produced *produced,
                                    uint32_t leader)
 {
@@ -312,7 +327,8 @@ static void on_produced(struct service *service, const struct produced *produced
         raise_ack_risk(service, produced, ACK_NEVER);
 }
 
-/* A producer with acks=0 gets no answer: it is served when a leader stores a record. */
+/* Counts a record with acks=0 as a success when a leader stores it, because its producer gets no
+ * reply. */
 static void observe_record_stored(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {
@@ -326,31 +342,32 @@ static void observe_record_stored(void *state, const struct cluster_state *clust
 static void on_produce_outcome(struct service *service, const struct produced *produced, bool acked)
 {
     struct flow_id client = {produced->client, FLOW_COMMANDS};
-    struct flow *flow = &service->partitions[produced->partition].flow;
+    struct flow *requests = &service->partitions[produced->partition].flow;
     uint64_t now_ns = service->cluster->now_ns;
     if (produced->acks == ACKS_NONE)
         return;
-    if (--flow->pending == 0 || acked) {
+    if (--requests->pending == 0 || acked) {
         end_partition_wait(service, produced->partition, acked);
-        flow->since_ns = flow->pending ? now_ns : NS_MAX;
+        requests->since_ns = requests->pending ? now_ns : NS_MAX;
     }
     if (!acked) {
         on_client_failure(service, client, produced->first_ns);
         return;
     }
-    flow->served = true;
-    update_backlog(service, &flow->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
+    requests->served = true;
+    update_backlog(service, &requests->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
                    now_ns - produced->first_ns);
     on_client_reply(service, client, produced->sequence, produced->first_ns);
 }
 
 /* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
 
-/* Returns when the wait for a record began. The usual time for a group's first join does not
- * count. */
-static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produced_ns)
+/* Returns when the consumer began to wait for a record that was produced at `produced_ns`. The wait
+ * begins no earlier than the consumer's previous record arrived. The wait for its first record
+ * begins no earlier than joined_ns, which allows JOIN_NS for joining the group. */
+static uint64_t counted_wait_start_ns(const struct consumer_flow *consumer, uint64_t produced_ns)
 {
-    return max_u64(produced_ns, flow->served ? flow->received_ns : flow->joined_ns);
+    return max_u64(produced_ns, consumer->served ? consumer->received_ns : consumer->joined_ns);
 }
 
 /* Counts the age of a consumed record as its latency, because a consumer can receive constantly and
@@ -358,34 +375,36 @@ static uint64_t wait_start_ns(const struct consumer_flow *flow, uint64_t produce
  * cluster's fault. */
 static void record_consumed_age(struct service *service, uint32_t number, uint64_t produced_ns)
 {
-    struct consumer_flow *flow = &service->consumers[number];
+    struct consumer_flow *consumer = &service->consumers[number];
     uint64_t age_ns = service->cluster->now_ns - produced_ns;
-    if (produced_ns < flow->joined_ns)
+    if (produced_ns < consumer->joined_ns)
         return;
     service->slowest_ns = max_u64(service->slowest_ns, age_ns);
-    update_backlog(service, &flow->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
+    update_backlog(service, &consumer->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
 }
 
 static void on_consumed(struct service *service, uint32_t number, const struct record *record)
 {
     const struct cluster_state *cluster = service->cluster;
-    struct consumer_flow *flow = &service->consumers[number];
-    struct client_flow *client = &service->clients[flow->client - 1][FLOW_COMMANDS];
+    struct consumer_flow *consumer = &service->consumers[number];
+    struct client_flow *client = &service->clients[consumer->client - 1][FLOW_COMMANDS];
     struct interval wait = {
-        wait_start_ns(flow, lag_on_records_received(&flow->lag, cluster, (uint32_t)record->value)),
+        counted_wait_start_ns(
+            consumer, lag_on_records_received(&consumer->lag, cluster, (uint32_t)record->value)),
         cluster->now_ns};
-    if (flow->served)
+    if (consumer->served)
         update_longest_waits(service, FLOW_CONSUMER, wait);
     if (wait.from_ns < wait.to_ns)
-        record_wait(service,
-                    (struct service_wait){
-                        wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .first = !flow->served});
+        add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
+                                                              wait.to_ns,
+                                                              {number, FLOW_CONSUMER},
+                                                              .first = !consumer->served});
     if (wait.from_ns != NS_MAX)
         record_consumed_age(service, number,
                             produced_at(cluster->brokers, (uint32_t)record->value)->first_ns);
-    flow->received_ns = cluster->now_ns;
-    flow->broker = record->node;
-    flow->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
+    consumer->received_ns = cluster->now_ns;
+    consumer->broker = record->node;
+    consumer->served = client->flow.served = service->any[FLOW_CONSUMER] = true;
     if (cluster->scenario->offsets->replication_factor == 1)
         client->risk = ACK_OFFSETS_UNREPLICATED;
 }
@@ -404,21 +423,23 @@ static void observe_consumers(void *state, const struct cluster_state *cluster,
                   (produced.acks == ACKS_NONE && !cluster_knows(cluster, KNOWS_REPLICAS));
     for (uint32_t link = service->partitions[produced.partition].consumers; link;
          link = service->consumers[link - 1].next) {
-        struct consumer_flow *flow = &service->consumers[link - 1];
-        if (cluster->now_ns > cluster->scenario->clients[flow->client - 1].until_ns)
+        struct consumer_flow *consumer = &service->consumers[link - 1];
+        if (cluster->now_ns > cluster->scenario->clients[consumer->client - 1].until_ns)
             continue;
-        if (stored && flow->joined_ns == NS_MAX)
-            flow->joined_ns = max_u64(flow->received_ns, cluster->now_ns) + JOIN_NS;
+        if (stored && consumer->joined_ns == NS_MAX)
+            consumer->joined_ns = max_u64(consumer->received_ns, cluster->now_ns) + JOIN_NS;
         if (record->kind == RECORD_PRODUCED)
-            lag_on_record_produced(&flow->lag, number, produced.first_ns);
+            lag_on_record_produced(&consumer->lag, number, produced.first_ns);
         else if (record->kind == RECORD_APPENDED)
-            lag_on_record_stored(&flow->lag, number, record->value);
-        else if (record->kind == RECORD_CONSUMED && record->index == flow->client)
+            lag_on_record_stored(&consumer->lag, number, record->value);
+        else if (record->kind == RECORD_CONSUMED && record->index == consumer->client)
             on_consumed(service, link - 1, record);
     }
 }
 
-static void open_consumers(struct service *service)
+/* Allocates the wait statistics for each consumer and each partition of its topic, and subscribes
+ * to the trace events that update them. */
+static void start_tracking_consumers(struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
     size_t room = 0;
@@ -453,24 +474,25 @@ static void open_consumers(struct service *service)
 static void store_final_consumer_wait(struct service *service, uint32_t number)
 {
     const struct cluster_state *cluster = service->cluster;
-    const struct consumer_flow *flow = &service->consumers[number];
-    uint64_t oldest_ns =
-        min_u64(lag_oldest_ns(&flow->lag, cluster), lag_pending_ns(&flow->lag, cluster));
+    const struct consumer_flow *consumer = &service->consumers[number];
+    uint64_t oldest_ns = min_u64(oldest_stored_produce_time_ns(&consumer->lag, cluster),
+                                 oldest_unacked_produce_time_ns(&consumer->lag, cluster));
     struct interval wait = {
-        wait_start_ns(flow, oldest_ns),
-        min_u64(cluster->now_ns, cluster->scenario->clients[flow->client - 1].until_ns)};
+        counted_wait_start_ns(consumer, oldest_ns),
+        min_u64(cluster->now_ns, cluster->scenario->clients[consumer->client - 1].until_ns)};
     if (wait.to_ns < cluster->now_ns)
-        coordinator_wait_end(&service->coordinators[flow->client - 1], wait.to_ns);
+        coordinator_wait_end(&service->coordinators[consumer->client - 1], wait.to_ns);
     if (wait.from_ns >= wait.to_ns)
         return;
     service->any[FLOW_CONSUMER] = true;
     update_longest_waits(service, FLOW_CONSUMER, wait);
     bool open = wait.to_ns == cluster->now_ns || consumer_waits_since_ns(service, number) != NS_MAX;
-    record_wait(service, (struct service_wait){
-                             wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
+    add_wait_to_statistics(
+        service,
+        (struct service_wait){wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
 }
 
-static void close_consumers(struct service *service)
+static void free_consumer_statistics(struct service *service)
 {
     while (service->consumer_flows)
         free(service->consumers[--service->consumer_flows].lag.items);
@@ -554,16 +576,16 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
     } else {
         const struct produced *produced = produced_at(cluster->brokers, record->value);
         on_produce_outcome(service, produced, record->kind == RECORD_ACKED);
-        /* Real servers do not report which broker answered, so the risk of loss is unknown
-         * there. */
+        /* With real servers (`raftsim live`), record->node is 0 because the acknowledging broker is
+         * unknown. The number of copies of the record is then not judged. */
         if (record->kind == RECORD_ACKED && record->node)
             track_single_copy_acks(service, produced, record->node);
     }
 }
 
-/* Measures the age of the oldest unacknowledged record. The waits of clients and partitions can
- * miss such a stuck record. Its partition may still serve other producers, and its producer may
- * still get replies from other partitions. */
+/* Measures the age of the oldest unacknowledged record. Such a stuck record may not show up as a
+ * long wait, because any success ends a wait. The record's partition may still serve other
+ * producers, and its producer may still get replies from other partitions. */
 static void measure_oldest_pending_record(struct service *service, uint64_t pending)
 {
     const struct cluster_state *cluster = service->cluster;
@@ -608,6 +630,7 @@ void service_finish(void *state, const struct cluster_state *cluster)
 
 /* ---- queries ---- */
 
+/* Returns the run's statistics of client, partition and consumer waits. */
 const struct service *measures_service(const struct measures *measures)
 {
     return measures_state(measures, &family_clients);
@@ -619,6 +642,7 @@ uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
     return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
 }
 
+/* Returns the longest interval between two of the client's requests of this kind. */
 uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind kind)
 {
     return min_u64(distribution_high(kind == FLOW_READS ? &plan->read.every : &plan->every),
@@ -633,6 +657,7 @@ bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id)
     return until_ns != 0 && until_ns < cluster->now_ns;
 }
 
+/* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
 uint64_t client_stops_ns(const struct client_plan *plan)
 {
     return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
@@ -647,13 +672,16 @@ size_t flow_array_size(const struct service *service)
                    service->consumer_flows);
 }
 
+/* Returns the partition whose records a FLOW_PARTITION or FLOW_CONSUMER id refers to. */
 uint32_t flow_partition(const struct service *service, struct flow_id id)
 {
     return id.kind == FLOW_CONSUMER ? service->consumers[id.number].lag.partition : id.number;
 }
 
-uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
-                            const struct period *period)
+/* Counts the partitions for which a producer or a consumer (as `kind` says) waited at least
+ * LONG_WAIT_NS within the period. */
+uint32_t count_stalled_partitions(const struct service *service, enum flow_kind kind,
+                                  const struct period *period)
 {
     bool *stalled = allocate(service->cluster->scenario->layout.partition_count, sizeof *stalled);
     uint32_t count = 0;
@@ -671,41 +699,44 @@ uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
     return count;
 }
 
-uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow)
+/* Returns the time at which the consumer began to wait for a stored record of one partition, or
+ * NS_MAX if it is not waiting. `index` selects the consumer and partition in service->consumers. */
+uint64_t consumer_waits_since_ns(const struct service *service, uint32_t index)
 {
-    const struct consumer_flow *own = &service->consumers[flow];
+    const struct consumer_flow *own = &service->consumers[index];
     if (client_was_served(service, own->client) &&
         flow_has_stopped(service->cluster, (struct flow_id){own->client, FLOW_COMMANDS}))
         return NS_MAX;
-    uint64_t since_ns = max_u64(own->received_ns, lag_oldest_ns(&own->lag, service->cluster));
+    uint64_t since_ns =
+        max_u64(own->received_ns, oldest_stored_produce_time_ns(&own->lag, service->cluster));
     return since_ns <= service->cluster->now_ns ? since_ns : NS_MAX;
 }
 
-/* Counts the consumer groups that have been waiting long for a record, and finds the longest
- * wait. */
+/* Counts the consumer groups that have stopped receiving (the metric consume.stopped_groups): they
+ * have waited at least LONG_WAIT_NS for a stored record. Also finds the longest of these waits. */
 struct stopped_groups stopped_groups(const struct service *service)
 {
     struct stopped_groups groups = {0};
     uint64_t now_ns = service->cluster->now_ns;
     for (uint32_t i = 0, counted = 0; i < service->consumer_flows; i++) {
-        const struct consumer_flow *flow = &service->consumers[i];
+        const struct consumer_flow *consumer = &service->consumers[i];
         uint64_t since_ns = consumer_waits_since_ns(service, i);
-        if (now_ns - min_u64(now_ns, wait_start_ns(flow, since_ns)) < LONG_WAIT_NS)
+        if (now_ns - min_u64(now_ns, counted_wait_start_ns(consumer, since_ns)) < LONG_WAIT_NS)
             continue;
         if (!groups.count || since_ns < groups.longest.from_ns)
             groups.longest =
                 (struct service_wait){since_ns, now_ns, {i, FLOW_CONSUMER}, .open = true};
-        groups.count += flow->client != counted;
-        counted = flow->client;
+        groups.count += consumer->client != counted;
+        counted = consumer->client;
     }
     return groups;
 }
 
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)
 {
-    const struct partition_flow *flow = &measures_service(measures)->partitions[partition];
-    return (struct stall){flow->longest.from_ns, flow->longest.to_ns,
-                          flow->flow.pending && flow->longest.to_ns == measures_end_ns(measures)};
+    const struct partition_flow *stats = &measures_service(measures)->partitions[partition];
+    return (struct stall){stats->longest.from_ns, stats->longest.to_ns,
+                          stats->flow.pending && stats->longest.to_ns == measures_end_ns(measures)};
 }
 
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns)

@@ -13,11 +13,12 @@
  * Kafka's followers fetch at least every half second. */
 #define LONG_WAIT_NS NS_PER_S
 
-/* Report the harm requests-failed only after this many separate bursts of consecutive failures.
- * Fewer bursts may come from a rolling restart, in which each failover causes one or two bursts. */
+/* The harm `requests-failed` is reported only after this many separate bursts of consecutive
+ * failures. Fewer bursts may come from a rolling restart, in which each failover causes one or two
+ * bursts. */
 enum { FAILURE_BURSTS_MIN = 15 };
 
-/* A flow is a stream of requests whose waits are measured together, such as one client's reads. */
+/* The kinds of request whose waits are measured separately. */
 enum flow_kind {
     FLOW_COMMANDS = CALL_COMMAND, /* the commands or records of one client */
     FLOW_READS = CALL_READ,       /* the reads of one client */
@@ -26,9 +27,12 @@ enum flow_kind {
     FLOW_KINDS
 };
 
+/* Identifies a series of requests whose waits are measured together, such as one client's reads. */
 struct flow_id {
-    uint32_t number; /* a client (from 1), or a partition or consumer_flow (from 0) */
-    uint32_t kind;   /* enum flow_kind */
+    /* For FLOW_COMMANDS and FLOW_READS, the client (from 1). For FLOW_PARTITION, the partition
+     * (from 0). For FLOW_CONSUMER, an index into service->consumers. */
+    uint32_t number;
+    uint32_t kind; /* enum flow_kind */
 };
 
 /* A period in which a client or partition had outstanding requests and none succeeded. */
@@ -57,6 +61,7 @@ struct slow_stretch {
     uint32_t credit; /* the number of fast successes that would end the period */
 };
 
+/* The current wait of one client's commands or reads, or of one partition's records. */
 struct flow {
     uint64_t since_ns; /* when the current wait began, or NS_MAX */
     uint32_t pending;  /* requests without an outcome */
@@ -64,22 +69,26 @@ struct flow {
     struct slow_stretch slow;
 };
 
+/* The waits of all producers' records for one partition. */
 struct partition_flow {
     struct flow flow;
     struct interval longest; /* the longest wait, excluding the one for the first acknowledgement */
-    uint32_t consumers;      /* head of its list of consumer flows: 1 + an index, or 0 */
+    uint32_t consumers;      /* its first entry in service->consumers: 1 + an index, or 0 */
 };
 
+/* The waits of one consumer for the records of one partition. */
 struct consumer_flow {
     struct consumer_lag lag;
     struct slow_stretch slow;
     uint64_t received_ns; /* when it last received a record; initially the consumer's start time */
-    /* When a healthy group would have joined; NS_MAX until a record is stored. */
+    /* The time by which the consumer would have joined its consumer group in a healthy cluster. It
+     * is counted from the consumer's start or the partition's first stored record, whichever is
+     * later. NS_MAX until a record is stored. */
     uint64_t joined_ns;
     uint32_t client;
     uint32_t broker; /* the broker that sent the last record, or 0 if unknown */
-    uint32_t next;   /* the partition's next consumer flow: 1 + an index, or 0 */
-    bool served;
+    uint32_t next;   /* the partition's next entry in service->consumers: 1 + an index, or 0 */
+    bool served;     /* the consumer has received a record of this partition */
 };
 
 /* How exposed a record was to loss when its producer considered it written, safest first. */
@@ -92,19 +101,24 @@ enum ack_risk {
     ACK_NEVER
 };
 
+/* The waits and failures of one client's commands or records, or of its reads. */
 struct client_flow {
     enum ack_risk risk; /* the worst risk among a producer's records or a consumer's commits */
     struct flow flow;
     uint64_t asked_ns, failed_ns; /* times of the last request and the last failure */
     uint64_t succeeded, failed;
     struct interval first; /* the wait for the first success */
-    /* The current and the longest period of intermittent failures. Consecutive failures are one
-     * outage, and count once. */
+    /* The current and the longest period in which the client's requests kept failing now and then.
+     * Their `count` is the number of bursts of consecutive failures, since each burst is one
+     * outage. */
     struct stretch failing, worst_failing; /* measured by the requests' send times */
     uint64_t failing_credit; /* the number of successes that would end the current period */
     uint32_t next_sequence;  /* 1 + the highest sequence number that succeeded */
-    bool skipped; /* a success has skipped a sequence number since the last counted failure */
-    /* For a client that gets no replies, one command at a time is timed until it is committed. */
+    /* A success has skipped a sequence number since the last burst was counted, so the next failure
+     * counts as a new burst. */
+    bool skipped;
+    /* Used if the scenario simulates no replies to commands. Latency is then sampled by timing one
+     * command at a time, from when it is sent (timed_ns) until it is committed. */
     uint64_t timed_command, timed_ns;
 };
 
@@ -115,7 +129,8 @@ struct backlog {
     uint64_t slowest_ns;
 };
 
-/* The service data of one run. Zero-initialize it before the first service_open. */
+/* One run's statistics of the waits and failures of clients, partitions and consumers.
+ * Zero-initialize it before the first service_reset_statistics. */
 struct service {
     const struct cluster_state *cluster;
     struct client_flow (*clients)[2]; /* [client - 1][FLOW_COMMANDS or FLOW_READS] */
@@ -124,8 +139,9 @@ struct service {
     uint32_t consumer_flows;
     struct coordinator_wait *coordinators; /* indexed by client - 1; NULL without consumers */
     uint32_t coordinator_count;
-    struct service_wait *waits;         /* all waits of LONG_WAIT_NS or more, sorted by end time */
-    uint64_t (*longest_ns)[FLOW_KINDS]; /* longest waits: [0] in the run, [1 + i] in window i */
+    struct service_wait *waits; /* all waits of LONG_WAIT_NS or more, sorted by end time */
+    /* The longest waits: [0] in the whole run, [1 + i] in the scenario's time window i. */
+    uint64_t (*longest_ns)[FLOW_KINDS];
     size_t wait_count, wait_room, client_room, partition_room, window_room;
     /* The longest wait, not counting waits for a first success. */
     struct interval later[FLOW_KINDS];
@@ -136,8 +152,8 @@ struct service {
     uint64_t pending_ns;  /* the age of the oldest record without an answer at the end */
     bool any[FLOW_KINDS]; /* whether any request of that kind was sent */
     struct backlog backlog, consumer_backlog;
-    /* `owners` and `committed` are used if clients get no replies. A command then counts as
-     * successful when it is committed. */
+    /* `owners` and `committed` are used if the scenario simulates no replies to commands. A command
+     * then counts as successful when it is committed. */
     struct packed owners; /* the client of each command, indexed by command - 1 */
     uint64_t committed;   /* the highest index that any node has committed */
 };
@@ -146,7 +162,7 @@ struct service {
     RECORD_PRODUCED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_CALLED, RECORD_ANSWERED,        \
         RECORD_PROPOSED, RECORD_COMMITTED
 
-void service_open(void *service, const struct cluster_state *cluster);
+void service_reset_statistics(void *service, const struct cluster_state *cluster);
 void service_observe(void *service, const struct cluster_state *cluster,
                      const struct record *record);
 /* Adds the waits that are still open at the end of the run to the statistics. The clients and
@@ -174,31 +190,36 @@ static inline const struct client_flow *client_flow_at(const struct service *ser
     return &service->clients[id.number - 1][id.kind];
 }
 
+/* Returns true if any request of the client has succeeded, or if it has consumed a record. */
 static inline bool client_was_served(const struct service *service, uint32_t client)
 {
     return service->clients[client - 1][FLOW_COMMANDS].flow.served ||
            service->clients[client - 1][FLOW_READS].flow.served;
 }
 
+/* Returns true for a client's commands or reads, and false for the records of a partition or
+ * consumer. */
 static inline bool flow_is_of_client(struct flow_id id)
 {
     return id.kind < FLOW_PARTITION;
 }
 
-/* Returns the size of an array that can be indexed by flow_id.number, for flows of any kind. */
+/* Returns the size of an array that any client, partition or consumer number (flow_id.number) can
+ * index. */
 size_t flow_array_size(const struct service *service);
 /* Returns the partition of a FLOW_PARTITION or FLOW_CONSUMER. */
 uint32_t flow_partition(const struct service *service, struct flow_id id);
 /* Counts the partitions for which a producer or a consumer (as `kind` says) waited at least
  * LONG_WAIT_NS within the period. Waits for a first success do not count. */
-uint32_t stalled_partitions(const struct service *service, enum flow_kind kind,
-                            const struct period *period);
-/* Returns since when a consumer has waited for a stored record of one partition, or NS_MAX. `flow`
- * is an index into service->consumers. A consumer that has stopped still counts as waiting if it
- * never received anything. */
-uint64_t consumer_waits_since_ns(const struct service *service, uint32_t flow);
+uint32_t count_stalled_partitions(const struct service *service, enum flow_kind kind,
+                                  const struct period *period);
+/* Returns the time at which a consumer began to wait for a stored record of one partition, or
+ * NS_MAX if it is not waiting. `index` selects both in service->consumers. A consumer that has
+ * stopped still counts as waiting if it never received anything. */
+uint64_t consumer_waits_since_ns(const struct service *service, uint32_t index);
 
-/* The consumer groups that are in a long wait now, and the longest of these waits. */
+/* The consumer groups that have stopped receiving: they have been waiting for a stored record for
+ * at least LONG_WAIT_NS. `longest` is the longest of these waits. */
 struct stopped_groups {
     uint32_t count;
     struct service_wait longest;

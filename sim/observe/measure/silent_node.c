@@ -22,8 +22,9 @@ enum required_action {
 };
 
 #define BIT RAFT_MSG_BIT
-/* The bit for a message that a library sends as RAFTSIM_OTHER_MESSAGE. That constant has the same
- * number as PROPOSE. Such a message could be of any kind, so it satisfies every rule below. */
+/* The bit for a message whose kind the user's library does not state. The library sends it as
+ * RAFTSIM_OTHER_MESSAGE, which raftsim sees as RAFT_MSG_PROPOSE because the two have the same
+ * number. Such a message could be of any kind, so it satisfies every rule below. */
 #define UNLABELLED BIT(PROPOSE)
 
 static const struct rule {
@@ -52,7 +53,9 @@ enum { TIMEOUTS_MISSED = 3 };
  * a wait. */
 struct watched_node {
     bool runs, paused, campaigned;
-    bool hindered;            /* its steps were slow or its host had a fault at some point */
+    /* At some point the node processed its inputs slowly, or the scenario planted a bug in the
+     * server around its Raft library. Either could explain a missing message. */
+    bool hindered;
     uint64_t timeout_ns;      /* its longest election timeout */
     uint64_t issued, durable; /* sequence numbers of its latest issued and durable writes */
     uint64_t idle_ns, at_ns;  /* total idle time as of at_ns */
@@ -66,13 +69,16 @@ struct watched_node {
 };
 
 struct silence_watch {
-    uint32_t count; /* number of nodes, or 0 if this run has no library */
+    /* The number of watched nodes. It is 0 if no node runs a user's Raft library, or if messages
+     * cannot be observed. */
+    uint32_t count;
     struct watched_node *nodes;
     size_t room;
+    /* The run's first campaign that came before the node's minimum election timeout. */
     struct early_campaign {
-        uint32_t node; /* 0 if no node campaigned early */
+        uint32_t node; /* the node, or 0 if there was no such campaign */
         uint64_t after_ns, election_min_ns;
-    } early; /* the first early campaign of the run */
+    } early;
 };
 
 static void advance_idle_time(struct watched_node *node, uint64_t now_ns)
@@ -142,8 +148,10 @@ static void check_early_campaign(struct silence_watch *watch, const struct node_
         watch->early = (struct early_campaign){state->id, after_ns, least_ns};
 }
 
-static void track_required_actions(void *context, const struct cluster_state *cluster,
-                                   const struct record *record)
+/* Notes when Raft requires a node to act, such as to reply to an append, and which kinds of message
+ * the node sends. */
+static void track_actions_required_by_raft(void *context, const struct cluster_state *cluster,
+                                           const struct record *record)
 {
     struct silence_watch *watch = context;
     if (!record->node || record->node > watch->count) /* ignore clients */
@@ -205,6 +213,8 @@ static void track_required_actions(void *context, const struct cluster_state *cl
     }
 }
 
+/* Starts watching for nodes that fail to send required messages, if the run uses a user's Raft
+ * library. `*kept` is NULL or the previous run's watch, which is reused. */
 void silent_node_open(struct silence_watch **kept, const struct cluster_state *cluster)
 {
     uint32_t id = cluster->node_count;
@@ -218,12 +228,12 @@ void silent_node_open(struct silence_watch **kept, const struct cluster_state *c
     watch->count = cluster->node_count;
     watch->nodes = make_room(watch->nodes, &watch->room, watch->count + 1, sizeof *watch->nodes);
     memset(watch->nodes, 0, (watch->count + 1) * sizeof *watch->nodes);
-    cluster_subscribe(cluster,
-                      KINDS(RECORD_SENT, RECORD_LOST, RECORD_DELIVERED, RECORD_CAMPAIGN,
-                            RECORD_BECAME_LEADER, RECORD_VOTED, RECORD_BECAME_FOLLOWER,
-                            RECORD_WRITE, RECORD_DURABLE, RECORD_PAUSED, RECORD_RESUMED,
-                            RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_MEMBERS),
-                      (struct subscription){.observe = track_required_actions, .state = watch});
+    cluster_subscribe(
+        cluster,
+        KINDS(RECORD_SENT, RECORD_LOST, RECORD_DELIVERED, RECORD_CAMPAIGN, RECORD_BECAME_LEADER,
+              RECORD_VOTED, RECORD_BECAME_FOLLOWER, RECORD_WRITE, RECORD_DURABLE, RECORD_PAUSED,
+              RECORD_RESUMED, RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_MEMBERS),
+        (struct subscription){.observe = track_actions_required_by_raft, .state = watch});
 }
 
 void silent_node_free(struct silence_watch *watch)
@@ -235,7 +245,10 @@ void silent_node_free(struct silence_watch *watch)
 
 /* ---- judging ---- */
 
-static bool timers_were_changed(const struct cluster_state *cluster, uint32_t id)
+/* Returns true if the scenario may explain why the node acted late or early. Either its clock is
+ * more than 10 % slow, or a fault slowed the node, changed its clock or election timeout, or
+ * stalled its state machine. */
+static bool was_node_timing_disturbed(const struct cluster_state *cluster, uint32_t id)
 {
     enum { SLOW_PPM = -100000 };
     const struct fault_query query = {.node = id,
@@ -260,7 +273,7 @@ static uint64_t overdue_ns(struct watched_node node, const struct cluster_state 
     advance_idle_time(&node, cluster->now_ns);
     end_wait_for_action(&node, action);
     uint64_t waited_ns = node.actions[action].longest_ns;
-    return waited_ns > allowed_ns && !timers_were_changed(cluster, id) ? waited_ns : 0;
+    return waited_ns > allowed_ns && !was_node_timing_disturbed(cluster, id) ? waited_ns : 0;
 }
 
 static void describe_missing_action(const struct watched_node *node,
@@ -280,8 +293,9 @@ static void describe_missing_action(const struct watched_node *node,
                  node->sent & (UNLABELLED - 1) ? rule->message : "message");
 }
 
-/* Looks for a node of a user's library that never sends a required message or campaigns too early,
- * and returns a description of it. */
+/* Looks for a silent node of a user's library: one that never sends a required message or never
+ * campaigns. If there is none, looks for a node that campaigned too early. Returns a description of
+ * the node, which is empty if nothing was found. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster)
 {
@@ -307,7 +321,7 @@ struct silent_node silent_node_find(const struct silence_watch *watch,
         text_close(&text);
     }
     if (*silence.text || !watch || !watch->early.node ||
-        timers_were_changed(cluster, watch->early.node))
+        was_node_timing_disturbed(cluster, watch->early.node))
         return silence;
     silence.early = true;
     snprintf(silence.text, sizeof silence.text,

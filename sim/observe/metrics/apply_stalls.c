@@ -19,14 +19,15 @@ static const struct metric metrics[] = {
 
 struct node_stall {
     uint64_t since_ns; /* when the stall began to affect clients, or NS_MAX */
-    bool asked;        /* the node has a request that must wait until the stall ends */
+    bool has_request;  /* the node has a request that must wait until the stall ends */
 };
 
 struct stalls {
     const struct scenario *scenario; /* NULL if the scenario stalls no state machine */
     struct node_stall *nodes;        /* indexed by node */
     size_t node_room;
-    uint64_t *longest_ns; /* longest stall: [0] in the run, [1 + i] in window i */
+    /* The longest stall: [0] in the whole run, [1 + i] in the scenario's time window i. */
+    uint64_t *longest_ns;
     size_t longest_room;
     struct apply_stalls ended;
 };
@@ -62,22 +63,25 @@ static void end_stall(struct stalls *stalls, uint32_t node, uint64_t now_ns)
     }
 }
 
-static void update_stall(struct stalls *stalls, const struct cluster_state *cluster, uint32_t node,
-                         bool asked)
+/* Starts or ends timing a stall of the node's state machine. A stall is timed only while the node
+ * is the working leader or has a client's request. `got_request` is true if a request just
+ * arrived. */
+static void update_apply_stall_of_node(struct stalls *stalls, const struct cluster_state *cluster,
+                                       uint32_t node, bool got_request)
 {
     const struct fault_query stall = {
         .running = true, .node = node, .effects = EFFECT(STALLS_APPLY)};
     struct node_stall *node_stall = &stalls->nodes[node];
-    node_stall->asked |= asked;
-    if ((node_stall->asked || health_of(cluster)->serving == node) &&
+    node_stall->has_request |= got_request;
+    if ((node_stall->has_request || health_of(cluster)->serving == node) &&
         cluster->nodes[node]->running && fault_find(cluster, stall))
         node_stall->since_ns = min_u64(node_stall->since_ns, cluster->now_ns);
     else
         end_stall(stalls, node, cluster->now_ns);
 }
 
-/* Tracks when state machine stalls begin and cease to affect clients. A client's command counts
- * only once the node has accepted it, because a refused command does not wait. */
+/* Tracks the periods in which a stalled state machine affects clients. A client's command counts
+ * only after the node has accepted it, because a refused command does not wait. */
 static void track_apply_stalls(void *state, const struct cluster_state *cluster,
                                const struct record *record)
 {
@@ -86,14 +90,14 @@ static void track_apply_stalls(void *state, const struct cluster_state *cluster,
         bool asks =
             record->index && (record->kind == RECORD_PROPOSED || record->detail == CALL_READ);
         if (asks && cluster->nodes[node]->apply_stalls)
-            update_stall(state, cluster, node, true);
+            update_apply_stall_of_node(state, cluster, node, true);
         return;
     }
     for (uint32_t node = 1; node <= cluster->node_count; node++)
-        update_stall(state, cluster, node, false);
+        update_apply_stall_of_node(state, cluster, node, false);
 }
 
-static void open_apply_stalls(void *state, const struct cluster_state *cluster)
+static void start_measuring_apply_stalls(void *state, const struct cluster_state *cluster)
 {
     struct stalls *stalls = state;
     const struct scenario *scenario = cluster->scenario;
@@ -154,7 +158,7 @@ const struct family family_apply_stalls = {
     .count = ROWS,
     .of_calls = true,
     .state_size = sizeof(struct stalls),
-    .open = open_apply_stalls,
+    .open = start_measuring_apply_stalls,
     .finish = end_ongoing_stalls,
     .value = apply_stall_metric_value,
     .close = close_apply_stalls,

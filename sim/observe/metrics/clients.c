@@ -35,17 +35,17 @@ static const struct metric metrics[] = {
 /* Returns when the cluster and all its partitions had their first working leaders. */
 static uint64_t cold_start_end_ns(const struct measures *measures)
 {
-    const struct episode *episodes;
+    const struct episode *elections;
     const struct partition_episode *partitions;
-    measures_episodes(measures, &episodes);
-    uint64_t end_ns = episodes[0].outcome == OUTCOME_OPEN ? 0 : episodes[0].end_ns;
+    measures_episodes(measures, &elections);
+    uint64_t end_ns = elections[0].outcome == OUTCOME_OPEN ? 0 : elections[0].end_ns;
     for (uint32_t i = measures_partitions(measures, &partitions); i-- > 0;)
         if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
             end_ns = max_u64(end_ns, partitions[i].end_ns);
     return end_ns;
 }
 
-struct split_waits {
+struct waits_by_phase {
     uint64_t start_end_ns, retry_ns; /* end of the cold start; time until a client retries */
     uint64_t cold_ns, later_ns;      /* the longest waits during and after the cold start */
 };
@@ -53,7 +53,7 @@ struct split_waits {
 /* Splits a client's wait for its first success into the parts before and after the end of the cold
  * start. If the client's first retry after the cold start succeeded, the whole wait counts as cold
  * start. */
-static void split_first_wait(struct split_waits *split, struct interval wait, bool ended)
+static void split_first_wait(struct waits_by_phase *split, struct interval wait, bool ended)
 {
     uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
     if (ended && wait.from_ns < cut_ns && wait.to_ns - cut_ns <= split->retry_ns)
@@ -63,12 +63,12 @@ static void split_first_wait(struct split_waits *split, struct interval wait, bo
 }
 
 /* Returns the longest client wait during the cold start, and the longest one after it. */
-static struct split_waits split_waits(const struct service *service,
-                                      const struct measures *measures)
+static struct waits_by_phase longest_waits_by_phase(const struct service *service,
+                                                    const struct measures *measures)
 {
     const struct scenario *scenario = service->cluster->scenario;
-    struct split_waits split = {.start_end_ns = cold_start_end_ns(measures),
-                                .later_ns = max_u64(service->slowest_ns, service->pending_ns)};
+    struct waits_by_phase split = {.start_end_ns = cold_start_end_ns(measures),
+                                   .later_ns = max_u64(service->slowest_ns, service->pending_ns)};
     for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
         split.later_ns =
             max_u64(split.later_ns, service->later[kind].to_ns - service->later[kind].from_ns);
@@ -96,6 +96,8 @@ static uint64_t overlap_with_period_ns(const struct period *period, uint64_t fro
     return max_u64(min_u64(to_ns, period->to_ns), from_ns) - from_ns;
 }
 
+/* Sums the long waits of each client, partition and consumer within the period, and returns the
+ * highest sum. */
 static uint64_t highest_total_wait_ns(const struct service *service,
                                       const struct measures *measures, const struct period *period)
 {
@@ -160,7 +162,7 @@ static struct value client_metric_value(const void *state, const struct measures
         return highest_failure_rate(service);
     if (row == SLOWEST)
         return service->slowest_ns ? value_ms(service->slowest_ns) : none;
-    struct split_waits split = split_waits(service, measures);
+    struct waits_by_phase split = longest_waits_by_phase(service, measures);
     return row == WAIT ? value_ms(split.later_ns) : split.cold_ns ? value_ms(split.cold_ns) : none;
 }
 
@@ -169,7 +171,7 @@ const struct family family_clients = {
     .count = ROWS,
     .kinds = KINDS(SERVICE_RECORDS),
     .state_size = sizeof(struct service),
-    .open = service_open,
+    .open = service_reset_statistics,
     .observe = service_observe,
     .finish = service_finish,
     .value = client_metric_value,

@@ -33,7 +33,7 @@ static struct value consumer_metric_value(const void *state, const struct measur
         return (struct value){0};
     if (row == STALL)
         return value_ms(service->longest_ns[period->window][FLOW_CONSUMER]);
-    return value_of(row == STALLED ? stalled_partitions(service, FLOW_CONSUMER, period)
+    return value_of(row == STALLED ? count_stalled_partitions(service, FLOW_CONSUMER, period)
                                    : stopped_groups(service).count);
 }
 

@@ -15,22 +15,27 @@ static const struct metric metrics[] = {
 };
 
 struct followers {
-    /* The lag at each window boundary and at the end of the run, stored as 1 + ns. 0 means that
-     * there had been no leader since the last fault. */
+    /* The lag, saved at the start and end of each of the scenario's time windows and at the end of
+     * the run. A value is 1 + the lag in ns. It is 0 if, when it was saved, no node had led since
+     * the last fault. */
     struct tally tally;
-    struct raft_set connected; /* running members with a two-way link to the leader */
-    struct raft_set waiting;   /* connected members that have not applied round_index */
-    uint32_t waiting_count;    /* 0 if no round is open */
-    uint64_t round_index, round_ns;
-    uint64_t first_round_ns; /* when the round first began, before any fault restarted it */
+    struct raft_set connected;      /* running members with a two-way link to the leader */
+    struct raft_set waiting;        /* connected members that have not applied round_index */
+    uint32_t waiting_count;         /* 0 if no member is lagging */
+    uint64_t round_index, round_ns; /* the index that the members must apply, and since when */
+    /* A fault restarts the timing of a lag, and so resets round_ns. This is the original round_ns,
+     * which is kept if the same member still lags after the restart. */
+    uint64_t first_round_ns;
     uint64_t highest;        /* the highest index that any node has applied */
     uint64_t highest_ns;     /* when `highest` last grew */
-    struct raft_set skipped; /* nodes whose current process discarded committed entries */
-    uint64_t skipped_ns;     /* when the first of them discarded one */
-    uint64_t members_from;   /* cluster->members_from when `connected` was computed */
-    uint64_t longest_ns;     /* the longest completed round since the last fault */
-    uint64_t fault_ns;       /* when a fault last began or ended */
-    bool led;                /* there has been a leader since the last fault */
+    struct raft_set skipped; /* nodes that dropped committed entries unapplied */
+    uint64_t skipped_ns;     /* when the first of them dropped an entry */
+    /* The log index of the last membership change that has been seen here. A newer change restarts
+     * the measurement. */
+    uint64_t members_from;
+    uint64_t longest_ns; /* the longest completed round since the last fault */
+    uint64_t fault_ns;   /* when a fault last began or ended */
+    bool led;            /* there has been a leader since the last fault */
 };
 
 static void reset_follower_lag(void *state, const struct cluster_state *cluster)
@@ -54,21 +59,22 @@ static void begin_lag_round(struct followers *followers, const struct cluster_st
         }
 }
 
-static bool is_connected(const struct cluster_state *cluster, uint32_t id, uint32_t leader)
+static bool is_running_and_reachable_member(const struct cluster_state *cluster, uint32_t id,
+                                            uint32_t leader)
 {
     return (is_voter(cluster, id) || raft_set_has(&cluster->members.learners, id)) &&
            node_runs(cluster, id) && link_up(cluster, leader, id) && link_up(cluster, id, leader);
 }
 
-/* Updates the connected members for a new leader. An open round continues, because a lagging
- * follower may be the reason why the leader changed. */
+/* Updates the connected members for a new leader. If members are already lagging, the timing of
+ * their lag continues, because a lagging follower may be the reason why the leader changed. */
 static void update_connected_members(struct followers *followers,
                                      const struct cluster_state *cluster, uint32_t leader)
 {
     followers->led = followers->led || leader;
     followers->connected = (struct raft_set){{0}};
     for (uint32_t id = 1; leader && id <= cluster->node_count; id++)
-        if (is_connected(cluster, id, leader))
+        if (is_running_and_reachable_member(cluster, id, leader))
             raft_set_add(&followers->connected, id);
     if (followers->waiting_count == 0)
         begin_lag_round(followers, cluster);
@@ -113,8 +119,8 @@ static void on_applied(struct followers *followers, const struct cluster_state *
         begin_lag_round(followers, cluster);
 }
 
-/* Tracks the nodes that discarded entries. A node that crashes is removed from the set, because it
- * will apply its log again. */
+/* Tracks the nodes that dropped committed entries instead of applying them. A node that crashes is
+ * removed from the set, because it will apply its log again. */
 static void track_discarding_nodes(struct followers *followers, const struct record *record)
 {
     if (record->kind == RECORD_CRASHED) {
@@ -144,6 +150,7 @@ static void track_follower_lag(void *state, const struct cluster_state *cluster,
         restart_lag_measurement(followers, cluster);
 }
 
+/* Returns how many members are now behind in applying committed entries, and since when. */
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster)
 {
     const struct followers *followers = measures_state(measures, &family_followers);

@@ -22,15 +22,16 @@ static void reset_action_outcomes(void *state, const struct cluster_state *clust
     all->campaign_ns = 0;
 }
 
-/* Returns true if there is a leader and no temporary or random fault. If an action finds no target
- * in such a cluster, the cause is not chance or bad timing. */
+/* Returns true if there is a leader, no temporary or random fault is active, and no random
+ * membership change has begun. An action that finds no target node in such a cluster was not merely
+ * unlucky or badly timed. */
 static bool is_cluster_stable(const struct cluster_state *cluster)
 {
     for (uint32_t i = cluster->deed_count; i-- > 0;) {
-        const struct deed *deed = &cluster->deeds[i];
-        bool random = cluster->scenario->items[deed->item].chaos;
-        if ((deed->running && deed->action->cause && (random || fault_end_ns(deed) < NS_MAX)) ||
-            (random && action_does(deed->action, EFFECTS_ON_MEMBERS)))
+        const struct deed *fault = &cluster->deeds[i];
+        bool random = cluster->scenario->items[fault->item].chaos;
+        if ((fault->running && fault->action->cause && (random || fault_end_ns(fault) < NS_MAX)) ||
+            (random && action_does(fault->action, EFFECTS_ON_MEMBERS)))
             return false;
     }
     return cluster_leader(cluster) != 0;
@@ -50,12 +51,13 @@ static const struct metadata *newest_metadata(const struct cluster_state *cluste
  * replica, or any leader if the partition has none. A later request for a partition replaces an
  * earlier one. */
 static void remember_requested_leaders(struct item_outcomes *all,
-                                       const struct cluster_state *cluster, const struct deed *deed)
+                                       const struct cluster_state *cluster,
+                                       const struct deed *operation)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct metadata *newest = newest_metadata(cluster);
-    const struct item *item = &cluster->scenario->items[deed->item];
-    bool only_unclean = *(const uint32_t *)item_param(item, "type", FIELD_CHOICE) != 0;
+    const struct item *entry = &cluster->scenario->items[operation->item];
+    bool only_unclean = *(const uint32_t *)item_param(entry, "type", FIELD_CHOICE) != 0;
     if (!newest->partitions)
         return; /* no broker has started */
     if (!all->elects) {
@@ -64,24 +66,24 @@ static void remember_requested_leaders(struct item_outcomes *all,
         memset(all->partitions, 0, layout->partition_count * sizeof *all->partitions);
         all->elects = true;
     }
-    for (size_t i = 0; i < deed->partition_count; i++) {
-        uint32_t partition = deed->partitions[i];
+    for (size_t i = 0; i < operation->partition_count; i++) {
+        uint32_t partition = operation->partitions[i];
         const struct metadata_partition *is = &newest->partitions[partition];
         struct requested_leader *request = &all->partitions[partition];
         uint32_t wanted =
             is->leader ? metadata_first(layout, partition, is->reassignment, is->replicas) : 0;
         if (is->leader && (only_unclean || is->leader == wanted))
             continue;
-        if (request->item)
-            all->items[request->item - 1].unfinished--;
-        *request = (struct requested_leader){deed->item + 1, wanted};
-        all->items[deed->item].unfinished++;
+        if (request->action)
+            all->items[request->action - 1].unfinished--;
+        *request = (struct requested_leader){operation->item + 1, wanted};
+        all->items[operation->item].unfinished++;
     }
 }
 
 /* Returns a counter that changes whenever the node writes, or fails to write, to its Raft log or to
  * a partition. */
-static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
+static uint64_t count_write_activity(const struct cluster_state *cluster, uint32_t id)
 {
     uint64_t writes = cluster->nodes[id]->disk.writes + cluster->nodes[id]->disk.full_down;
     if (!cluster->brokers)
@@ -92,84 +94,92 @@ static uint64_t write_counter(const struct cluster_state *cluster, uint32_t id)
     return writes + broker->disk.writes;
 }
 
-/* Returns a counter that changes if the action has something to act on, such as a disk write for a
- * disk fault. For a membership change, the counter includes the current time, the number of retries
- * and the number of node starts. A membership change with nothing to do ends at once, so its
- * counter stays the same. */
-static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *deed)
+/* Returns a value that changes when something happens that the action can affect. For a disk fault
+ * it counts writes, and for a state machine stall it counts commits. For a membership change, it
+ * sums the current time, the retries, the index of the last committed change and the node starts.
+ * That sum stays the same only if the membership change ends at once, with nothing to do. */
+static uint64_t activity_counter(const struct cluster_state *cluster, const struct deed *started)
 {
-    if (action_does(deed->action, EFFECT(DAMAGES_PENDING)))
+    if (action_does(started->action, EFFECT(DAMAGES_PENDING)))
         return 0; /* handled by on_write_lost */
-    if (action_does(deed->action, EFFECT(STALLS_APPLY)))
+    if (action_does(started->action, EFFECT(STALLS_APPLY)))
         return chains_of(cluster)->committed_last;
-    bool members = action_does(deed->action, EFFECTS_ON_MEMBERS);
-    uint64_t work = members ? cluster->now_ns + deed->turns + cluster->members_from : 0;
-    for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
-        work += members ? cluster->nodes[id]->incarnation : write_counter(cluster, id);
+    bool members = action_does(started->action, EFFECTS_ON_MEMBERS);
+    uint64_t work = members ? cluster->now_ns + started->turns + cluster->members_from : 0;
+    for (uint32_t id = 0; (id = raft_set_next(&started->hit, id));)
+        work += members ? cluster->nodes[id]->incarnation : count_write_activity(cluster, id);
     return work;
 }
 
 /* Returns true if the fault hangs a write that is already in progress, or fakes its durability. */
-static bool affects_pending_write(const struct cluster_state *cluster, const struct deed *deed)
+static bool affects_pending_write(const struct cluster_state *cluster, const struct deed *fault)
 {
-    if (!action_does(deed->action, EFFECT(HANGS_WRITES) | EFFECT(FAKES_DURABILITY)))
+    if (!action_does(fault->action, EFFECT(HANGS_WRITES) | EFFECT(FAKES_DURABILITY)))
         return false;
-    for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
+    for (uint32_t id = 0; (id = raft_set_next(&fault->hit, id));)
         if (cluster->nodes[id]->disk.count ||
             (cluster->brokers && brokers_of(cluster)->items[id].disk.count))
             return true;
     return false;
 }
 
-/* Saves the activity counter when an action begins, to tell later whether the action had anything
- * to act on. */
-static void save_activity_baseline(struct item_outcome *outcome,
-                                   const struct cluster_state *cluster, const struct deed *deed)
+/* When an action begins, saves the count of the writes, commits or other activity that it can
+ * affect. If the count changes later, the action could take effect. If the action needs no such
+ * activity, had_work is set at once. */
+static void save_activity_baseline(struct action_outcome *outcome,
+                                   const struct cluster_state *cluster, const struct deed *started)
 {
     const uint64_t needs_work =
         EFFECTS_ON_NEW_WRITES | EFFECT(DAMAGES_PENDING) | EFFECT(STALLS_APPLY) | EFFECTS_ON_MEMBERS;
-    if (!action_does(deed->action, needs_work) || !cluster_knows(cluster, KNOWS_ALL) ||
-        affects_pending_write(cluster, deed))
+    if (!action_does(started->action, needs_work) || !cluster_knows(cluster, KNOWS_ALL) ||
+        affects_pending_write(cluster, started))
         outcome->had_work = true;
     if (!outcome->had_work)
-        outcome->work_before = activity_counter(cluster, deed);
+        outcome->work_before = activity_counter(cluster, started);
 }
 
-static bool had_something_to_act_on(const struct item_outcome *outcome,
-                                    const struct cluster_state *cluster, const struct deed *deed)
+/* Returns true if activity that this action can affect, such as a write during a disk fault, has
+ * occurred, or if the action needs none. */
+static bool has_seen_needed_activity(const struct action_outcome *outcome,
+                                     const struct cluster_state *cluster,
+                                     const struct deed *started)
 {
-    return outcome->had_work || activity_counter(cluster, deed) != outcome->work_before;
+    return outcome->had_work || activity_counter(cluster, started) != outcome->work_before;
 }
 
+/* Returns true if the scenario's action at `index` met the activity that it needs, such as a write
+ * during a disk fault. The action may have ended or may still be active. */
 bool action_had_something_to_act_on(const struct item_outcomes *all,
-                                    const struct cluster_state *cluster, uint32_t item)
+                                    const struct cluster_state *cluster, uint32_t index)
 {
-    if (all->items[item].had_work)
+    if (all->items[index].had_work)
         return true;
-    const struct deed *deed =
-        fault_find(cluster, (struct fault_query){.item = item + 1, .running = true});
-    return deed && had_something_to_act_on(&all->items[item], cluster, deed);
+    const struct deed *started =
+        fault_find(cluster, (struct fault_query){.item = index + 1, .running = true});
+    return started && has_seen_needed_activity(&all->items[index], cluster, started);
 }
 
+/* Called when a node loses a pending write. Marks the faults that lose or tear this node's writes
+ * as having taken effect. */
 static void on_write_lost(struct item_outcomes *all, const struct cluster_state *cluster,
                           uint32_t node)
 {
     const struct fault_query query = {.node = node, .effects = EFFECT(DAMAGES_PENDING)};
     if (!cluster->nodes[node]->disk.lose && !cluster->nodes[node]->disk.tear)
         return;
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));)
-        all->items[deed->item].had_work = true;
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
+        all->items[fault->item].had_work = true;
 }
 
 /* Returns true if the reassignment changes any partition's replicas. A new order counts as a
  * change, because the order decides the preferred leader. */
-static bool changes_replicas(const struct cluster_state *cluster, const struct deed *deed)
+static bool changes_replicas(const struct cluster_state *cluster, const struct deed *operation)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct metadata_partition *partitions = newest_metadata(cluster)->partitions;
-    uint8_t number = ((const struct reassignment *)deed->params)->number;
-    for (size_t i = 0; partitions && i < deed->partition_count; i++) {
-        uint32_t partition = deed->partitions[i];
+    uint8_t number = ((const struct reassignment *)operation->params)->number;
+    for (size_t i = 0; partitions && i < operation->partition_count; i++) {
+        uint32_t partition = operation->partitions[i];
         const struct metadata_partition *is = &partitions[partition];
         if (is->replicas != metadata_target(layout, partition, number))
             return true;
@@ -183,19 +193,26 @@ static bool changes_replicas(const struct cluster_state *cluster, const struct d
 
 /* Returns true if the action would change anything. A transfer to the current leader would not. */
 static bool asks_for_change(const struct item_outcomes *all, const struct cluster_state *cluster,
-                            const struct deed *deed)
+                            const struct deed *started)
 {
-    if (action_does(deed->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
-        return raft_set_count(&deed->hit) > 1 || !raft_set_has(&deed->hit, cluster_leader(cluster));
-    if (action_does(deed->action, EFFECT(REASSIGNS)))
-        return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, deed);
-    /* After startup, on_disconnect decides whether blocking connections had an effect. */
-    if (deed->action->effects == EFFECT(BLOCKS_DIALS))
+    if (action_does(started->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
+        return raft_set_count(&started->hit) > 1 ||
+               !raft_set_has(&started->hit, cluster_leader(cluster));
+    if (action_does(started->action, EFFECT(REASSIGNS)))
+        return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, started);
+    /* Blocking new connections matters before the first leader is elected, while the nodes still
+     * connect. Later it matters only if a connection fails, which mark_connection_blocks_effective
+     * notes. If not everything can be observed, assume that it matters. */
+    if (started->action->effects == EFFECT(BLOCKS_DIALS))
         return all->led_ns == NS_MAX || !cluster_knows(cluster, KNOWS_ALL);
-    return !deed->action->has_zero_size || !deed->action->has_zero_size(cluster->scenario, deed);
+    return !started->action->has_zero_size ||
+           !started->action->has_zero_size(cluster->scenario, started);
 }
 
-static void on_disconnect(struct item_outcomes *all, const struct scenario *scenario)
+/* Called when a connection between two nodes fails. Every action that blocks new connections and
+ * has begun then counts as having had an effect. */
+static void mark_connection_blocks_effective(struct item_outcomes *all,
+                                             const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECT(BLOCKS_DIALS)))
@@ -203,20 +220,20 @@ static void on_disconnect(struct item_outcomes *all, const struct scenario *scen
 }
 
 static void on_action_begin(struct item_outcomes *all, const struct cluster_state *cluster,
-                            const struct deed *deed)
+                            const struct deed *started)
 {
-    struct item_outcome *outcome = &all->items[deed->item];
+    struct action_outcome *outcome = &all->items[started->item];
     outcome->began = true;
-    outcome->changed = outcome->changed || asks_for_change(all, cluster, deed);
-    save_activity_baseline(outcome, cluster, deed);
-    outcome->deadline_ns = fault_end_ns(deed);
-    if (cluster->scenario->items[deed->item].chaos)
+    outcome->changed = outcome->changed || asks_for_change(all, cluster, started);
+    save_activity_baseline(outcome, cluster, started);
+    outcome->deadline_ns = fault_end_ns(started);
+    if (cluster->scenario->items[started->item].chaos)
         return;
-    if (action_does(deed->action, EFFECT(TRANSFERS)))
-        outcome->unfinished = asks_for_change(all, cluster, deed);
-    if (action_does(deed->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
+    if (action_does(started->action, EFFECT(TRANSFERS)))
+        outcome->unfinished = asks_for_change(all, cluster, started);
+    if (action_does(started->action, EFFECT(ELECTS)) && cluster_knows(cluster, KNOWS_REPLICAS) &&
         cluster->scenario->elector->epochs) {
-        remember_requested_leaders(all, cluster, deed);
+        remember_requested_leaders(all, cluster, started);
         outcome->changed = outcome->unfinished > 0;
     }
 }
@@ -227,31 +244,31 @@ static void mark_transfers_complete(struct item_outcomes *all, const struct clus
                                     uint32_t leader)
 {
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++) {
-        const struct item *item = &cluster->scenario->items[i];
-        if (!all->items[i].unfinished || !action_does(item->action, EFFECT(TRANSFERS)))
+        const struct item *entry = &cluster->scenario->items[i];
+        if (!all->items[i].unfinished || !action_does(entry->action, EFFECT(TRANSFERS)))
             continue;
-        const struct deed *deed = fault_find(cluster, (struct fault_query){.item = i + 1});
-        bool in_time = cluster->now_ns - deed->began_ns <=
+        const struct deed *transfer = fault_find(cluster, (struct fault_query){.item = i + 1});
+        bool in_time = cluster->now_ns - transfer->began_ns <=
                        TRANSFER_TIMEOUTS * health_of(cluster)->stall.timeout_ns;
-        if (in_time && (raft_set_has(&deed->hit, leader) || !targets_are_named(item->subject)))
+        if (in_time && (raft_set_has(&transfer->hit, leader) || !targets_are_named(entry->subject)))
             all->items[i].unfinished = 0;
     }
 }
 
-/* Marks a graceful shutdown as unfinished if the node exited without handing over leadership,
- * because its grace period after SIGTERM ran out. A shutdown of several nodes at once is exempt,
- * because no successor is expected then. */
-static void on_node_exit(struct item_outcomes *all, const struct cluster_state *cluster,
-                         uint32_t node)
+/* Called when a node exits. If its grace period after SIGTERM ran out before it handed over
+ * leadership, marks the scenario's shutdown action as unfinished. A shutdown of several nodes at
+ * once is exempt, because no successor is expected then. */
+static void mark_shutdown_if_timed_out(struct item_outcomes *all,
+                                       const struct cluster_state *cluster, uint32_t node)
 {
     const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
     bool failed = (broker && broker->stops && !broker->closes) ||
                   (cluster->nodes[node]->hands_over && !cluster_leader(cluster));
     const struct fault_query ending = {.node = node, .effects = EFFECTS_ENDING_PROCESS};
-    const struct deed *deed = failed ? fault_find(cluster, ending) : NULL;
-    if (deed && action_does(deed->action, EFFECT(SHUTS_DOWN)) && raft_set_count(&deed->hit) == 1 &&
-        !cluster->scenario->items[deed->item].chaos)
-        all->items[deed->item].unfinished = 1;
+    const struct deed *shutdown = failed ? fault_find(cluster, ending) : NULL;
+    if (shutdown && action_does(shutdown->action, EFFECT(SHUTS_DOWN)) &&
+        raft_set_count(&shutdown->hit) == 1 && !cluster->scenario->items[shutdown->item].chaos)
+        all->items[shutdown->item].unfinished = 1;
 }
 
 static void track_action_outcomes(void *state, const struct cluster_state *cluster,
@@ -266,26 +283,26 @@ static void track_action_outcomes(void *state, const struct cluster_state *clust
     } else if (record->kind == RECORD_ACTION_BEGIN) {
         on_action_begin(all, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_ACTION_END) {
-        struct item_outcome *outcome = &all->items[record->index];
+        struct action_outcome *outcome = &all->items[record->index];
         outcome->had_work =
-            had_something_to_act_on(outcome, cluster, &cluster->deeds[record->value]);
+            has_seen_needed_activity(outcome, cluster, &cluster->deeds[record->value]);
     } else if (record->kind == RECORD_DISCONNECTED) {
-        on_disconnect(all, cluster->scenario);
+        mark_connection_blocks_effective(all, cluster->scenario);
     } else if (record->kind == RECORD_WRITE_LOST) {
         on_write_lost(all, cluster, record->node);
     } else if (record->kind == RECORD_ACTION_SKIPPED) {
-        struct item_outcome *outcome = &all->items[record->index];
+        struct action_outcome *outcome = &all->items[record->index];
         if (!outcome->began && !outcome->missed_when_calm)
             outcome->missed_when_calm = is_cluster_stable(cluster);
     } else if (record->kind == RECORD_CRASHED) {
         if (record->detail == CRASH_PLAN && cluster_knows(cluster, KNOWS_EVENTS))
-            on_node_exit(all, cluster, record->node);
+            mark_shutdown_if_timed_out(all, cluster, record->node);
     } else if (all->elects && record->peer) {
         struct requested_leader *request = &all->partitions[record->index];
-        if (!request->item || (request->broker && request->broker != record->peer))
+        if (!request->action || (request->broker && request->broker != record->peer))
             return;
-        all->items[request->item - 1].unfinished--;
-        request->item = 0;
+        all->items[request->action - 1].unfinished--;
+        request->action = 0;
     }
 }
 

@@ -5,27 +5,28 @@
 
 #include "sim/observe/measure/metric.h"
 
-struct item_outcome {
+struct action_outcome {
     /* For a transfer, election or shutdown in the timeline: the number of nodes or partitions that
      * have not reached the requested state. */
     uint32_t unfinished;
     uint64_t deadline_ns; /* when the action's "for" time ends, or NS_MAX */
     /* A counter of writes, commits or membership changes, sampled when the action last began. If
-     * the counter has changed since, the action had something to act on. */
+     * the counter has changed since, the action could take effect. */
     uint64_t work_before;
-    bool began, had_work;
+    bool began, had_work; /* had_work: the action met the activity that it needs, or needs none */
     bool changed; /* The action asked for a state other than the current one at least once. */
-    /* The action found no target, although there was a leader and no temporary or random fault. */
+    /* The action was skipped because it found no node to act on. At that moment there was a leader,
+     * and no temporary or random fault was active. */
     bool missed_when_calm;
 };
 
 struct requested_leader {
-    uint32_t item;   /* 1 + the index of the action that requested the election, or 0 */
+    uint32_t action; /* 1 + the index of the action that requested the election, or 0 */
     uint32_t broker; /* the requested leader, or 0 for any */
 };
 
 struct item_outcomes {
-    struct item_outcome *items;
+    struct action_outcome *items;
     struct requested_leader *partitions; /* valid only if `elects` is set */
     size_t item_room, partition_room;
     bool elects;
@@ -39,10 +40,10 @@ struct item_outcomes {
 
 #define EFFECTS_ON_TIMER (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT))
 
-/* Returns true if the scenario's action at index `item` had something to act on. The action must
+/* Returns true if the scenario's action at `index` met the activity that it needs. The action must
  * have begun. A disk fault needs a write, a state machine stall needs a commit, and a membership
  * change needs something to change. For all other actions the result is true. */
 bool action_had_something_to_act_on(const struct item_outcomes *all,
-                                    const struct cluster_state *cluster, uint32_t item);
+                                    const struct cluster_state *cluster, uint32_t index);
 
 #endif

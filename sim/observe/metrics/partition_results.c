@@ -13,20 +13,20 @@ static const struct metric metrics[] = {
                      UNIT_COUNT, METRIC_RUN, WORSE_NEITHER},
 };
 
-static bool is_reelection(const struct partition_episode *episode)
+static bool is_reelection(const struct partition_episode *election)
 {
-    return episode->cause != PARTITION_LOST_START && episode->leader == episode->lost &&
-           (episode->outcome == PARTITION_KEPT || episode->outcome == PARTITION_ELECTED);
+    return election->cause != PARTITION_LOST_START && election->leader == election->lost &&
+           (election->outcome == PARTITION_KEPT || election->outcome == PARTITION_ELECTED);
 }
 
 static struct value partition_election_metric_value(const void *state,
                                                     const struct measures *measures, uint32_t row,
                                                     const struct period *period)
 {
-    const struct partition_episode *episodes;
-    uint32_t all = measures_completed_partitions(measures, &episodes), count = 0;
+    const struct partition_episode *elections;
+    uint32_t all = measures_completed_partitions(measures, &elections), count = 0;
     (void)state;
-    for (const struct partition_episode *one = episodes; one < episodes + all; one++)
+    for (const struct partition_episode *one = elections; one < elections + all; one++)
         if (period_has_episode(period, one->begin_ns))
             count += row == REELECTIONS ? is_reelection(one) : partition_is_unconverged(one);
     return value_of(count);

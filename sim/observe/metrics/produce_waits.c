@@ -26,7 +26,7 @@ static const struct metric metrics[] = {
 };
 
 /* The latencies from a record's first send until it is acknowledged or given up. Index 0 covers the
- * run, and index 1 + i the records first sent in window i. */
+ * whole run, and index 1 + i the records first sent in the scenario's time window i. */
 struct produce_waits {
     struct latencies *latencies;
     size_t room;
@@ -107,7 +107,7 @@ static struct value produce_wait_metric_value(const void *state, const struct me
     if (row == LATENCY_P99)
         return latency_p99(waits, period);
     if (row == STALLED && service->any[FLOW_PARTITION])
-        return value_of(stalled_partitions(service, FLOW_PARTITION, period));
+        return value_of(count_stalled_partitions(service, FLOW_PARTITION, period));
     return service->any[FLOW_PARTITION]
                ? value_ms(service->longest_ns[period->window][FLOW_PARTITION])
                : (struct value){0};

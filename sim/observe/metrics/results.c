@@ -55,11 +55,11 @@ static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t en
 static struct longest longest_raft_election(const struct measures *measures, enum row row,
                                             const struct period *period)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_completed_episodes(measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_completed_episodes(measures, &outages);
     struct longest start = {.of_start = true}, later = {0};
     for (uint32_t i = 0; i < count; i++) {
-        const struct episode *one = &episodes[i];
+        const struct episode *one = &outages[i];
         if (period_has_episode(period, one->begin_ns) &&
             (row == FAILOVER || one->outcome != OUTCOME_RESUMED))
             add_duration(i ? &later : &start, one->begin_ns,
@@ -78,11 +78,11 @@ static struct longest longest_raft_election(const struct measures *measures, enu
 static struct longest longest_partition_or_raft_election(const struct measures *measures,
                                                          enum row row, const struct period *period)
 {
-    const struct partition_episode *episodes;
-    uint32_t count = row == COLD_START ? 0 : measures_completed_partitions(measures, &episodes);
+    const struct partition_episode *outages;
+    uint32_t count = row == COLD_START ? 0 : measures_completed_partitions(measures, &outages);
     struct longest longest = {0};
     for (uint32_t i = 0; i < count; i++) {
-        const struct partition_episode *one = &episodes[i];
+        const struct partition_episode *one = &outages[i];
         bool failover = one->cause != PARTITION_LOST_START && one->outcome != PARTITION_KEPT;
         bool election =
             one->outcome == PARTITION_OPEN || (failover && one->outcome == PARTITION_ELECTED);
@@ -93,14 +93,15 @@ static struct longest longest_partition_or_raft_election(const struct measures *
     return longest.count ? longest : longest_raft_election(measures, row, period);
 }
 
-static struct value election_metric_value(const struct measures *measures, enum row row,
-                                          const struct period *period)
+/* Returns the metric leader_changes or first_term_share, as `row` selects. */
+static struct value leader_changes_or_first_term_share(const struct measures *measures,
+                                                       enum row row, const struct period *period)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_completed_episodes(measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_completed_episodes(measures, &outages);
     uint32_t elections = 0, first_term = 0, changes = 0;
     for (uint32_t i = count; i-- > 0;) {
-        const struct episode *one = &episodes[i];
+        const struct episode *one = &outages[i];
         if (one->outcome != OUTCOME_ELECTED || !period_has_episode(period, one->begin_ns) ||
             (i == 0 && elections > 0))
             continue;
@@ -124,7 +125,7 @@ static struct value result_metric_value(const void *state, const struct measures
 {
     const bool *start_is_timed = state;
     if (row == FIRST_TERM_SHARE || row == LEADER_CHANGES)
-        return election_metric_value(measures, row, period);
+        return leader_changes_or_first_term_share(measures, row, period);
     if (row == NOT_CONVERGED)
         return value_of(longest_raft_election(measures, row, period).unended);
     struct longest longest = longest_partition_or_raft_election(measures, row, period);
@@ -132,8 +133,10 @@ static struct value result_metric_value(const void *state, const struct measures
     return longest.count && !longest.unended && !untimed ? value_ms(longest.ns) : (struct value){0};
 }
 
-static bool is_measured_time_unfinished(const struct measures *measures, uint32_t row,
-                                        const struct period *period)
+/* Returns true if the metric in `row` is a duration, and an election or failover that it measures
+ * has not ended. */
+static bool is_metric_of_unended_election(const struct measures *measures, uint32_t row,
+                                          const struct period *period)
 {
     return metrics[row].unit == UNIT_MS &&
            longest_partition_or_raft_election(measures, row, period).unended > 0;
@@ -148,5 +151,5 @@ const struct family family_results = {
     .state_size = sizeof(bool),
     .open = store_whether_startup_is_timed,
     .value = result_metric_value,
-    .unended = is_measured_time_unfinished,
+    .unended = is_metric_of_unended_election,
 };

@@ -6,11 +6,13 @@
 
 /* The members that are connected to the leader but have not applied all that they should have. */
 struct lag {
-    uint32_t count;     /* the number of lagging members */
-    uint32_t node;      /* the first of them, or 0 if no node has applied the leader's commits */
-    uint64_t since_ns;  /* start of the lag, but not before the last start or end of a fault */
-    uint64_t before_ns; /* how long they had already lagged at since_ns */
-    bool skipped;       /* they discarded committed entries, and so will never apply them */
+    uint32_t count; /* the number of lagging members */
+    /* The lagging member with the lowest id. It is 0 if all members lag, because the leader has
+     * committed entries that no node has applied. */
+    uint32_t node;
+    uint64_t since_ns;  /* when the lag began, or when a fault restarted its measurement */
+    uint64_t before_ns; /* after such a restart, how long the lag had lasted before; otherwise 0 */
+    bool skipped;       /* they dropped committed entries unapplied, and will never apply them */
 };
 
 struct lag followers_lag(const struct measures *measures, const struct cluster_state *cluster);
