@@ -52,9 +52,10 @@ struct tail {
     double chance, from;
 };
 
-/* Tries each value of `a` as a threshold for outliers. Returns the threshold at which `a` most
- * significantly has more outliers than `b`, with the p-value. A value of `b` below the threshold
- * still counts as an outlier, unless it is far below (see FAR). */
+/* Tests whether `a` has more large values (outliers) than `b`. Tries each value of `a` as the
+ * threshold for "large", and returns the threshold with the lowest p-value, and that p-value. To
+ * avoid false alarms, a value of `b` just below the threshold also counts as large: only values far
+ * below it (see FAR) do not. */
 static struct tail most_significant_tail(const struct figure_samples *a,
                                          const struct figure_samples *b, double slack)
 {
@@ -72,6 +73,7 @@ static struct tail most_significant_tail(const struct figure_samples *a,
     return best;
 }
 
+/* Returns how many samples are `from` or larger. */
 static size_t count_at_least(const struct figure_samples *samples, double from)
 {
     size_t count = 0;
@@ -82,9 +84,10 @@ static size_t count_at_least(const struct figure_samples *samples, double from)
 
 /* ---- the size of a difference ---- */
 
+/* Returns the samples' percentile `percent`, or their mean if `percent` is 0. */
 static double quantile_or_mean(const struct figure_samples *samples, uint64_t percent)
 {
-    return (percent ? figure_quantile(samples, percent) : figure_mean(samples)).value;
+    return (percent ? figure_quantile(samples, percent) : mean_with_confidence(samples)).value;
 }
 
 /* Stores the size of the difference in `distance`. For times, tries the median, mean, p90 and p10
@@ -123,6 +126,7 @@ static double measurement_error_of(double late_ms, struct figure_tolerance toler
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
 }
 
+/* Returns the margin that an outlier must exceed, on top of the factor FAR. */
 static double outlier_tolerance(struct figure_tolerance tolerance)
 {
     return fmax(tolerance.slack, SLIGHT_SHARE * tolerance.whole);
@@ -149,9 +153,9 @@ static void account_for_noise(struct distance *distance, const struct figure_sam
         figure_samples_add(&greatest, real->items[i] + off, 0);
         figure_samples_add(&noise, off, 0);
     }
-    figure_samples_sort(&least);
-    figure_samples_sort(&greatest);
-    figure_samples_sort(&noise);
+    metric_sample_list_sort(&least);
+    metric_sample_list_sort(&greatest);
+    metric_sample_list_sort(&noise);
     bool apart = distance->shifted || distance->tail.found;
     distance->noise = quantile_or_mean(&noise, 75);
     distance->differs =

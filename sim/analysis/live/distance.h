@@ -7,30 +7,35 @@
 /* A relative difference below this fraction counts as slight. */
 #define SLIGHT_SHARE 0.1
 
-/* The tolerances for comparing the real and simulated samples of a metric. */
+/* The tolerances for comparing the real and simulated samples of a metric. A machine stall is a
+ * period in which the machine that runs the real servers was too busy to schedule processes. */
 struct figure_tolerance {
     double slack; /* values that are closer count as equal */
     /* The base for relative differences. If the metric is one phase of a failover, this is the
      * simulated median of the whole failover. If 0, the base is the metric's own simulated
      * value. */
     double whole;
-    bool counts;          /* the samples are counts, so sizes are compared by the mean */
-    double calm_noise_ms; /* each real time may be off by this much, even without a stall */
-    double stall_ms;      /* a count may be off by one if the machine stalled for this long */
+    bool counts; /* the samples are counts, so sizes are compared by the mean */
+    /* The error to assume for every time measured on real servers, even without a machine stall. */
+    double calm_noise_ms;
+    /* A threshold for samples that are counts, such as terms per run. If machine stalls during a
+     * real sample exceed this time, the sample may be off by one. */
+    double stall_ms;
 };
 
+/* The result of comparing the real samples of a metric with the simulated ones. */
 struct distance {
     double ks, critical; /* the Kolmogorov-Smirnov (KS) statistic, and its limit at 1 % */
     bool shifted;        /* KS exceeds its limit even after allowing for `slack` */
-    /* The result of the test for outliers, which KS misses if only a few runs have them. `found` is
-     * set if one kind of run, real or simulated, has far larger values more often than chance
-     * explains. `real` and `simulated` count the samples that are at least `from`. */
+    /* The result of the test for outliers. KS misses outliers if only a few runs have them. */
     struct {
+        /* Either the real or the simulated runs have outliers more often than chance explains. */
         bool found;
-        double from;
-        size_t real, simulated;
+        double from;            /* the threshold: a value this large or larger is an outlier */
+        size_t real, simulated; /* how many real and how many simulated samples are outliers */
     } tail;
-    bool differs;      /* the shift or the tail is more than the machine's noise can explain */
+    /* `shifted` or `tail.found` holds, and measurement noise cannot explain it. */
+    bool differs;
     bool noisy;        /* noise can explain the difference, or could hide one */
     double noise;      /* the 75th percentile of the real samples' measurement error */
     double resolution; /* the smallest detectable shift; infinite with too few samples */
@@ -43,7 +48,9 @@ struct distance {
     bool large; /* the samples differ, and more than slightly */
 };
 
-/* Compares the two sets of samples. Both must be sorted and not empty. */
+/* Tests whether a metric's real samples differ significantly from its simulated ones, and returns
+ * the test results and the size of the difference. `tolerance` says which differences are too small
+ * to count. Both lists must be sorted and not empty. */
 struct distance figure_distance(const struct figure_samples *real,
                                 const struct figure_samples *simulated,
                                 struct figure_tolerance tolerance);

@@ -9,18 +9,18 @@
  * the verdict, then the failover time with the most samples, then any other time. */
 static size_t chart_priority(const struct live_study *study, size_t at)
 {
-    enum figure_kind kind = figure_at(at)->kind;
+    enum live_metric_kind kind = live_metric_at(at)->kind;
     if (at == study->culprit)
         return SIZE_MAX;
-    return kind == FIGURE_WHOLE ? 1 + study->real[at].count : kind == FIGURE_TIME;
+    return kind == LIVE_METRIC_FAILOVER ? 1 + study->real[at].count : kind == LIVE_METRIC_TIME;
 }
 
-/* Returns the index of the metric to chart, or FIGURES if there is nothing to draw. */
+/* Returns the index of the metric to chart, or LIVE_METRICS if there is nothing to draw. */
 size_t live_study_chart_figure(const struct live_study *study)
 {
     size_t best = FIGURES;
     for (size_t i = 0; i < FIGURES; i++)
-        if (live_study_judges_figure(study, i) && isfinite(study->real[i].items[0]) &&
+        if (live_study_is_metric_judged(study, i) && isfinite(study->real[i].items[0]) &&
             isfinite(study->simulated[i].items[0]) &&
             (best == FIGURES || chart_priority(study, i) > chart_priority(study, best)))
             best = i;
@@ -41,16 +41,16 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
 {
     const struct live_study *study = of;
     size_t at = live_study_chart_figure(study);
-    const struct figure *figure = figure_at(at);
+    const struct live_metric *metric = live_metric_at(at);
     struct drawn_samples real = finite_samples(&study->real[at]),
                          simulated = finite_samples(&study->simulated[at]);
     struct diagram diagram = {
-        .x = {.label = figure->words, .time = figure->kind != FIGURE_COUNT},
+        .x = {.label = metric->words, .time = metric->kind != LIVE_METRIC_COUNTER},
         .y = {.label = "fraction at or below this value", .from = 0, .to = 1}};
     struct text key = {0};
     text_add(&diagram.title, "%s: real and simulated", study->scenario->name);
     text_add(&diagram.note, "%s real samples, %s simulated: %s", short_count(real.all).text,
-             short_count(simulated.all).text, live_study_figure_verdict(study, at));
+             short_count(simulated.all).text, live_study_metric_verdict(study, at));
     axis_fit(&diagram.x, &real, 0.99);
     axis_fit(&diagram.x, &simulated, 0.99);
     describe_server(study->plan.server, &key);

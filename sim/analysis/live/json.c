@@ -6,25 +6,26 @@
 #include "sim/show/notes.h"
 #include "sim/show/times.h"
 
-static void add_value_with_interval(cJSON *object, const char *name, struct figure_value value)
+static void add_value_with_interval(cJSON *object, const char *name, struct metric_estimate value)
 {
-    cJSON *item = cJSON_AddObjectToObject(object, name);
-    tree_add_number(item, "value", value.value);
-    tree_add_number(item, "low", value.interval.low);
-    tree_add_number(item, "high", value.interval.high);
+    cJSON *member = cJSON_AddObjectToObject(object, name);
+    tree_add_number(member, "value", value.value);
+    tree_add_number(member, "low", value.interval.low);
+    tree_add_number(member, "high", value.interval.high);
 }
 
 static cJSON *add_sample_summary(cJSON *object, const char *name,
                                  const struct figure_samples *samples)
 {
-    cJSON *side = cJSON_AddObjectToObject(object, name);
-    tree_add_count(side, "count", samples->count);
-    add_value_with_interval(side, "mean", figure_mean(samples));
-    add_value_with_interval(side, "p50", figure_quantile(samples, 50));
-    add_value_with_interval(side, "p90", figure_quantile(samples, 90));
-    return side;
+    cJSON *summary = cJSON_AddObjectToObject(object, name);
+    tree_add_count(summary, "count", samples->count);
+    add_value_with_interval(summary, "mean", mean_with_confidence(samples));
+    add_value_with_interval(summary, "p50", figure_quantile(samples, 50));
+    add_value_with_interval(summary, "p90", figure_quantile(samples, 90));
+    return summary;
 }
 
+/* Returns "large" or "slight" for the size of a difference, or NULL if there is no difference. */
 static const char *difference_size_name(bool differs, bool large)
 {
     return !differs ? NULL : large ? "large" : "slight";
@@ -59,7 +60,7 @@ static void add_number_array(cJSON *object, const char *name, const double *numb
                              tree_of_value((struct value){.known = true, .number = numbers[i]}));
 }
 
-static cJSON *figure_to_json(const struct live_study *study, size_t at)
+static cJSON *metric_comparison_to_json(const struct live_study *study, size_t at)
 {
     const struct figure_samples *real = &study->real[at];
     cJSON *object = cJSON_CreateObject();
@@ -67,14 +68,15 @@ static cJSON *figure_to_json(const struct live_study *study, size_t at)
     tree_add_number(object, "ks_limit", study->distances[at].critical);
     cJSON_AddBoolToObject(object, "differs", study->distances[at].differs);
     add_difference_json(object, &study->distances[at]);
-    tree_add_text(object, "verdict", live_study_figure_verdict(study, at));
-    cJSON_AddBoolToObject(object, "judged", live_study_judges_figure(study, at));
+    tree_add_text(object, "verdict", live_study_metric_verdict(study, at));
+    cJSON_AddBoolToObject(object, "judged", live_study_is_metric_judged(study, at));
     tree_add_number(object, "noise", study->distances[at].noise);
-    tree_add_number(object, "resolution_ms",
-                    figure_at(at)->kind == FIGURE_COUNT ? NAN : study->distances[at].resolution);
-    cJSON *side = add_sample_summary(object, "real", real);
-    add_number_array(side, "samples", real->items, real->count);
-    add_number_array(side, "late_ms", real->late_ms, real->count);
+    tree_add_number(
+        object, "resolution_ms",
+        live_metric_at(at)->kind == LIVE_METRIC_COUNTER ? NAN : study->distances[at].resolution);
+    cJSON *summary = add_sample_summary(object, "real", real);
+    add_number_array(summary, "samples", real->items, real->count);
+    add_number_array(summary, "late_ms", real->late_ms, real->count);
     add_sample_summary(object, "simulated", &study->simulated[at]);
     return object;
 }
@@ -85,7 +87,7 @@ static void add_run_statistics(cJSON *object, const struct live_study *study)
     tree_add_count(runs, "asked", study->runs);
     tree_add_count(runs, "real", study->done);
     tree_add_count(runs, "spoiled", study->spoiled);
-    tree_add_count(runs, "with_incidents", study->incidents);
+    tree_add_count(runs, "with_incidents", study->unexpected_runs);
     tree_add_count(runs, "simulated", study->simulated_runs);
     tree_add_count(runs, "at_once", study->most_at_once);
     cJSON *verdicts = cJSON_AddObjectToObject(runs, "verdicts");
@@ -97,6 +99,7 @@ static void add_run_statistics(cJSON *object, const struct live_study *study)
     tree_add_number(runs, "steal_share", study->steal_share);
 }
 
+/* Prints the comparison of real and simulated runs to `out`, as JSON. */
 void live_study_json(const struct live_study *study, FILE *out)
 {
     struct text reason = {0};
@@ -114,8 +117,10 @@ void live_study_json(const struct live_study *study, FILE *out)
     notes_add_json(object, study->scenario);
     tree_add_text(object, "why", text_of(&reason));
     tree_add_text(object, "differs_in",
-                  study->agreement == AGREEMENT_DIFFERS ? figure_at(study->culprit)->name : NULL);
-    tree_add_text(object, "phase", study->phase < FIGURES ? figure_at(study->phase)->name : NULL);
+                  study->agreement == AGREEMENT_DIFFERS ? live_metric_at(study->culprit)->name
+                                                        : NULL);
+    tree_add_text(object, "phase",
+                  study->phase < FIGURES ? live_metric_at(study->phase)->name : NULL);
     tree_add_text(object, "size",
                   difference_size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
     cJSON_AddBoolToObject(object, "outages_compared", study->unseen_stalls == 0);
@@ -124,10 +129,11 @@ void live_study_json(const struct live_study *study, FILE *out)
     tree_add_number(object, "slack_ms", study->slack_ms);
     add_run_statistics(object, study);
     times_add_json(&study->times, object);
-    cJSON *figures = cJSON_AddObjectToObject(object, "figures");
+    cJSON *metrics = cJSON_AddObjectToObject(object, "figures");
     for (size_t i = 0; i < FIGURES; i++)
         if (live_study_has_figure(study, i))
-            cJSON_AddItemToObject(figures, figure_at(i)->name, figure_to_json(study, i));
+            cJSON_AddItemToObject(metrics, live_metric_at(i)->name,
+                                  metric_comparison_to_json(study, i));
     tree_print(object, out);
     cJSON_Delete(object);
     text_close(&reason);

@@ -9,7 +9,7 @@
 #include "sim/show/folder/writer.h"
 
 /* The open files of one run. A zeroed struct writes nothing. */
-struct keep {
+struct kept_files {
     const struct scenario *scenario;
     struct out_folder folder;
     struct file_out logs[LAB_HOSTS_MAX + 1], faults, trace;
@@ -17,14 +17,16 @@ struct keep {
     bool narrates; /* the nodes print no log, so their trace events are written as sentences */
 };
 
+/* Registers with `folder` the names of the files that one run writes. */
 void keep_declare_files(struct out_folder *folder, const struct scenario *scenario);
-/* Creates and locks the folder. Call keep_close afterwards, even if this fails. */
-bool keep_open(struct keep *keep, const char *folder, const struct scenario *scenario,
-               struct error *error);
-void keep_subscribe(struct keep *keep, const struct cluster_state *cluster);
+/* Creates and locks the folder. Call kept_files_close afterwards, even if this fails. */
+bool kept_files_open(struct kept_files *kept_files, const char *folder,
+                     const struct scenario *scenario, struct error *error);
+/* Starts writing the cluster's trace events to the files, if they are open. */
+void kept_files_subscribe(struct kept_files *kept_files, const struct cluster_state *cluster);
 /* Appends a line to the log of node `id`. This is the callback for live_plan.line. */
-void keep_write_log_line(void *keep, uint32_t id, const char *line);
+void kept_files_write_log_line(void *kept_files, uint32_t id, const char *line);
 /* Closes the files and moves them from the staging folder to their final place. */
-bool keep_close(struct keep *keep, struct error *error);
+bool kept_files_close(struct kept_files *kept_files, struct error *error);
 
 #endif

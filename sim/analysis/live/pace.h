@@ -1,15 +1,16 @@
 /* Decides how many real clusters run at once. A cluster needs little CPU until a fault, so going by
  * idle CPU time alone would start too many. The limit therefore adapts like TCP's congestion
- * window: it grows after an undisturbed run, and halves after a disturbed one. */
+ * window: it halves after a run whose timing the machine's load disturbed, and grows after any
+ * other run. */
 #ifndef SIM_ANALYSIS_LIVE_PACE_H
 #define SIM_ANALYSIS_LIVE_PACE_H
 
 #include "sim/base/system.h"
 
 struct live_pace {
-    uint32_t limit, jobs;
-    uint64_t begun;
-    uint64_t lowered_at; /* `begun` when the limit was last lowered */
+    uint32_t limit, jobs; /* the current limit on concurrent runs, and its maximum (--jobs) */
+    uint64_t begun;       /* how many runs have begun so far */
+    uint64_t lowered_at;  /* `begun` when the limit was last lowered */
 };
 
 struct live_pace live_pace_open(uint32_t jobs, uint32_t processors);

@@ -8,19 +8,21 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-static struct short_text format_metric_value(const struct figure *figure, double number)
+static struct short_text format_metric_value(const struct live_metric *metric, double number)
 {
     if (isinf(number))
         return (struct short_text){"unfinished"};
-    if (figure->kind == FIGURE_COUNT)
+    if (metric->kind == LIVE_METRIC_COUNTER)
         return short_number(number, number < 10 ? 2 : 1);
     return result_time_text((struct result_time){.known = true, .ms = number});
 }
 
-static struct figure_value quantile_or_mean(const struct figure *figure,
-                                            const struct figure_samples *samples, uint64_t percent)
+static struct metric_estimate quantile_or_mean(const struct live_metric *metric,
+                                               const struct figure_samples *samples,
+                                               uint64_t percent)
 {
-    return figure->kind == FIGURE_COUNT ? figure_mean(samples) : figure_quantile(samples, percent);
+    return metric->kind == LIVE_METRIC_COUNTER ? mean_with_confidence(samples)
+                                               : figure_quantile(samples, percent);
 }
 
 /* ---- the verdict ---- */
@@ -39,7 +41,7 @@ static void add_relative_difference(const struct distance *distance, struct text
         text_add(text, " (%s %% %s)", number.text, share < 0 ? "less" : "more");
 }
 
-static void describe_differing_statistic(const struct figure *figure,
+static void describe_differing_statistic(const struct live_metric *metric,
                                          const struct distance *distance, struct text *text)
 {
     if (distance->percent == 0 || distance->percent == 50)
@@ -47,14 +49,15 @@ static void describe_differing_statistic(const struct figure *figure,
     else
         text_add(text, "the p%" PRIu64, distance->percent);
     text_add(text, " is %s in real runs, against %s in the simulation",
-             format_metric_value(figure, distance->real).text,
-             format_metric_value(figure, distance->simulated).text);
+             format_metric_value(metric, distance->real).text,
+             format_metric_value(metric, distance->simulated).text);
     add_relative_difference(distance, text);
 }
 
+/* Appends how many real and how many simulated samples of metric `at` are outliers. */
 static void describe_tail_difference(const struct live_study *study, size_t at, struct text *text)
 {
-    const struct figure *figure = figure_at(at);
+    const struct live_metric *metric = live_metric_at(at);
     const struct distance *distance = &study->distances[at];
     text_add(text, "%s of %s real samples ", short_count(distance->tail.real).text,
              short_count(study->real[at].count).text);
@@ -62,7 +65,7 @@ static void describe_tail_difference(const struct live_study *study, size_t at, 
         text_add(text, "did not end");
     else
         text_add(text, "%s %s or more", distance->tail.real == 1 ? "is" : "are",
-                 format_metric_value(figure, distance->tail.from).text);
+                 format_metric_value(metric, distance->tail.from).text);
     text_add(text, ", compared with %s of %s simulated samples",
              short_count(distance->tail.simulated).text,
              short_count(study->simulated[at].count).text);
@@ -70,25 +73,27 @@ static void describe_tail_difference(const struct live_study *study, size_t at, 
 
 static void describe_main_difference(const struct live_study *study, struct text *text)
 {
-    const struct figure *figure = figure_at(study->culprit);
+    const struct live_metric *metric = live_metric_at(study->culprit);
     const struct distance *distance = &study->distances[study->culprit];
-    text_add(text, "in %s: ", figure->words);
+    text_add(text, "in %s: ", metric->words);
     if (distance->tail.found && (!distance->shifted || fabs(distance->share) < SLIGHT_SHARE))
         describe_tail_difference(study, study->culprit, text);
     else
-        describe_differing_statistic(figure, distance, text);
+        describe_differing_statistic(metric, distance, text);
     if (study->slight)
         text_add(text, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE);
     if (study->phase < FIGURES)
-        text_add(text, "; the \"%s\" phase differs most", figure_at(study->phase)->words);
+        text_add(text, "; the \"%s\" phase differs most", live_metric_at(study->phase)->words);
 }
 
-static void add_noise_reason(const struct live_study *study, struct text *text)
+/* Appends why the verdict is CANNOT TELL: the machine's timing noise can explain a difference, or
+ * could hide one. Also appends what the user can do. */
+static void describe_noise_verdict(const struct live_study *study, struct text *text)
 {
     const struct distance *distance = &study->distances[study->culprit];
     text_add(text, "on this machine: noise %s difference in %s. ",
              distance->shifted || distance->tail.found ? "can explain the" : "could hide a",
-             figure_at(study->culprit)->words);
+             live_metric_at(study->culprit)->words);
     if (study->calm_noise_ms > value_ms(study->lateness.max_ns).number + study->slack_ms)
         text_add(text, "Real clients wait longer even without faults, so either the machine is "
                        "busy or the simulation is missing a delay");
@@ -103,14 +108,14 @@ static void add_detectable_difference(const struct live_study *study, struct tex
 {
     bool any = false;
     for (size_t i = 0; i < FIGURES; i++) {
-        const struct figure *figure = figure_at(i);
+        const struct live_metric *metric = live_metric_at(i);
         double resolution = study->distances[i].resolution;
-        if (!live_study_judges_figure(study, i) || isinf(resolution) ||
-            (figure->kind != FIGURE_WHOLE && i != figure_index_by_name("client.outage_ms")))
+        if (!live_study_is_metric_judged(study, i) || isinf(resolution) ||
+            (metric->kind != LIVE_METRIC_FAILOVER && i != figure_index_by_name("client.outage_ms")))
             continue;
         text_add(text, "%s %s in %s",
                  any ? " or" : "these runs could have detected a difference of",
-                 format_metric_value(figure, resolution).text, figure->words);
+                 format_metric_value(metric, resolution).text, metric->words);
         any = true;
     }
     if (!any)
@@ -147,7 +152,7 @@ void live_study_reason(const struct live_study *study, struct text *text)
                  SAMPLES_ENOUGH, live_study_sample_count(study));
         break;
     case AGREEMENT_NOISY:
-        add_noise_reason(study, text);
+        describe_noise_verdict(study, text);
         break;
     case AGREEMENT_AGREES:
         add_detectable_difference(study, text);
@@ -159,21 +164,23 @@ void live_study_reason(const struct live_study *study, struct text *text)
 
 static void add_metric_row(const struct live_study *study, size_t at, struct doc *doc)
 {
-    const struct figure *figure = figure_at(at);
+    const struct live_metric *metric = live_metric_at(at);
     const struct distance *distance = &study->distances[at];
-    text_add(doc_row(doc, ""), "%s%s", figure->kind == FIGURE_PHASE ? "  " : "", figure->words);
+    text_add(doc_row(doc, ""), "%s%s", metric->kind == LIVE_METRIC_PHASE ? "  " : "",
+             metric->words);
     doc_cell(doc, short_count(study->real[at].count).text);
     doc_cell(
         doc,
-        format_metric_value(figure, quantile_or_mean(figure, &study->real[at], 50).value).text);
+        format_metric_value(metric, quantile_or_mean(metric, &study->real[at], 50).value).text);
     doc_cell(doc,
-             format_metric_value(figure, quantile_or_mean(figure, &study->simulated[at], 50).value)
+             format_metric_value(metric, quantile_or_mean(metric, &study->simulated[at], 50).value)
                  .text);
-    if (!figure->criterion)
+    if (!metric->criterion)
         return;
-    doc_cell(doc,
-             figure->kind == FIGURE_COUNT ? "" : format_metric_value(figure, distance->noise).text);
-    doc_cell(doc, live_study_figure_verdict(study, at));
+    doc_cell(doc, metric->kind == LIVE_METRIC_COUNTER
+                      ? ""
+                      : format_metric_value(metric, distance->noise).text);
+    doc_cell(doc, live_study_metric_verdict(study, at));
     doc_paint(doc, distance->differs ? PAINT_BAD : distance->noisy ? PAINT_WARN : PAINT_NONE);
 }
 
@@ -193,10 +200,10 @@ static void add_comparison_table(const struct live_study *study, struct doc *doc
     doc_table(doc, columns);
     bool whole_differs = false;
     for (size_t i = 0; i < FIGURES; i++) {
-        bool phase = figure_at(i)->kind == FIGURE_PHASE;
+        bool phase = live_metric_at(i)->kind == LIVE_METRIC_PHASE;
         whole_differs = phase ? whole_differs : study->distances[i].differs;
         if (phase ? whole_differs && live_study_has_figure(study, i)
-                  : live_study_judges_figure(study, i))
+                  : live_study_is_metric_judged(study, i))
             add_metric_row(study, i, doc);
     }
     text_add(doc_paragraph(doc, "", 0),
@@ -232,13 +239,14 @@ static void add_run_summary(const struct live_study *study, struct text *text)
     describe_live_overrides(&study->plan.changes, text);
 }
 
-/* Prints the verdict. Also prints any harm seen in the real runs, because the real and the
- * simulated cluster can agree and both be broken. */
+/* Prints the verdict, its reason and any caveats. Also reports the harms of the real runs, such as
+ * a long outage, because the real and the simulated cluster can agree and both be broken. With exit
+ * status 0 the harms are an amber warning; otherwise (red) they get their own paragraph. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, agreement_status(study->agreement));
     doc_print(doc, "\n%s%s%s%s", doc_colour(doc, light_paint(light)),
-              agreement_headline(study->agreement), study->slight ? " SLIGHTLY" : "",
+              live_verdict_headline(study->agreement), study->slight ? " SLIGHTLY" : "",
               doc_colour(doc, PAINT_NONE));
     if (light == LIGHT_AMBER)
         sweep_amber_text(&study->all, doc_paragraph(doc, sweep_amber_separator(&study->all), 0));
@@ -246,13 +254,13 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
         study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
         sweep_harms_text(&study->all, doc_paragraph(doc, "harms in the real runs: ", 0));
-    if (study->incidents > 0)
+    if (study->unexpected_runs > 0)
         text_add(
             doc_paragraph(doc, "", 0),
             "In %s of %s real runs a process refused a request or exited unexpectedly, which the "
             "results may not show. To list these events, do a single run with --seed %" PRIu64 ".",
-            short_count(study->incidents).text, short_count(study->done).text,
-            study->incident_seed);
+            short_count(study->unexpected_runs).text, short_count(study->done).text,
+            study->unexpected_seed);
     if (study->unseen_stalls > 0)
         text_add(doc_paragraph(doc, "", 0),
                  "Outages and failovers are not compared. In %.0f %% of the simulated runs the "

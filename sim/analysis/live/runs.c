@@ -22,21 +22,24 @@
 
 /* The machine's load is measured for this long before another run may start. */
 #define LOAD_INTERVAL_NS (400 * NS_PER_MS)
-/* The runs of a batch begin this far apart, so that their faults do not coincide. */
+/* Servers that start slowly, such as Kafka, run in batches: all clusters of a batch start up before
+ * any begins its scenario. The scenarios then begin this far apart, so that their faults do not
+ * coincide. */
 #define STAGGER_NS NS_PER_S
-/* No more clusters are added to a batch after this time. Otherwise the waiting servers would begin
- * their periodic tasks. */
+/* A batch takes new clusters for at most this long. Meanwhile the clusters that are already up wait
+ * for their scenario to begin. If they waited longer, their servers would start periodic background
+ * tasks, which could affect the measurements. */
 #define GATHER_NS (120 * NS_PER_S)
 
 /* The header of a child process's result. The child sends the parent, in this order: one byte to
- * announce that its cluster has started up, this header, a text, the run's packed metrics, and the
- * run's samples. */
+ * announce that its cluster has started up, this header, a text, the run's serialised metrics
+ * (`row_size` bytes), and the run's samples. */
 struct run_summary {
     enum live_end end;
     enum verdict verdict;
     struct lateness lateness;
-    bool spoiled;
-    bool has_incident; /* a server refused an operator's request, or exited by itself */
+    bool spoiled; /* the machine's scheduling delays were too long to trust the run's times */
+    bool has_unexpected_event; /* a server refused an operator's request, or exited by itself */
     struct process_times times;
     uint32_t unchecked_harms;
     size_t text_size; /* the text is an error message, or the rule that was broken */
@@ -47,30 +50,33 @@ struct child {
     pid_t pid;
     int socket;
     uint64_t seed, number; /* runs are numbered as they begin */
-    bool warm, released;
+    bool warm, released;   /* its cluster has started up; it may begin its scenario */
     struct bytes sent;
 };
 
 struct pool {
     struct live_study *study;
     struct totals *totals;
-    struct packed_results results; /* only from unspoiled runs */
+    struct packed_results results; /* excludes runs with too long scheduling delays */
     struct child *children;
     struct pollfd *polled;
     uint32_t count;
     struct live_pace pace;
     uint64_t *seeds; /* indexed by run number: the requested seeds, then those to repeat */
     uint64_t seed_count, load_read_ns;
-    uint64_t gathers_until_ns, released_ns; /* both refer to the current batch */
+    /* Until gathers_until_ns, the current batch of runs takes new clusters. released_ns is when a
+     * cluster was last allowed to begin its scenario, or was last seen still starting up. */
+    uint64_t gathers_until_ns, released_ns;
     struct system_load load;
-    struct objective_tally objectives; /* only from unspoiled runs */
+    struct objective_tally objectives; /* excludes runs with too long scheduling delays */
     enum live_end end;
 };
 
 /* ---- in the child ---- */
 
-static void pack_run_result(const struct live_study *study, struct live_trial *trial,
-                            enum live_end end, struct bytes *packed)
+/* Serialises one real run's result for the parent process; see struct run_summary. */
+static void serialise_run_result(const struct live_study *study, struct live_trial *trial,
+                                 enum live_end end, struct bytes *packed)
 {
     struct run_summary outcome = {.end = end};
     struct bytes row = {0};
@@ -81,7 +87,7 @@ static void pack_run_result(const struct live_study *study, struct live_trial *t
         outcome.times = trial->facts->times;
         outcome.spoiled = trial->facts->spoiled;
         for (size_t i = 0; i < trial->facts->incident_count; i++)
-            outcome.has_incident |= !trial->facts->incidents[i].peer;
+            outcome.has_unexpected_event |= !trial->facts->incidents[i].peer;
         outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
         columns_pack(&study->columns, trial->run, &row);
         if (outcome.verdict == VERDICT_SAFETY)
@@ -133,7 +139,7 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
     enum live_end end = live_trial_run(&trial);
     if (!gate.announced)
         bytes_add(&packed, "", 1);
-    pack_run_result(study, &trial, end, &packed);
+    serialise_run_result(study, &trial, end, &packed);
     for (size_t at = 0; at < packed.size;) {
         ssize_t count = write(out, packed.data + at, packed.size - at);
         if (count < 0 && errno != EINTR)
@@ -177,8 +183,9 @@ static void fork_next_run(struct pool *pool)
         study->most_at_once = pool->count;
 }
 
-/* Returns true if the machine can take another run. Takes a new load reading, at most once per
- * LOAD_INTERVAL_NS while runs are active. */
+/* Returns true if another run may start now. That is always so if no run is active. Otherwise the
+ * answer depends on the machine's load, which is read at most once per LOAD_INTERVAL_NS; between
+ * two readings, the answer is false. */
 static bool can_start_run(struct pool *pool)
 {
     if (pool->count > 0 && wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
@@ -235,8 +242,8 @@ static bool was_run_disturbed_by_load(const struct live_study *study,
     return outcome->spoiled || noise_ms > criterion_min_change_ms("client.wait_ms", 0, 0);
 }
 
-/* Adds a real run's results to the study. If scheduling delays spoiled the run, discards its
- * samples and queues its seed again, up to the repeat limit. */
+/* Adds a real run's results to the study. If the machine's scheduling delays were too long,
+ * discards the run's samples and queues its seed again, up to the repeat limit. */
 static void add_finished_run(struct pool *pool, const struct child *child,
                              const struct run_summary *outcome)
 {
@@ -288,8 +295,9 @@ static void collect_child_result(struct pool *pool, const struct child *child, i
     if (outcome.text_size && !message->count && outcome.end != LIVE_INTERRUPTED)
         text_add(message, "seed %" PRIu64 ": %.*s", child->seed, (int)outcome.text_size,
                  (const char *)text);
-    if (outcome.has_incident && (study->incidents++ == 0 || child->seed < study->incident_seed))
-        study->incident_seed = child->seed;
+    if (outcome.has_unexpected_event &&
+        (study->unexpected_runs++ == 0 || child->seed < study->unexpected_seed))
+        study->unexpected_seed = child->seed;
     if (outcome.end == LIVE_RAN)
         add_finished_run(pool, child, &outcome);
     else
@@ -363,7 +371,9 @@ enum live_end live_study_run_real(struct live_study *study)
     study->all.objectives = objectives_judge(&pool.objectives);
     objectives_close(&pool.objectives);
     study->results = packed_results_finish(&pool.results);
-    study->results.rates.given = false; /* rates apply only to simulated runs */
+    /* Omit the comparison with the rate of leader changes that the scenario gives under "measured".
+     * That comparison is only for simulated runs. */
+    study->results.rates.given = false;
     free(pool.children);
     free(pool.polled);
     free(pool.seeds);

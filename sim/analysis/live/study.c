@@ -11,8 +11,9 @@ enum { SIMULATED_RUNS_MIN = 1000 };
 /* Times count as equal if they differ by less than 1/50 of the election timeout. That covers real
  * processing time, which the simulation omits, and is too small to matter in practice. */
 enum { SLACK_DIVISOR = 50 };
-/* Stalls that the real server would not log are ignored if they occur in less than this fraction of
- * simulated runs: the statistical tests could not detect their effect. */
+/* A leader can stall (stop committing) without a real server logging it, and then real outages
+ * cannot be timed. If less than this fraction of the simulated runs has such a stall, outages are
+ * compared anyway: the statistical tests could not detect the stalls' effect. */
 #define UNSEEN_STALLS_MIN 0.02
 
 #define X(id, name, headline, status) {name, headline, status},
@@ -22,12 +23,14 @@ static const struct {
 } agreements[] = {AGREEMENTS(X)};
 #undef X
 
+/* Returns the JSON name of a verdict on real against simulated runs, such as "agrees". */
 const char *agreement_name(enum agreement agreement)
 {
     return agreements[agreement].name;
 }
 
-const char *agreement_headline(enum agreement agreement)
+/* Returns the report's headline for a verdict on real against simulated runs, such as "DIFFERS". */
+const char *live_verdict_headline(enum agreement agreement)
 {
     return agreements[agreement].headline;
 }
@@ -64,12 +67,13 @@ enum live_end live_study_run(struct live_study *study)
                                            .context = study,
                                            .work = simulate_one_seed,
                                            .take = add_simulated_run});
-    figure_samples_sort(&study->simulated[figure_index_by_name("calm_wait_ms")]);
+    metric_sample_list_sort(&study->simulated[figure_index_by_name("calm_wait_ms")]);
     return live_study_run_real(study);
 }
 
-/* Returns true if the real servers log what `use` requires for comparing a metric. */
-static bool can_compare_metric(const struct live_study *study, enum figure_use use)
+/* Returns true if a metric can be compared on these real servers. `use` says what the metric needs
+ * to see in their logs, such as a leader's first commit. */
+static bool is_observable_on_real_servers(const struct live_study *study, enum live_metric_use use)
 {
     if (use == (study->results.followers_unseen ? USE_WITHOUT_FOLLOWERS : USE_WITH_FOLLOWERS))
         use = USE_FROM_LOSS;
@@ -81,22 +85,22 @@ static bool can_compare_metric(const struct live_study *study, enum figure_use u
 /* Returns true if metric `at` has real and simulated samples that can be compared. */
 bool live_study_has_figure(const struct live_study *study, size_t at)
 {
-    const struct figure *figure = figure_at(at);
+    const struct live_metric *metric = live_metric_at(at);
     const struct figure_samples *real = &study->real[at], *simulated = &study->simulated[at];
-    if (!real->count || !simulated->count || !can_compare_metric(study, figure->use))
+    if (!real->count || !simulated->count || !is_observable_on_real_servers(study, metric->use))
         return false;
-    return (figure->pack && figure->kind == FIGURE_COUNT) || real->items[real->count - 1] > 0 ||
-           simulated->items[simulated->count - 1] > 0;
+    return (metric->add_samples && metric->kind == LIVE_METRIC_COUNTER) ||
+           real->items[real->count - 1] > 0 || simulated->items[simulated->count - 1] > 0;
 }
 
 /* Returns true if metric `at` can be compared and counts towards the verdict. */
-bool live_study_judges_figure(const struct live_study *study, size_t at)
+bool live_study_is_metric_judged(const struct live_study *study, size_t at)
 {
-    return figure_at(at)->criterion && live_study_has_figure(study, at);
+    return live_metric_at(at)->criterion && live_study_has_figure(study, at);
 }
 
 /* Returns a word for how the real samples of metric `at` compare with the simulated ones. */
-const char *live_study_figure_verdict(const struct live_study *study, size_t at)
+const char *live_study_metric_verdict(const struct live_study *study, size_t at)
 {
     return study->distances[at].differs             ? "differs"
            : study->distances[at].noisy             ? "cannot tell"
@@ -104,9 +108,10 @@ const char *live_study_figure_verdict(const struct live_study *study, size_t at)
                                                     : "agrees";
 }
 
-/* Returns how much longer real clients wait than simulated ones before the first fault. This
- * reveals server delays that raftsim's measurement of scheduling delays misses. The time before the
- * first fault is short, so all runs are pooled and a high percentile is used. */
+/* Returns how much longer real clients wait than simulated ones before the first fault. This is a
+ * second measure of noise: a busy machine can delay the servers even if raftsim's own probe for
+ * scheduling delays sees nothing. The time before the first fault is short, so all runs are pooled
+ * and a high percentile is used. */
 static double extra_wait_without_faults_ms(const struct live_study *study)
 {
     size_t at = figure_index_by_name("calm_wait_ms");
@@ -116,35 +121,40 @@ static double extra_wait_without_faults_ms(const struct live_study *study)
                        figure_quantile(&study->simulated[at], CALM_PERCENT).value);
 }
 
-static double share_of_unlogged_stalls(const struct live_study *study)
+/* Returns the fraction of simulated runs in which an outage begins with a stalled leader that a
+ * real run could not detect. Returns 0 if the fraction is below UNSEEN_STALLS_MIN, and for built-in
+ * nodes, which report every stall. */
+static double share_of_runs_with_unseen_stall(const struct live_study *study)
 {
     const struct figure_samples *runs = &study->simulated[figure_index_by_name("unseen_stalls")];
-    double share =
-        runs->count && !server_reports_steps(study->plan.server) ? figure_mean(runs).value : 0;
+    double share = runs->count && !server_reports_steps(study->plan.server)
+                       ? mean_with_confidence(runs).value
+                       : 0;
     return share >= UNSEEN_STALLS_MIN ? share : 0;
 }
 
 /* Looks at the failover phases whose real and simulated samples differ, and returns the phase whose
  * means are farthest apart. If the whole failover's difference is large, only phases with a large
- * difference count. Returns FIGURES if no phase counts. */
+ * difference count. Returns LIVE_METRICS if no phase counts. */
 static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
     size_t culprit = FIGURES;
     double most = 0;
-    for (size_t i = whole + 1; i < FIGURES && figure_at(i)->kind == FIGURE_PHASE; i++) {
+    for (size_t i = whole + 1; i < FIGURES && live_metric_at(i)->kind == LIVE_METRIC_PHASE; i++) {
         if (!study->distances[i].differs ||
             (study->distances[whole].large && !study->distances[i].large))
             continue;
-        double off =
-            fabs(figure_mean(&study->real[i]).value - figure_mean(&study->simulated[i]).value);
+        double off = fabs(mean_with_confidence(&study->real[i]).value -
+                          mean_with_confidence(&study->simulated[i]).value);
         culprit = off >= most ? i : culprit;
         most = fmax(most, off);
     }
     return culprit;
 }
 
-/* Returns the time difference that is put down to real processing time: a fraction of the shortest
- * election timeout. */
+/* Returns how far a duration on real servers may differ from the simulated duration and still count
+ * as equal: a fraction of the shortest election timeout. This allows for processing time, which the
+ * simulation omits. */
 static double processing_allowance_ms(const struct scenario *scenario)
 {
     uint64_t timeout_ns = NS_MAX;
@@ -169,7 +179,8 @@ uint64_t live_study_sample_count(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX;
     for (size_t i = 0; i < FIGURES; i++)
-        if (figure_at(i)->kind == FIGURE_WHOLE && live_study_judges_figure(study, i))
+        if (live_metric_at(i)->kind == LIVE_METRIC_FAILOVER &&
+            live_study_is_metric_judged(study, i))
             fewest = min_u64(fewest, count_finite_samples(&study->real[i]));
     return fewest == UINT64_MAX ? study->done - study->spoiled : fewest;
 }
@@ -180,14 +191,14 @@ uint64_t live_study_sample_count(const struct live_study *study)
 static double probe_write_allowance_ms(const struct live_study *study, size_t at)
 {
     const struct scenario *scenario = study->scenario;
-    if (study->plan.server->system->shows_commits || figure_at(at)->probed == PROBED_NEVER)
+    if (study->plan.server->system->shows_commits || live_metric_at(at)->probed == PROBED_NEVER)
         return 0;
     const struct figure_samples *elections = &study->real[figure_index_by_name("elections")];
     const struct raft_set *voters = &scenario->members.voters;
     uint64_t probe_ns = 2 * (quorum_trip_ns(scenario, voters, raft_set_next(voters, 0)) +
                              distribution_median(&scenario->fsync));
-    bool summed = figure_at(at)->probed == PROBED_PER_ELECTION && elections->count;
-    return (summed ? figure_mean(elections).value : 1) * value_ms(probe_ns).number;
+    bool summed = live_metric_at(at)->probed == PROBED_PER_ELECTION && elections->count;
+    return (summed ? mean_with_confidence(elections).value : 1) * value_ms(probe_ns).number;
 }
 
 static double simulated_median(const struct live_study *study, size_t at)
@@ -201,14 +212,14 @@ static double simulated_median(const struct live_study *study, size_t at)
  * would fail a baseline check and is larger than the measurement error. */
 static struct figure_tolerance tolerance_of(const struct live_study *study, size_t at)
 {
-    const struct figure *figure = figure_at(at);
-    if (figure->kind == FIGURE_COUNT)
+    const struct live_metric *metric = live_metric_at(at);
+    if (metric->kind == LIVE_METRIC_COUNTER)
         return (struct figure_tolerance){.counts = true, .stall_ms = study->slack_ms};
     size_t whole = at;
-    while (figure_at(whole)->kind == FIGURE_PHASE)
+    while (live_metric_at(whole)->kind == LIVE_METRIC_PHASE)
         whole--;
-    double least_ms = figure->criterion
-                          ? criterion_min_change_ms(figure->criterion, simulated_median(study, at),
+    double least_ms = metric->criterion
+                          ? criterion_min_change_ms(metric->criterion, simulated_median(study, at),
                                                     BASELINE_TOLERANCE)
                           : 0;
     return (struct figure_tolerance){
@@ -217,17 +228,17 @@ static struct figure_tolerance tolerance_of(const struct live_study *study, size
         .calm_noise_ms = study->calm_noise_ms};
 }
 
-/* Returns the metric that disagrees most among those that decide the verdict, or FIGURES if all
- * agree. A tie goes to a failover time, because its phases can explain the difference. */
-static size_t most_different_figure(const struct live_study *study)
+/* Returns the metric that disagrees most among those that decide the verdict, or LIVE_METRICS if
+ * all agree. A tie goes to a failover time, because its phases can explain the difference. */
+static size_t most_different_metric(const struct live_study *study)
 {
     size_t culprit = FIGURES;
     int worst = 0;
     for (size_t i = 0; i < FIGURES; i++) {
         const struct distance *distance = &study->distances[i];
         int rank = distance->large ? 3 : distance->differs ? 2 : distance->noisy;
-        if (rank && live_study_judges_figure(study, i) &&
-            (rank > worst || (rank == worst && figure_at(i)->kind == FIGURE_WHOLE))) {
+        if (rank && live_study_is_metric_judged(study, i) &&
+            (rank > worst || (rank == worst && live_metric_at(i)->kind == LIVE_METRIC_FAILOVER))) {
             culprit = i;
             worst = rank;
         }
@@ -235,7 +246,8 @@ static size_t most_different_figure(const struct live_study *study)
     return culprit;
 }
 
-static enum agreement decide_agreement(const struct live_study *study)
+/* Returns the overall verdict of comparing the real runs with the simulated ones. */
+static enum agreement decide_live_verdict(const struct live_study *study)
 {
     bool too_few = live_study_sample_count(study) < SAMPLES_ENOUGH;
     if (study->unsafe.count)
@@ -257,19 +269,19 @@ static enum agreement decide_agreement(const struct live_study *study)
 void live_study_judge(struct live_study *study)
 {
     for (size_t i = 0; i < FIGURES; i++) {
-        figure_samples_sort(&study->real[i]);
-        figure_samples_sort(&study->simulated[i]);
+        metric_sample_list_sort(&study->real[i]);
+        metric_sample_list_sort(&study->simulated[i]);
     }
     study->slack_ms = processing_allowance_ms(study->scenario);
-    study->unseen_stalls = share_of_unlogged_stalls(study);
+    study->unseen_stalls = share_of_runs_with_unseen_stall(study);
     study->calm_noise_ms = extra_wait_without_faults_ms(study);
     for (size_t i = 0; i < FIGURES; i++)
         study->distances[i] =
             live_study_has_figure(study, i)
                 ? figure_distance(&study->real[i], &study->simulated[i], tolerance_of(study, i))
                 : (struct distance){0};
-    study->culprit = most_different_figure(study);
-    study->agreement = decide_agreement(study);
+    study->culprit = most_different_metric(study);
+    study->agreement = decide_live_verdict(study);
     bool differs = study->agreement == AGREEMENT_DIFFERS;
     study->phase = differs ? most_different_phase(study, study->culprit) : FIGURES;
     study->slight = differs && live_study_sample_count(study) >= SAMPLES_ENOUGH &&

@@ -23,8 +23,9 @@
 enum agreement { AGREEMENTS(X) };
 #undef X
 
-/* A verdict needs this many real samples. With fewer, the test would miss cumulative distributions
- * that differ by a third. */
+/* A verdict needs this many real samples. With fewer, the Kolmogorov-Smirnov test would miss even a
+ * large difference, such as 50 % of real failovers ending within 1 s against 83 % of simulated
+ * ones. */
 enum { SAMPLES_ENOUGH = 20 };
 /* The percentile at which real and simulated client waits are compared before any fault. */
 enum { CALM_PERCENT = 90 };
@@ -40,36 +41,38 @@ struct live_study {
      * gives no samples, and is repeated. */
     uint64_t done, spoiled, verdicts[VERDICT_COUNT];
     struct columns columns;
-    struct sweep all;         /* the harms of all real runs, including spoiled ones */
-    struct results results;   /* the results of the unspoiled runs */
+    struct sweep all;         /* the harms of all real runs, however long their delays */
+    struct results results;   /* excludes runs with too long scheduling delays */
     uint32_t unchecked_harms; /* a bit set of the harms that these servers cannot reveal */
     uint32_t most_at_once;
     double steal_share; /* the fraction of CPU time that the hypervisor took during real runs */
     /* The number of runs in which a process refused a request or exited by itself, and the lowest
      * seed among them. */
-    uint64_t incidents, incident_seed;
-    /* The worst scheduling delays; spoiled runs count only if all are spoiled. */
+    uint64_t unexpected_runs, unexpected_seed;
+    /* The worst scheduling delays of the runs that gave samples, or of all runs if none did. */
     struct lateness lateness;
     struct text unsafe;         /* "seed 7: RULE: DETAIL" for the first run that broke a rule */
     struct text trouble;        /* the error message if the runs did not end with LIVE_RAN */
-    struct process_times times; /* measured in the unspoiled runs */
+    struct process_times times; /* excludes runs with too long scheduling delays */
     uint64_t simulated_runs;
     struct figure_samples real[FIGURES], simulated[FIGURES];
     /* live_study_judge sets the remaining fields. */
     struct distance distances[FIGURES];
     double slack_ms;      /* times that differ by less count as equal */
     double calm_noise_ms; /* how much longer real clients wait, without faults */
-    /* The fraction of simulated runs in which an outage begins with a stalled leader that the real
-     * server would not log. Such stalls prevent comparing outages. A fraction too small to matter
-     * is stored as 0. */
+    /* The fraction of simulated runs in which an outage begins because the leader stalls (stops
+     * committing), and a real server's log would not show when. If this is not 0, outages are not
+     * compared. A fraction too small to matter is stored as 0. */
     double unseen_stalls;
-    enum agreement agreement;
-    bool slight;    /* with DIFFERS: the culprit differs only slightly, and samples suffice */
+    enum agreement agreement; /* the overall verdict */
+    /* Set if the verdict is DIFFERS, but the metric behind it differs only slightly. At least
+     * SAMPLES_ENOUGH samples are needed to call a difference slight. */
+    bool slight;
     size_t culprit; /* with DIFFERS or NOISY: the metric behind the verdict */
-    size_t phase;   /* with DIFFERS: the phase that explains the difference, or FIGURES */
+    size_t phase;   /* with DIFFERS: the failover phase that differs most, or LIVE_METRICS */
 };
 
-/* Returns how many runs may be repeated because the machine's scheduling delays spoiled them. */
+/* Returns how many runs may be repeated because the machine's scheduling delays were too long. */
 static inline uint64_t live_study_max_repeats(const struct live_study *study)
 {
     return study->runs / 2;
@@ -80,12 +83,13 @@ static inline uint64_t live_study_max_repeats(const struct live_study *study)
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
 /* Returns true if the metric has real and simulated samples that can be compared. A metric whose
- * samples are all 0 is not compared, unless it is a count with its own `pack` function. */
-bool live_study_has_figure(const struct live_study *study, size_t figure);
+ * samples are all 0 is not compared. The exceptions are the counts that figures.c computes itself,
+ * such as terms per run. */
+bool live_study_has_figure(const struct live_study *study, size_t metric);
 /* Returns true if the metric has comparable samples and counts towards the verdict. */
-bool live_study_judges_figure(const struct live_study *study, size_t figure);
+bool live_study_is_metric_judged(const struct live_study *study, size_t metric);
 /* Returns "agrees", "differs", "cannot tell" or "too few". */
-const char *live_study_figure_verdict(const struct live_study *study, size_t figure);
+const char *live_study_metric_verdict(const struct live_study *study, size_t metric);
 /* Returns the number of real samples behind the verdict. That is the number of Raft failovers or of
  * partition failovers, whichever is lower, or the number of runs if there was no failover. Client
  * samples do not count. */
@@ -93,7 +97,7 @@ uint64_t live_study_sample_count(const struct live_study *study);
 void live_study_close(struct live_study *study);
 
 const char *agreement_name(enum agreement agreement);
-const char *agreement_headline(enum agreement agreement);
+const char *live_verdict_headline(enum agreement agreement);
 int agreement_status(enum agreement agreement);
 
 /* ---- runs.c ---- */

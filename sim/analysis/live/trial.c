@@ -7,13 +7,13 @@ static void subscribe_observers(void *context, const struct cluster_state *clust
     struct live_trial *trial = context;
     strip_open(trial->strip, cluster);
     evidence_open(trial->evidence, cluster);
-    keep_subscribe(&trial->keep, cluster);
+    kept_files_subscribe(&trial->kept_files, cluster);
 }
 
 static enum live_end run_on_real_processes(struct live_trial *trial)
 {
-    trial->plan.line = keep_write_log_line;
-    trial->plan.context = &trial->keep;
+    trial->plan.line = kept_files_write_log_line;
+    trial->plan.context = &trial->kept_files;
     trial->live = live_new(&trial->plan);
     struct driver driver = live_driver(trial->live);
     run_execute(trial->run, trial->scenario, trial->seed,
@@ -34,9 +34,10 @@ enum live_end live_trial_run(struct live_trial *trial)
     trial->run = run_new();
     trial->strip = strip_new();
     trial->evidence = evidence_new();
-    bool opened = !trial->folder || keep_open(&trial->keep, trial->folder, trial->scenario, &error);
+    bool opened = !trial->folder ||
+                  kept_files_open(&trial->kept_files, trial->folder, trial->scenario, &error);
     enum live_end end = opened ? run_on_real_processes(trial) : LIVE_NOT_KEPT;
-    if (keep_close(&trial->keep, opened ? &error : &later) && opened)
+    if (kept_files_close(&trial->kept_files, opened ? &error : &later) && opened)
         return end;
     text_add(&trial->trouble, "%s\n", error.text);
     return LIVE_NOT_KEPT;

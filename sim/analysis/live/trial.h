@@ -23,7 +23,7 @@ struct live_trial {
     const struct live_facts *facts;
     struct text trouble; /* the error message if the run did not end with LIVE_RAN */
     struct live *live;
-    struct keep keep;
+    struct kept_files kept_files;
 };
 
 /* Runs the scenario once on real processes. Call it only once per process, because it moves the

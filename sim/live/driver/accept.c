@@ -111,6 +111,7 @@ static bool accepts_node(const struct check *check, uint32_t id)
            server_supports_options(check, &options, NULL);
 }
 
+/* Returns true if this machine can delay fsync calls. Otherwise sets the error at `path`. */
 static bool require_fsync_delay_support(const struct check *check, const cJSON *from,
                                         const char *path)
 {
@@ -121,9 +122,11 @@ static bool require_fsync_delay_support(const struct check *check, const cJSON *
     return refuse_at_key(check, from, path, whole.text);
 }
 
-/* Returns true if the scenario's "blocks" key, which says what work waits during an fsync, is
- * absent or matches the real program. A real program cannot be configured to block other work. */
-static bool accepts_fsync_blocking(const struct check *check, const cJSON *value, const char *path)
+/* Checks the scenario's "blocks" key, which says what work waits during an fsync. A real program
+ * cannot be configured to block other work. Returns true if the key is absent or matches the
+ * program. Otherwise sets the error, and suggests an override that removes the key. */
+static bool check_fsync_blocks_setting(const struct check *check, const cJSON *value,
+                                       const char *path)
 {
     const struct scenario *scenario = check->scenario;
     const char *given = cJSON_GetStringValue(value ? json_member(value, "blocks") : NULL);
@@ -152,7 +155,7 @@ static bool accepts_disk(const struct check *check)
     uint64_t timeout_ns = options->election_min * timer_unit_ns(options);
     if (!must_intercept_syncs(check->plan, scenario))
         return true;
-    return accepts_fsync_blocking(check, json_member(root, "disk"), "disk") &&
+    return check_fsync_blocks_setting(check, json_member(root, "disk"), "disk") &&
            (distribution_high(&scenario->fsync) <= timeout_ns / NEGLIGIBLE_SYNC ||
             require_fsync_delay_support(check, root, "disk.fsync"));
 }
@@ -210,10 +213,10 @@ static bool accepts_client(const struct check *check, const struct client_plan *
 /* ---- actions ---- */
 
 /* Returns true if this network fault can be injected on real links. */
-static bool accepts_link_fault(const struct check *check, const struct item *item,
+static bool accepts_link_fault(const struct check *check, const struct item *entry,
                                const cJSON *value)
 {
-    struct link_effect effect = item->action->link_effect(item->params);
+    struct link_effect effect = entry->action->link_effect(entry->params);
     bool by_network = effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED;
     if (effect.choosy)
         return refuse_at_key(
@@ -229,13 +232,14 @@ static bool accepts_link_fault(const struct check *check, const struct item *ite
 
 /* Checks the node options that a timeline entry changes with "set". Any node may restart with the
  * new options, so they are checked for every node. */
-static bool accepts_option_changes(const struct check *check, const struct item *item,
+static bool accepts_option_changes(const struct check *check, const struct item *entry,
                                    const cJSON *value)
 {
-    const struct field *set = item->action->fields ? field_find(item->action->fields, "set") : NULL;
+    const struct field *set =
+        entry->action->fields ? field_find(entry->action->fields, "set") : NULL;
     const struct option_changes *changes = NULL;
     if (set)
-        memcpy(&changes, (const char *)item->params + set->offset,
+        memcpy(&changes, (const char *)entry->params + set->offset,
                sizeof(const struct option_changes *));
     for (uint32_t id = 1; changes && id <= check->scenario->node_count; id++) {
         struct node_options options = node_options_of(&check->scenario->nodes[id]);
@@ -247,9 +251,9 @@ static bool accepts_option_changes(const struct check *check, const struct item 
 }
 
 /* Returns the JSON path of a timeline or chaos entry, such as "timeline[2]". */
-static struct short_text timeline_entry_path(const struct check *check, const struct item *item)
+static struct short_text timeline_entry_path(const struct check *check, const struct item *entry)
 {
-    int index = (int)(item - check->scenario->items);
+    int index = (int)(entry - check->scenario->items);
     int before = cJSON_GetArraySize(json_member(check->tree->root, "timeline"));
     struct short_text path;
     snprintf(path.text, sizeof path.text, "%s[%d]", index < before ? "timeline" : "chaos",
@@ -257,10 +261,10 @@ static struct short_text timeline_entry_path(const struct check *check, const st
     return path;
 }
 
-static bool may_target_broker(const struct scenario *scenario, const struct item *item)
+static bool may_target_broker(const struct scenario *scenario, const struct item *entry)
 {
-    const struct field *node = field_find(item->action->fields, "node");
-    const struct targets *targets = (const void *)((const char *)item->params + node->offset);
+    const struct field *node = field_find(entry->action->fields, "node");
+    const struct targets *targets = (const void *)((const char *)entry->params + node->offset);
     for (uint32_t i = 0; scenario->layout.partition_count > 0 && i < targets->count; i++) {
         const struct target *target = &targets->items[i];
         bool listed = target->kind == TARGET_NODES || target->kind == TARGET_EACH;
@@ -275,22 +279,22 @@ static bool may_target_broker(const struct scenario *scenario, const struct item
 }
 
 /* Returns true if this disk fault can be injected by delaying real fsync calls. */
-static bool accepts_disk_fault(const struct check *check, const struct item *item,
+static bool accepts_disk_fault(const struct check *check, const struct item *entry,
                                const cJSON *value)
 {
-    if (may_target_broker(check->scenario, item))
+    if (may_target_broker(check->scenario, entry))
         return refuse_at_key(check, value, "node",
                              "live can only delay fsync, which brokers do not call for partitions: "
                              "choose a dedicated controller, or use `raftsim run`");
-    return accepts_fsync_blocking(check, value, timeline_entry_path(check, item).text) &&
+    return check_fsync_blocks_setting(check, value, timeline_entry_path(check, entry).text) &&
            require_fsync_delay_support(check, value, "do");
 }
 
 /* Returns true if a live run can perform this timeline or chaos entry. */
-static bool accepts_timeline_entry(const struct check *check, const struct item *item,
+static bool accepts_timeline_entry(const struct check *check, const struct item *entry,
                                    const cJSON *value)
 {
-    const struct action *action = item->action;
+    const struct action *action = entry->action;
     /* Do not require joint consensus: a live run makes such a membership change in two steps. */
     uint32_t inputs = action->inputs & ~(1u << ABILITY_JOINT_CHANGES);
     bool transfers =
@@ -314,10 +318,10 @@ static bool accepts_timeline_entry(const struct check *check, const struct item 
         return refuse_at_key(
             check, value, "power",
             "live cannot drop a broker's page cache: remove this setting, or use `raftsim run`");
-    return (!action->link_effect || accepts_link_fault(check, item, value)) &&
+    return (!action->link_effect || accepts_link_fault(check, entry, value)) &&
            (!action_does(action, EFFECTS_DELAYING_WRITES) ||
-            accepts_disk_fault(check, item, value)) &&
-           accepts_option_changes(check, item, value);
+            accepts_disk_fault(check, entry, value)) &&
+           accepts_option_changes(check, entry, value);
 }
 
 /* Checks that the server's log shows the kind of event that a "when" or "until" condition waits

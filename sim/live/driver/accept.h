@@ -4,9 +4,9 @@
 
 #include "sim/live/driver/live.h"
 
-/* Checks the scenario in `file`, with `settings` applied. Returns false if it cannot run live. Then
- * `refusal` points at the unsupported setting, and lists the --set flags that would fix it, if any
- * do. */
+/* Returns true if the scenario in `file`, with `settings` applied, can run on real processes.
+ * Otherwise appends an error message to `refusal`. The message names the unsupported setting. If
+ * --set flags would make the scenario runnable, the message lists them. */
 bool live_can_run_scenario(const struct live_plan *plan, const char *file,
                            const struct settings *settings, struct text *refusal);
 

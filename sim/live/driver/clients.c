@@ -25,12 +25,13 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     const struct cluster_state *cluster = &live->world->state;
     uint32_t leader = latest_leader(live);
     struct raft_view *view = &live->mirrors[leader].view;
-    /* Advance the leader's estimated last index if this write should reach the leader. A follower
-     * may fail to forward the write, so count a write to a follower only if the leader already has
-     * uncommitted writes. */
+    /* Advance the leader's estimated last index if this write should reach the leader. A write that
+     * stays uncommitted makes the leader look stalled, but a write to a follower may never be
+     * forwarded. So count a write to a follower only if the leader already has uncommitted writes:
+     * it can then prolong an apparent stall, but not begin one. */
     bool joins = view->last > view->commit && node_runs(cluster, id) &&
                  link_up(cluster, id, leader) && link_up(cluster, leader, id);
-    view->last += (id == leader || joins) && command && !live->mirrors[leader].sets_up;
+    view->last += (id == leader || joins) && command && !live->mirrors[leader].in_leader_setup;
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
     live->writes[live->write_count++] = (struct write){.command = command,
@@ -50,7 +51,7 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
         bool sent = write_to_server(live, id, client, command);
         if (!sent)
             call_answered(world, command, CALL_REFUSED);
-        else if (node->running && !live->mirrors[latest_leader(live)].sets_up)
+        else if (node->running && !live->mirrors[latest_leader(live)].in_leader_setup)
             world_emit(world, (struct record){.kind = RECORD_PROPOSED,
                                               .node = id,
                                               .term = node->term,
@@ -69,7 +70,7 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
 }
 
 /* Ends the open requests to a built-in node that has exited, with an unknown outcome. */
-void clients_disconnect(struct live *live, uint32_t id)
+void clients_abandon_requests_to(struct live *live, uint32_t id)
 {
     struct world *world = live->world;
     if (!world->state.calls || !server_reports_steps(live->plan.server) ||
@@ -128,8 +129,8 @@ void clients_observe_leader(void *self, const struct cluster_state *cluster,
 }
 
 /* Returns true if the acknowledgement of `write` shows that its leader can still commit. Returns
- * false for a late acknowledgement: the write was sent before the current outage, and is already
- * known to be committed. */
+ * false if the write was sent before the current outage and is already known to be committed. Such
+ * an acknowledgement is merely late, and says nothing about the leader's present state. */
 static bool ack_proves_leader_commits(const struct live *live, struct write write)
 {
     const struct mirror *leader = &live->mirrors[write.leader];
@@ -145,10 +146,12 @@ static void handle_write_answer(struct live *live, struct write write, enum call
     bool same =
         write.leader && write.leader == latest_leader(live) && leader->view.term == write.term;
     if (same && outcome == CALL_OK && write.sent_ns > leader->transfer_ns)
-        leader->view.transferee = RAFT_NONE; /* a leader accepts no writes during a transfer */
-    leader->sets_up &= !(same && outcome == CALL_OK);
+        /* A leader accepts no writes during a leadership transfer. This write was sent after the
+         * transfer began and has succeeded, so the transfer is over. */
+        leader->view.transferee = RAFT_NONE;
+    leader->in_leader_setup &= !(same && outcome == CALL_OK);
     if (same && outcome == CALL_OK && ack_proves_leader_commits(live, write))
-        server_record_commit(leader, write.index);
+        server_advance_commit_index(leader, write.index);
     else if (same && !write.command && leader->committed_term != write.term)
         leader->probe_ns = live->world->state.now_ns + PROBE_AGAIN_NS;
     if (write.command)
@@ -168,14 +171,14 @@ void clients_handle_line(struct live *live, uint32_t client, const char *line)
         char *why;
         uint64_t id = strtoull(line + strlen("denied "), &why, 10);
         if (id >= 1 && id <= live->world->state.node_count && *why)
-            members_record_denial(live, (uint32_t)id, why + 1);
+            members_report_refused_request(live, (uint32_t)id, why + 1);
     }
     for (enum call_outcome outcome = CALL_OK; outcome <= CALL_UNKNOWN; outcome++) {
         if (!starts_with(line, words[outcome]))
             continue;
         uint64_t id = strtoull(line + strlen(words[outcome]), NULL, 10);
         if (live->world->state.brokers)
-            partitions_record_outcome(live, id, outcome);
+            partitions_set_produce_outcome(live, id, outcome);
         else if (id >= 1 && id <= live->write_count)
             handle_write_answer(live, live->writes[id - 1], outcome);
     }

@@ -1,5 +1,5 @@
-/* Delays the syncs of real nodes according to `disk.fsync` and the active actions. As in the
- * simulation, a sync's duration is drawn when it begins, and no sync ends while the disk is
+/* Delays the fsync calls (syncs) of real nodes according to `disk.fsync` and the active faults. As
+ * in the simulation, a sync's duration is drawn when it begins, and no sync ends while the disk is
  * stalled. */
 #include "sim/base/rng.h"
 #include "sim/cluster/world/disk.h"
@@ -7,16 +7,17 @@
 #include "sim/live/driver/parts.h"
 #include "sim/live/servers/possible.h"
 
-/* Returns true if each sync is delayed by the scenario's `disk.fsync`. With --data, an external
- * server uses a real disk, whose own sync times apply instead. */
+/* Returns true if each sync is delayed by the scenario's `disk.fsync`. The exception is a server
+ * such as etcd whose files the user put on a real disk (--data): that disk's own sync times
+ * apply. */
 static bool should_add_fsync_delay(const struct live_plan *plan)
 {
     return !plan->data || server_reports_steps(plan->server);
 }
 
-/* Returns true if the driver must intercept the nodes' fsync calls to delay them. Disk faults
- * always need that. The `disk.fsync` delay needs it only for external servers without --data;
- * built-in nodes add that delay themselves. */
+/* Returns true if raftsim must intercept the nodes' fsync calls to delay them. Disk faults always
+ * need that. The `disk.fsync` delay needs it only for a server such as etcd whose files are in
+ * memory, not on a real disk (--data). Built-in nodes add that delay themselves. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
     return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
@@ -35,9 +36,9 @@ static uint64_t draw_sync_ns(struct live *live, uint32_t id)
     return plan_write_ns(world, id, number, usual_ns);
 }
 
-/* Blocks an intercepted sync until its drawn duration has passed. Syncs are not delayed during the
- * warm-up, when the run's clock is stopped. Nor are they delayed while a built-in node loads its
- * log, because a simulated node loads its log instantly. */
+/* Blocks an intercepted sync until its drawn duration has passed. Syncs are not delayed before time
+ * 0, while the processes start up and the run's clock is stopped. Nor are they delayed while a
+ * built-in node loads its log, because a simulated node loads its log instantly. */
 void disks_handle_sync(struct live *live, const struct lab_event *event)
 {
     struct held_syncs *disk = &live->disks[event->host];
@@ -47,7 +48,7 @@ void disks_handle_sync(struct live *live, const struct lab_event *event)
         return;
     if (!live->zero_ns || event->host > live->world->state.node_count ||
         (process->phase == PROCESS_STARTS && server_reports_steps(live->plan.server))) {
-        lab_release_sync(live->lab, event->host, event->sync);
+        lab_resume_fsync(live->lab, event->host, event->sync);
         return;
     }
     disk->items = make_room(disk->items, &disk->room, disk->count + 1, sizeof *disk->items);
@@ -66,7 +67,7 @@ static uint64_t release_due_syncs(struct live *live, uint32_t id)
     size_t kept = 0;
     for (size_t i = 0; i < disk->count; i++) {
         if (disk->items[i].due_ns <= live->world->state.now_ns) {
-            lab_release_sync(live->lab, id, disk->items[i].sync);
+            lab_resume_fsync(live->lab, id, disk->items[i].sync);
         } else {
             next_ns = min_u64(next_ns, disk->items[i].due_ns);
             disk->items[kept++] = disk->items[i];
@@ -76,8 +77,11 @@ static uint64_t release_due_syncs(struct live *live, uint32_t id)
     return next_ns;
 }
 
-/* Lets all nodes' delayed fsyncs finish if they are due. Returns when to call it again. */
-uint64_t disks_release_due(struct live *live)
+/* Lets all nodes' delayed fsyncs finish if they are due, unless the disk is stalled. Forgets the
+ * fsyncs of processes that were killed or have exited. Also tells the simulator since when each
+ * node has been waiting, so that it can report a hung disk. Returns when to call this again, by the
+ * run's clock. */
+uint64_t disks_update_delayed_syncs(struct live *live)
 {
     struct world *world = live->world;
     uint64_t next_ns = NS_MAX;

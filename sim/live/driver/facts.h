@@ -7,14 +7,16 @@
 #include "sim/live/driver/times.h"
 #include "sim/live/servers/system.h"
 
-/* An unexpected event: a member exited by itself or refused an operator's request, or a peer
- * refused a connection. */
+/* An unexpected event in a live run: a node exited by itself or refused an operator's request, or a
+ * peer refused a connection. */
 struct live_incident {
     uint64_t at_ns; /* the time of the first occurrence */
     uint32_t count;
-    uint32_t node, peer; /* if `peer` is 0, `words` describes what the node did */
-    uint8_t refusal;     /* enum disconnect */
-    char words[240];     /* escaped text; for an exit, the status and the last line of output */
+    /* If `peer` is not 0, `peer` refused a connection from `node`, for the reason in `refusal`.
+     * Otherwise `words` describes what `node` did. */
+    uint32_t node, peer;
+    uint8_t refusal; /* enum disconnect */
+    char words[240]; /* escaped text; for an exit, the status and the last line of output */
 };
 
 struct live_facts {
@@ -27,15 +29,15 @@ struct live_facts {
     bool spoiled; /* scheduling delays were too long to trust the election times */
     struct process_times times;
     struct live_incident *incidents;
-    size_t incident_count, incident_room;
+    size_t incident_count, unexpected_room;
     /* `failed` is set if the run had to be aborted; it then has no result. */
     bool failed;
     struct error failure;
     struct text last_lines; /* the escaped last output of the process that caused the failure */
 };
 
-/* Returns true for raftsim's built-in nodes, which report each step. Other servers only write a
- * log. */
+/* Returns true for raftsim's built-in nodes, which report each step of their Raft state machine.
+ * Other servers, such as etcd, only write a log. */
 static inline bool server_reports_steps(const struct server *server)
 {
     return server->system->read == NULL;

@@ -82,18 +82,20 @@ static void visit_overrides(const struct fitting *fitting, const cJSON *root,
     for (size_t i = 0; i < countof(lists); i++) {
         const cJSON *items = json_member(root, lists[i]);
         int index = 0;
-        for (const cJSON *item = items ? items->child : NULL; item; item = item->next) {
+        for (const cJSON *entry = items ? items->child : NULL; entry; entry = entry->next) {
             text_clear(&path);
             text_add(&path, "%s[%d].set", lists[i], index++);
-            if (json_member(item, "set"))
-                visit(fitting, json_member(item, "set"), text_of(&path));
+            if (json_member(entry, "set"))
+                visit(fitting, json_member(entry, "set"), text_of(&path));
         }
     }
     text_close(&path);
 }
 
-/* Suggests overrides that make the option `key` acceptable to the server. Each call makes only the
- * smallest change that is left; the caller checks the scenario again and calls again if needed. */
+/* Suggests overrides that make the option `key` acceptable to the server. Tries these fixes in
+ * order, and stops at the first that adds an override: add a missing preset; reset the option in
+ * per-node overrides and timeline entries; reset it in cluster.raft; switch to the server's preset.
+ * The caller then checks the scenario, and calls again if needed. */
 void suggest_option_overrides(const struct server *server, const cJSON *root, const char *key,
                               struct text *changes)
 {

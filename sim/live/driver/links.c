@@ -19,19 +19,20 @@ static bool add_delay(struct lab_link *link, const struct distribution *delay)
     return true;
 }
 
-/* Applies the active network faults to the link. Some dial failures, such as a bad certificate,
- * must be produced by the sending node itself. Returns such a failure (enum disconnect), or
+/* Applies the active network faults to the link. The firewall can drop or reset a connection
+ * attempt, but it cannot fake an error such as a bad certificate; the connecting node must cause
+ * that error itself. Returns the error that node `from` must cause (enum disconnect), or
  * DISCONNECT_NONE. */
 static uint8_t apply_link_faults(struct live *live, struct lab_link *link, uint32_t from,
                                  uint32_t to)
 {
     const struct cluster_state *cluster = &live->world->state;
-    uint8_t spoiled = DISCONNECT_NONE;
+    uint8_t dial_error = DISCONNECT_NONE;
     for (uint32_t i = 0; i < cluster->sender_count; i++) {
-        const struct deed *deed = &cluster->deeds[cluster->senders[i]];
-        if (!deed_covers(deed, from, to))
+        const struct deed *fault = &cluster->deeds[cluster->senders[i]];
+        if (!deed_covers(fault, from, to))
             continue;
-        struct link_effect effect = deed->action->link_effect(deed->params);
+        struct link_effect effect = fault->action->link_effect(fault->params);
         link->loss = combined_loss(link->loss, effect.loss);
         if (effect.delay && !add_delay(link, effect.delay)) {
             refuse(&live->facts.failure,
@@ -45,9 +46,9 @@ static uint8_t apply_link_faults(struct live *live, struct lab_link *link, uint3
         if (effect.refusal == DISCONNECT_NONE || effect.refusal == DISCONNECT_REFUSED)
             link->dials = effect.refusal == DISCONNECT_NONE ? LINK_DROPS : LINK_RESETS;
         else
-            spoiled = effect.refusal;
+            dial_error = effect.refusal;
     }
-    return spoiled;
+    return dial_error;
 }
 
 static void configure_node_link(struct live *live, struct lab_link *link, uint32_t from,
@@ -62,13 +63,13 @@ static void configure_node_link(struct live *live, struct lab_link *link, uint32
     link->bandwidth = class->bandwidth;
     if (world->state.cuts[at] > 0)
         link->packets = world->resets[at] == world->state.cuts[at] ? LINK_RESETS : LINK_DROPS;
-    uint8_t spoiled = apply_link_faults(live, link, from, to);
-    if (spoiled == live->deployment.spoiled[from][to])
+    uint8_t dial_error = apply_link_faults(live, link, from, to);
+    if (dial_error == live->deployment.spoiled[from][to])
         return;
-    live->deployment.spoiled[from][to] = spoiled;
+    live->deployment.spoiled[from][to] = dial_error;
     mirror_send_order(
         live, from,
-        (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = to, .value = spoiled});
+        (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = to, .value = dial_error});
 }
 
 static bool is_unpowered(const struct world *world, uint32_t host)

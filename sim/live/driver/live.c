@@ -49,14 +49,14 @@ static bool has_network_delays(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->class_count; i++)
         any |= distribution_high(&scenario->classes[i].latency) > 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        any |= item->action->link_effect && item->action->link_effect(item->params).delay;
+        const struct item *entry = &scenario->items[i];
+        any |= entry->action->link_effect && entry->action->link_effect(entry->params).delay;
     }
     return any;
 }
 
-/* If an election begins during the warm-up, marks the startup time as unknown: the run's clock is
- * still stopped at 0, so the election cannot be timed. */
+/* If an election begins before all processes are ready (the warm-up), marks the startup time as
+ * unknown: the run's clock is still stopped at 0, so the election cannot be timed. */
 static void detect_warm_up_election(void *state, const struct cluster_state *cluster,
                                     const struct record *record)
 {
@@ -174,11 +174,13 @@ static enum run_end run_scheduled_event(struct live *live)
     return end;
 }
 
+/* Copies into the run's results the periods in which the machine was too busy to schedule
+ * processes. Converts their times to the run's clock, and ignores anything before time 0. */
 static void collect_machine_stalls(struct live *live)
 {
     struct interval stall;
     uint64_t zero_ns = live->zero_ns;
-    while (lab_next_stall(live->lab, &stall))
+    while (lab_pop_machine_stall(live->lab, &stall))
         if (zero_ns && stall.to_ns > zero_ns)
             stalls_add(&live->facts.stalls,
                        (struct interval){max_u64(stall.from_ns, zero_ns) - zero_ns,
@@ -200,7 +202,7 @@ static enum run_end step_run(void *self)
     struct live *live = self;
     struct cluster_state *cluster = &live->world->state;
     uint64_t again_ns = members_start_added(live);
-    again_ns = min_u64(again_ns, disks_release_due(live));
+    again_ns = min_u64(again_ns, disks_update_delayed_syncs(live));
     again_ns = min_u64(again_ns, servers_end_transfers(live));
     uint64_t next_ns = min_u64(queue_next_ns(&live->world->queue), cluster->end_ns);
     if (live->world->stream.stopped || (!live->zero_ns && next_ns == 0))
@@ -215,7 +217,7 @@ static enum run_end step_run(void *self)
     bool world_is_next = until_ns == live->zero_ns + next_ns;
     struct lab_event event = world_is_next && is_action_event(queue_peek(&live->world->queue))
                                  ? lab_wait(live->lab, until_ns)
-                                 : lab_wait_no_later_than(live->lab, until_ns);
+                                 : lab_wait_deferring_later_events(live->lab, until_ns);
     if (event.kind == LAB_TIME && world_is_next)
         return run_scheduled_event(live);
     uint64_t at_ns = event.kind == LAB_TIME ? until_ns : max_u64(event.at_ns, live->zero_ns);

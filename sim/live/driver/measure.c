@@ -1,4 +1,4 @@
-/* Measures how long real processes take to step, start and stop. */
+/* Measures how long real processes take to handle a message (a Raft step), to start and to stop. */
 #include <stdlib.h>
 
 #include "sim/base/stopwatch.h"
@@ -27,10 +27,10 @@ static bool has_steady_latency(const struct world *world, uint32_t from, uint32_
 static bool had_vote_delaying_fault(const struct cluster_state *cluster, uint64_t from_ns)
 {
     for (uint32_t i = 0; i < cluster->deed_count; i++) {
-        const struct deed *deed = &cluster->deeds[i];
-        uint64_t end_ns = fault_end_ns(deed);
-        bool silences = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
-        bool throughout = deed->began_ns <= from_ns && end_ns > cluster->now_ns;
+        const struct deed *fault = &cluster->deeds[i];
+        uint64_t end_ns = fault_end_ns(fault);
+        bool silences = action_does(fault->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
+        bool throughout = fault->began_ns <= from_ns && end_ns > cluster->now_ns;
         if (end_ns >= from_ns && !(silences && throughout))
             return true;
     }

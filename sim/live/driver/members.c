@@ -11,6 +11,8 @@
  * after this time, as an init system would. */
 #define JOIN_AGAIN_NS NS_PER_S
 
+/* Returns true if the node is currently not a member of the cluster. Always returns false for
+ * servers that take no operator requests (`operate`), because their membership cannot change. */
 bool is_non_member(const struct live *live, uint32_t id)
 {
     return live->plan.server->system->operate && !members_have(&live->world->state.members, id);
@@ -40,7 +42,7 @@ void members_apply_record(struct mirror *mirror, const struct record *record)
     }
     mirror->view.members = &mirror->members;
     mirror->view.configured = record->index;
-    mirror_publish(mirror, NULL, 0);
+    mirror_emit_trace_events(mirror, NULL, 0);
     for (uint32_t id = 1; id <= live->world->state.node_count; id++)
         if (!members_have(&before, id) && members_have(&live->world->state.members, id))
             live->mirrors[id].joining = JOIN_ADDED;
@@ -84,7 +86,7 @@ uint64_t members_start_added(struct live *live)
 }
 
 /* Notes for the report that node `id` refused an operator's request. */
-void members_record_denial(struct live *live, uint32_t id, const char *why)
+void members_report_refused_request(struct live *live, uint32_t id, const char *why)
 {
     struct live_facts *facts = &live->facts;
     struct live_incident denial = {.node = id, .refusal = DISCONNECT_REFUSED};
@@ -98,5 +100,5 @@ void members_record_denial(struct live *live, uint32_t id, const char *why)
             facts->incidents[i].count++;
             return;
         }
-    live_add_incident(live, &denial);
+    live_add_unexpected_event(live, &denial);
 }

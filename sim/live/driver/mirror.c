@@ -24,8 +24,11 @@ void mirror_send_order(struct live *live, uint32_t id, struct member_order order
 
 /* ---- the backend ---- */
 
-static void *open_mirror(void *memory, const struct raft_config *config,
-                         const struct raft_durable *durable)
+/* The backend's `open` callback, called when a node starts. Returns raftsim's existing copy of the
+ * node's Raft state. Gives the copy the configured members, unless it already tracks its own after
+ * a membership change. */
+static void *attach_mirror_to_node(void *memory, const struct raft_config *config,
+                                   const struct raft_durable *durable)
 {
     struct live *live = config->context;
     (void)memory, (void)durable;
@@ -34,13 +37,14 @@ static void *open_mirror(void *memory, const struct raft_config *config,
     return &live->mirrors[config->id];
 }
 
-/* Forwards a scenario's input, such as a leadership transfer, to the real process. RAFT_RECEIVE
- * is not forwarded: it stands for a step that the process has already taken, so only that step's
- * notes are copied to `output`. */
+/* The backend's `step` callback. Forwards a scenario's input, such as a leadership transfer, to the
+ * real process. */
 static void step_mirror(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct mirror *mirror = self;
     const struct system *system = mirror->live->plan.server->system;
+    /* RAFT_RECEIVE is not a real message: mirror_emit_trace_events passes it after the real node
+     * has acted. Only copy the events that the node reported, such as a refused vote. */
     for (uint32_t i = 0; input->kind == RAFT_RECEIVE && i < mirror->note_count; i++)
         raft_output_note(output, mirror->notes[i]);
     if (input->kind == RAFT_RECEIVE || input->kind == RAFT_START)
@@ -55,11 +59,14 @@ static void step_mirror(void *self, const struct raft_input *input, struct raft_
                                                 .value = input->value});
 }
 
+/* Returns the real node's last reported term, role and log indexes. */
 static const struct raft_view *mirror_view(const void *self)
 {
     return &((const struct mirror *)self)->view;
 }
 
+/* Returns the real node's log entry at `index`. For a server whose entries are not visible, such as
+ * etcd, returns a placeholder. */
 static struct raft_entry mirror_entry(const void *self, uint64_t index)
 {
     const struct mirror *mirror = self;
@@ -71,7 +78,7 @@ static struct raft_entry mirror_entry(const void *self, uint64_t index)
 
 static void close_mirror(void *self)
 {
-    (void)self; /* the mirror is freed with its struct live */
+    (void)self; /* this state is freed with its struct live */
 }
 
 /* Returns a Raft backend through which the simulator reads the real nodes' state. */
@@ -83,15 +90,17 @@ struct raft_backend mirror_backend(struct live *live)
     return (struct raft_backend){.name = server_reports_steps(server) ? raft_core.name
                                                                       : server->system->name,
                                  .context = live,
-                                 .open = open_mirror,
+                                 .open = attach_mirror_to_node,
                                  .step = step_mirror,
                                  .view = mirror_view,
                                  .entry = mirror_entry,
                                  .close = close_mirror};
 }
 
-/* Makes the simulator emit trace events for the mirror's changed state and for `notes`. */
-void mirror_publish(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
+/* Makes the simulator emit trace events for a real node. `mirror` is raftsim's copy of the node's
+ * Raft state; each change in it since the last call becomes an event. So does each of the `notes`,
+ * which describe what the state does not show, such as a refused vote. */
+void mirror_emit_trace_events(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
 {
     mirror->notes = notes;
     mirror->note_count = count;
@@ -123,10 +132,11 @@ static void store_entries(struct mirror *mirror, const struct member_entries *en
 void mirror_drop_pending_writes(struct mirror *mirror)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
-    mirror->untouched = disk->durable.count;
+    mirror->must_survive_index = disk->durable.count;
     for (; disk->count > 0; disk_told(disk))
         if (disk->queue[disk->head].write.from > 0)
-            mirror->untouched = min_u64(mirror->untouched, disk->queue[disk->head].write.from - 1);
+            mirror->must_survive_index =
+                min_u64(mirror->must_survive_index, disk->queue[disk->head].write.from - 1);
 }
 
 /* Checks that a restarted node's log file still holds everything that the node had reported as
@@ -135,7 +145,7 @@ static void check_durability(const struct mirror *mirror, const struct raft_view
 {
     const struct cluster_state *cluster = &mirror->live->world->state;
     const struct raft_durable *durable = &cluster->nodes[mirror->id]->disk.durable;
-    uint64_t required = min_u64(mirror->untouched, durable->count), found = 0;
+    uint64_t required = min_u64(mirror->must_survive_index, durable->count), found = 0;
     while (found < min_u64(required, file->last) &&
            is_same_entry(mirror->log[found], durable->entries[found]))
         found++;
@@ -195,11 +205,12 @@ static void complete_client_request(const struct mirror *mirror, uint64_t comman
         call_answered(world, command, outcome);
 }
 
+/* Applies a built-in node's report of one Raft step: its new state and any disk write. */
 static void handle_step_report(struct mirror *mirror, const struct member_step *step)
 {
     struct live *live = mirror->live;
     copy_reported_view(mirror, &step->view);
-    mirror_publish(mirror, step->notes, step->note_count);
+    mirror_emit_trace_events(mirror, step->notes, step->note_count);
     if (step->has_write && !step->panicked) {
         struct raft_write write = step->write;
         write.entries = write.from ? &mirror->log[write.from - 1] : NULL;
@@ -223,10 +234,11 @@ static void apply_reported_trace_event(struct mirror *mirror, const struct recor
     else if (record->kind == RECORD_PROPOSAL_DROPPED)
         complete_client_request(mirror, record->value, CALL_REFUSED);
     else if (record->kind == RECORD_DISCONNECTED && record->detail >= DISCONNECT_CERTIFICATE)
-        live_count_incident(live, record->node, record->peer, record->detail);
+        live_count_unexpected_event(live, record->node, record->peer, record->detail);
 }
 
-/* Updates the mirror from a built-in node's report. Returns false if the node panicked. */
+/* Updates raftsim's copy of a built-in node's Raft state from a report that the node's process
+ * sent. Returns false if the node panicked. */
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)
 {
     bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;

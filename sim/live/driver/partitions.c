@@ -19,7 +19,7 @@ static void update_partition_leadership(struct world *world, struct record recor
     world_emit(world, record);
 }
 
-/* Applies a RECORD_PARTITION_CHANGED. The record gives the ISR by broker id, but the metadata
+/* Applies a RECORD_PARTITION_CHANGED event. The event gives the ISR by broker id, but the metadata
  * stores it by position among the replicas. */
 static void apply_partition_change(struct world *world, struct record record)
 {
@@ -54,7 +54,7 @@ void partitions_apply_record(struct live *live, struct record record)
 }
 
 /* Stores the outcome of the producer's Kafka record `number`, and emits it as a trace event. */
-void partitions_record_outcome(struct live *live, uint64_t number, enum call_outcome outcome)
+void partitions_set_produce_outcome(struct live *live, uint64_t number, enum call_outcome outcome)
 {
     struct brokers *brokers = live->world->state.brokers;
     if (number < 1 || number > brokers->records.count)
@@ -87,7 +87,7 @@ static bool send_to_clients(struct live *live, const char *line)
     return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
 }
 
-/* Tells the Kafka clients that the warm-up is over. */
+/* Tells the Kafka clients that all processes are ready and the run has reached time 0. */
 void partitions_start_clients(struct live *live)
 {
     if (live->world->state.brokers)
@@ -96,7 +96,7 @@ void partitions_start_clients(struct live *live)
 
 /* ---- hooks ---- */
 
-/* Sends a producer's next record. The producer cycles through the partitions of its topic. */
+/* Sends a producer's next Kafka record. The producer cycles through the partitions of its topic. */
 static void produce_next_record(struct world *world, struct event *event)
 {
     struct live *live = world->processes->self;
@@ -127,7 +127,7 @@ static void produce_next_record(struct world *world, struct event *event)
     snprintf(line, sizeof line, "write %u %u %" PRIu64 " %u\n", number, partition, plan->bytes,
              client);
     if (!send_to_clients(live, line))
-        partitions_record_outcome(live, number, CALL_REFUSED);
+        partitions_set_produce_outcome(live, number, CALL_REFUSED);
 }
 
 static void start_broker(struct world *world, struct node *node)

@@ -81,10 +81,10 @@ static void launch_process(struct live *live, uint32_t host)
         live_fail(live, 0);
 }
 
-/* Launches the host's process once its launch time has come. Returns that time if it is still
- * ahead, otherwise NS_MAX. In the warm-up, an external server's launch is delayed by a random
- * fraction of a tick, as in the simulation: servers that tick together would split votes more
- * often than in a real cluster. */
+/* Launches the host's process if its launch time has come, and returns NS_MAX. Otherwise returns
+ * the launch time. Before time 0, each node of a server such as etcd is launched a random fraction
+ * of a tick late, as in the simulation: nodes that tick together would split votes more often than
+ * in a real cluster. */
 static uint64_t launch_when_due(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -114,9 +114,10 @@ static void signal_node(struct live *live, uint32_t id)
     }
 }
 
-/* Launches and signals processes to match the scenario's current state. In the warm-up most servers
- * start one after another, because new etcd members that start together wait a second for each
- * other. Clients start once all nodes run. */
+/* Launches and signals processes to match the scenario's current state. Returns the time of the
+ * next planned launch, by the monotonic clock, or NS_MAX. Before time 0, most servers start one
+ * after another, because new etcd members that start together wait a second for each other. Their
+ * clients start once all nodes run. */
 uint64_t processes_update(struct live *live)
 {
     const struct server *server = live->plan.server;
@@ -185,8 +186,8 @@ static struct short_text describe_exit(int status)
     return words;
 }
 
-/* Marks the node as down after SIGTERM has ended its process. If the `stop` action is already over,
- * the node restarts at once. */
+/* Marks the node as down after SIGTERM has ended its process. The `stop` action's duration may have
+ * run out while the process was shutting down; the node then restarts at once. */
 static void finish_graceful_stop(struct live *live, struct node *node)
 {
     bool returns = node->stops == 0;
@@ -207,15 +208,17 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
         text_add(&words, ": ");
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
-    struct live_incident *incident = live_count_incident(live, event->host, 0, DISCONNECT_NONE);
-    size_t size = words.count < sizeof incident->words ? words.count : sizeof incident->words - 3;
+    struct live_incident *unexpected =
+        live_count_unexpected_event(live, event->host, 0, DISCONNECT_NONE);
+    size_t size =
+        words.count < sizeof unexpected->words ? words.count : sizeof unexpected->words - 3;
     while ((words.data[size] & 0xc0) == 0x80) /* do not cut within a UTF-8 character */
         size--;
-    snprintf(incident->words, sizeof incident->words, "%.*s%s", (int)size, words.data,
+    snprintf(unexpected->words, sizeof unexpected->words, "%.*s%s", (int)size, words.data,
              size < words.count ? ".." : "");
     if (server_reports_steps(live->plan.server))
         cluster_break(&live->world->state, LIBRARY_FAILED, event->host, 0, "%s %s",
-                      process_name(live, event->host).text, incident->words);
+                      process_name(live, event->host).text, unexpected->words);
     text_close(&words);
     node_panic(live->world, event->host, CRASH_EXITED);
 }
@@ -236,7 +239,7 @@ static void handle_process_exit(struct live *live, const struct lab_event *event
         return;
     }
     mirror_drop_pending_writes(&live->mirrors[host]);
-    clients_disconnect(live, host);
+    clients_abandon_requests_to(live, host);
     if (process->terminated)
         finish_graceful_stop(live, &live->world->nodes[host]);
     else if (!is_non_member(live, host))
@@ -286,5 +289,5 @@ void process_kill(void *self, uint32_t id)
     if (process->phase != PROCESS_NONE)
         process->phase = PROCESS_DIES;
     mirror_drop_pending_writes(&live->mirrors[id]);
-    clients_disconnect(live, id);
+    clients_abandon_requests_to(live, id);
 }

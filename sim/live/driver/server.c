@@ -12,8 +12,8 @@ static void enter_term(struct raft_view *view, uint64_t term)
     view->transferee = RAFT_NONE;
 }
 
-/* Resets the mirror when the server has started. If the server does not log its term, the mirror
- * keeps the term from before the restart, unless the disk was wiped. */
+/* Resets raftsim's copy of a server's Raft state when the server has started. If the server does
+ * not log its term, the copy keeps the term from before the restart, unless the disk was wiped. */
 static void reset_mirror_after_start(struct mirror *mirror, uint64_t term)
 {
     struct live *live = mirror->live;
@@ -47,7 +47,7 @@ static void apply_logged_campaign(struct mirror *mirror, const struct record *re
     view->vote = prevote ? view->vote : mirror->id;
     view->lead = view->transferee = RAFT_NONE;
     note.term = view->term + prevote;
-    mirror_publish(mirror, &note, 1);
+    mirror_emit_trace_events(mirror, &note, 1);
 }
 
 static void apply_logged_election_win(struct mirror *mirror, uint64_t term)
@@ -59,10 +59,10 @@ static void apply_logged_election_win(struct mirror *mirror, uint64_t term)
     mirror->view.role = RAFT_LEADER;
     mirror->view.lead = mirror->view.vote = mirror->id;
     mirror->view.last = mirror->view.commit;
-    mirror->sets_up = false;
+    mirror->in_leader_setup = false;
     if (!live->plan.server->system->shows_commits)
         mirror->probe_ns = max_u64(live->world->state.now_ns, 1);
-    mirror_publish(mirror, NULL, 0);
+    mirror_emit_trace_events(mirror, NULL, 0);
 }
 
 static void apply_logged_follower_state(struct mirror *mirror, const struct record *record)
@@ -75,18 +75,19 @@ static void apply_logged_follower_state(struct mirror *mirror, const struct reco
     }
     if (record->kind == RECORD_FOLLOWS ? view->role != RAFT_LEADER : view->lead == mirror->id)
         view->lead = record->kind == RECORD_FOLLOWS ? record->peer : RAFT_NONE;
-    mirror_publish(mirror, NULL, 0);
+    mirror_emit_trace_events(mirror, NULL, 0);
 }
 
-/* Notes that the leader has committed in its term, at least up to `index`. */
-void server_record_commit(struct mirror *leader, uint64_t index)
+/* Marks the leader as having committed in its term, and emits the trace events. Advances the
+ * leader's estimated commit index to `index`, but at least by one. */
+void server_advance_commit_index(struct mirror *leader, uint64_t index)
 {
     struct raft_view *view = &leader->view;
     view->commit = max_u64(view->commit + 1, index);
     view->last = max_u64(view->last, view->commit);
     leader->committed_term = view->term;
     leader->probe_ns = 0;
-    mirror_publish(leader, NULL, 0);
+    mirror_emit_trace_events(leader, NULL, 0);
 }
 
 /* Ends leadership transfers that have lasted an election timeout; etcd does not log that it gave
@@ -107,7 +108,7 @@ uint64_t servers_end_transfers(struct live *live)
             continue;
         }
         mirror->view.transferee = RAFT_NONE;
-        mirror_publish(mirror, NULL, 0);
+        mirror_emit_trace_events(mirror, NULL, 0);
     }
     return next_ns;
 }
@@ -130,31 +131,31 @@ static void apply_other_record(struct mirror *mirror, struct record record)
                    record.kind)) {
         world_emit(mirror->live->world, record);
     } else if (record.kind == RECORD_REFUSED) {
-        mirror_publish(mirror, &note, 1);
+        mirror_emit_trace_events(mirror, &note, 1);
     } else if (record.kind == RECORD_STEPPED_DOWN && leads) {
         note.kind = RAFT_NOTE_QUORUM_LOST;
-        mirror_publish(mirror, &note, 1);
+        mirror_emit_trace_events(mirror, &note, 1);
     } else if (record.kind == RECORD_VOTED && current) {
         enter_term(view, record.term);
         view->vote = record.peer;
-        mirror_publish(mirror, NULL, 0);
+        mirror_emit_trace_events(mirror, NULL, 0);
     } else if (record.kind == RECORD_FOLLOWS && current && record.peer != mirror->id) {
         apply_logged_follower_state(mirror, &record);
     } else if (record.kind == RECORD_TRANSFERRING && leads) {
         view->transferee = record.peer;
         mirror->transfer_ns = mirror->live->world->state.now_ns;
-        mirror_publish(mirror, NULL, 0);
+        mirror_emit_trace_events(mirror, NULL, 0);
     } else if (record.kind == RECORD_COMMITTED && leads) {
-        mirror->sets_up = !mirror->live->plan.server->system->shows_commits &&
-                          mirror->committed_term != view->term;
-        server_record_commit(mirror, mirror->sets_up ? view->last : 0);
+        mirror->in_leader_setup = !mirror->live->plan.server->system->shows_commits &&
+                                  mirror->committed_term != view->term;
+        server_advance_commit_index(mirror, mirror->in_leader_setup ? view->last : 0);
     }
 }
 
-/* Applies a parsed log event to its node's mirror. A role change is applied even if its term is
- * old, so that the safety checks can detect a term that goes backwards. Votes and reports of a
- * leader are ignored if their term is old, because they may come from a peer's log and be out of
- * date. */
+/* Applies a parsed log event to raftsim's copy of that node's Raft state. A role change is applied
+ * even if its term is old, so that the safety checks can detect a term that goes backwards. Votes
+ * and reports of a leader are ignored if their term is old, because they may come from a peer's log
+ * and be out of date. */
 void server_apply_record(void *self, struct record record)
 {
     struct live *live = self;

@@ -1,5 +1,5 @@
-/* Tracks stalls: the periods of a live run in which the machine kept raftsim's own processes
- * waiting. */
+/* Tracks machine stalls: the periods of a live run in which the machine was too busy to run
+ * raftsim's own processes on time. */
 #ifndef SIM_LIVE_DRIVER_STALLS_H
 #define SIM_LIVE_DRIVER_STALLS_H
 

@@ -14,8 +14,8 @@ enum { LAST_LINES = 8, LAST_LINE_SIZE = 400 };
 struct node_process {
     enum process_phase phase;
     bool killed, terminated, stopped; /* whether it was sent SIGKILL, SIGTERM, SIGSTOP */
-    uint64_t launch_ns;               /* when to launch it, by wall_ns; 0 if no launch is planned */
-    uint64_t launched_ns;             /* when it was launched, by wall_ns */
+    uint64_t launch_ns;   /* when to launch it (monotonic clock); 0 if no launch is planned */
+    uint64_t launched_ns; /* when it was launched (monotonic clock) */
     /* campaigned_ns is when it last campaigned. closes_ns is when its shutdown began: at SIGTERM,
      * or at the end of its leadership hand-over. */
     uint64_t campaigned_ns, closes_ns;
@@ -24,8 +24,10 @@ struct node_process {
     uint64_t line_count;
 };
 
-/* The progress of a node that was added to a running cluster. The node's process is restarted until
- * its Raft runs. */
+/* The progress of a node that was added to a running cluster. JOIN_ADDED: the node is a member, but
+ * its process has yet to be started with an empty disk. JOIN_STARTS: the process is starting, but
+ * its Raft does not run yet. The process exits if it reaches no peer that knows of the addition,
+ * and is then restarted. */
 enum joining { JOIN_NONE, JOIN_ADDED, JOIN_STARTS };
 
 /* A copy of a node's Raft state, as far as its process has reported it. The simulator reads it in
@@ -34,31 +36,40 @@ struct mirror {
     struct live *live;
     uint32_t id;
     struct raft_view view;
-    const struct raft_note *notes; /* the notes of the step that is being passed to the world */
+    /* The events that mirror_emit_trace_events is currently passing to the simulator, such as a
+     * refused vote. */
+    const struct raft_note *notes;
     uint32_t note_count;
-    /* The next fields are for built-in nodes, which report their steps. */
+    /* The next fields are for built-in nodes, which report their log entries. */
     struct raft_entry *log;
     size_t log_room;
-    uint64_t rewritten_from; /* the lowest index whose entry changed since `view`'s update, or 0 */
-    uint64_t untouched; /* the node's file must still hold the durable entries up to this index */
-    /* The next fields are for external servers. Their log entries are not visible, so the log
-     * indexes in `view` are estimated by counting the writes sent to them. */
+    /* The lowest log index whose entry the node has replaced with a different one since it last
+     * reported its `view`, or 0. */
+    uint64_t rewritten_from;
+    /* Set when the process ends: the entries up to this index were durable, and no pending write
+     * would have overwritten them. After a restart, the node's Raft log file must still hold
+     * them. */
+    uint64_t must_survive_index;
+    /* The next fields are for other servers, such as etcd. Their log entries are not visible, so
+     * the log indexes in `view` are estimated by counting the writes sent to them. */
     uint64_t committed_term; /* the last term in which the node committed as the leader */
     uint64_t probe_ns;       /* when to test with a write whether the node commits; 0 for never */
     uint64_t transfer_ns;    /* when its latest transfer began */
-    bool sets_up;    /* the node leads and has committed, but has acknowledged no write (Vault) */
-    bool takes_over; /* a leader has asked the node to take over the leadership */
+    /* Vault only: the new leader has committed its lock, but has acknowledged no client write yet.
+     * A Vault leader must finish its post-unseal setup before it serves clients. */
+    bool in_leader_setup;
+    bool takes_over;             /* a leader has asked the node to take over the leadership */
     struct raft_members members; /* what `view.members` points to after a membership change */
     enum joining joining;
     uint64_t join_again_ns;
 };
 
 struct held_sync {
-    uint64_t sync; /* the id to pass to lab_release_sync */
+    uint64_t sync; /* the id to pass to lab_resume_fsync */
     uint64_t began_ns, due_ns;
 };
 
-/* The waiting syncs of a node, oldest first. */
+/* The intercepted fsync calls that a node is waiting for, oldest first. */
 struct held_syncs {
     struct held_sync *items;
     size_t count, room;
@@ -69,7 +80,9 @@ struct held_syncs {
 struct write {
     uint64_t command; /* 0 for a probe */
     uint64_t term;    /* the leader's term when the write was sent */
-    uint64_t index;   /* an acknowledgement proves that the leader has committed this index */
+    /* The leader's estimated last log index just after the write was sent. If the write is
+     * acknowledged, the leader counts as having committed up to this index. */
+    uint64_t index;
     uint64_t sent_ns;
     uint32_t leader; /* the leader when the write was sent, or 0 */
 };
@@ -84,7 +97,8 @@ struct live {
     struct deployment deployment;
     struct lab *lab;
     uint32_t host_count;
-    /* When the warm-up began and ended, by wall_ns. zero_ns is 0 until it has ended. */
+    /* When the processes began to start (the warm-up), and when the run's clock started at 0. Both
+     * are by the monotonic clock. zero_ns is 0 during the warm-up. */
     uint64_t opened_ns, zero_ns;
     uint64_t outage_ns; /* when the current outage began; 0 if a leader works or none ever has */
     struct node_process processes[LAB_HOSTS_MAX + 1];
@@ -99,12 +113,15 @@ struct live {
 /* Aborts the run; the caller has put the reason in facts.failure. The last output of `host` is
  * saved with it, unless `host` is 0. */
 void live_fail(struct live *live, uint32_t host);
-/* Finds or adds the incident with this node, peer and refusal reason, counts one occurrence, and
- * returns the incident. */
-struct live_incident *live_count_incident(struct live *live, uint32_t node, uint32_t peer,
-                                          uint8_t refusal);
-/* Adds an incident whose first occurrence is now. */
-struct live_incident *live_add_incident(struct live *live, const struct live_incident *incident);
+/* Counts one occurrence of an unexpected event: `peer` refused a connection from `node`, or, if
+ * `peer` is 0, `node` exited. Repeats with the same node, peer and reason share one entry in the
+ * run's results. Returns that entry. */
+struct live_incident *live_count_unexpected_event(struct live *live, uint32_t node, uint32_t peer,
+                                                  uint8_t refusal);
+/* Appends a new entry to the run's unexpected events, with the current time and a count of 1.
+ * Unlike live_count_unexpected_event, this does not look for an existing entry. */
+struct live_incident *live_add_unexpected_event(struct live *live,
+                                                const struct live_incident *unexpected);
 /* Records that a node's Raft is running, or that a client is ready. */
 void live_mark_host_started(struct live *live, uint32_t id);
 /* Sends "write ID TARGET BYTES" to a client's process. Returns false if the line could not be

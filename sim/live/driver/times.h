@@ -1,11 +1,13 @@
-/* Samples of how long real processes take to step, start and stop. */
+/* Samples of how long real processes take to handle a message, to start and to stop. */
 #ifndef SIM_LIVE_DRIVER_TIMES_H
 #define SIM_LIVE_DRIVER_TIMES_H
 
 #include "sim/base/base.h"
 
 enum process_time {
-    TIME_STEP,        /* processing one message: (voting time - round trip) / 2 */
+    /* Handling one message. From a campaign to its win takes one round trip, plus one message
+     * handled by the voter and one by the candidate. So this is (that time - round trip) / 2. */
+    TIME_STEP,
     TIME_FIRST_START, /* from the launch of a node until its Raft runs */
     TIME_RESTART,     /* from when the scenario lets a node restart until its Raft runs */
     TIME_SHUTDOWN,    /* from SIGTERM, or the end of the hand-over, until the exit */

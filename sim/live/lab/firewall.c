@@ -242,6 +242,7 @@ static bool add_chain(int kernel, uint32_t hook)
     return added;
 }
 
+/* Creates the nftables chain that filters the hosts' packets, or returns NULL. */
 struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER), size = BATCH_MAX;
@@ -252,8 +253,8 @@ struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
     setsockopt(kernel, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
     struct firewall *firewall = allocate(1, sizeof *firewall);
     *firewall = (struct firewall){.kernel = kernel, .host_count = plan->host_count};
-    /* With delays, the relay process resends every packet, so hook the chain into the router's
-     * output path instead of its forwarding path. */
+    /* If links have delays, a process (relay.h) holds and resends every packet. Then hook the chain
+     * into the router's output path instead of its forwarding path. */
     if (add_chain(kernel, plan->delays ? NF_INET_LOCAL_OUT : NF_INET_FORWARD))
         return firewall;
     set_firewall_error(error);

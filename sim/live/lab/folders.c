@@ -31,7 +31,9 @@ static char *mount_ramfs(struct error *error)
     return NULL;
 }
 
-char *folders_open(const char *data, struct error *error)
+/* Creates the root folder for the hosts' files: a temporary folder in `data`, or a ramfs if `data`
+ * is NULL. Returns its path, or NULL. */
+char *folders_create_root(const char *data, struct error *error)
 {
     if (!data)
         return mount_ramfs(error);
@@ -49,7 +51,7 @@ char *folders_open(const char *data, struct error *error)
     return root.data;
 }
 
-void folders_close(char *root)
+void folders_remove_root(char *root)
 {
     if (root && !strcmp(root, MOUNT_POINT))
         umount2(root, MNT_DETACH);

@@ -6,9 +6,9 @@
 
 /* Creates a new folder in `data`. If `data` is NULL, mounts a ramfs instead; the caller must then
  * have its own mount namespace. Returns the absolute path, or NULL on failure. */
-char *folders_open(const char *data, struct error *error);
+char *folders_create_root(const char *data, struct error *error);
 /* Removes the folder with its contents, and frees the path. */
-void folders_close(char *root);
+void folders_remove_root(char *root);
 
 /* Creates an empty folder, replacing any existing one. */
 bool folder_recreate(const char *path, struct error *error);

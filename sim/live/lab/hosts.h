@@ -12,10 +12,12 @@ enum { LAB_HOSTS_MAX = 32, LINK_DELAYS_MAX = 4, LAB_MESSAGE_MAX = 65536 };
 struct lab_plan {
     uint64_t seed;    /* the random seed for the delays */
     const char *data; /* a folder on a real disk for the hosts' files; NULL keeps them in memory */
-    uint32_t host_count;   /* hosts are 1 .. host_count */
-    bool delays;           /* some link will have a delay or a limited bandwidth */
-    bool holds_syncs;      /* each fsync and fdatasync waits for lab_release_sync */
-    uint64_t buffer_bytes; /* how many bytes may queue for a link's bandwidth; more are dropped */
+    uint32_t host_count; /* hosts are 1 .. host_count */
+    bool delays;         /* some link will have a delay or a limited bandwidth */
+    bool holds_syncs;    /* each fsync and fdatasync waits for lab_resume_fsync */
+    /* The size of the send queue on a link with limited bandwidth. Packets that find the queue full
+     * are dropped. */
+    uint64_t buffer_bytes;
 };
 
 enum link_block { LINK_PASSES, LINK_DROPS, LINK_RESETS };
@@ -44,16 +46,17 @@ struct lab_process {
 enum lab_event_kind { LAB_TIME, LAB_OUTPUT, LAB_SYNC, LAB_EXIT, LAB_INTERRUPT };
 
 struct lab_event {
-    uint64_t at_ns;    /* by wall_ns; for output, when it was written, not when it was read */
+    uint64_t at_ns;    /* monotonic time; for output, when it was written, not when it was read */
     const void *bytes; /* the data of one write, 8-byte aligned; valid until the next event */
     size_t size;       /* a write of more than LAB_MESSAGE_MAX comes in pieces */
-    uint64_t sync;     /* for LAB_SYNC: the id of the waiting sync */
+    uint64_t sync;     /* for LAB_SYNC: the id of the intercepted fsync call */
     enum lab_event_kind kind;
     uint32_t host;
     int status; /* for LAB_EXIT: the status from waitpid */
 };
 
-/* A scheduling delay of at least this length counts as a stall. Shorter ones are normal. */
+/* A scheduling delay of at least this length counts as a stall of the machine. Shorter delays are
+ * normal. */
 #define LAB_STALL_NS (5 * NS_PER_MS)
 
 /* The machine's scheduling delays, measured as how late a test process woke from short sleeps. */

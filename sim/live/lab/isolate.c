@@ -49,6 +49,7 @@ static void reset_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
+/* Forks a child into a new PID namespace and session, with only the given descriptors. */
 pid_t isolate_fork(const int *descriptors, int count, struct error *error)
 {
     must(count <= ISOLATE_DESCRIPTORS_MAX);
@@ -82,6 +83,7 @@ pid_t isolate_fork(const int *descriptors, int count, struct error *error)
     return child;
 }
 
+/* Kills a child of isolate_fork with all its descendants, and waits until they are gone. */
 void isolate_kill(pid_t child)
 {
     if (child <= 0)
@@ -91,7 +93,7 @@ void isolate_kill(pid_t child)
         continue;
 }
 
-void *isolate_shared_memory(size_t size)
+void *allocate_shared_memory(size_t size)
 {
     void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     must(memory != MAP_FAILED);

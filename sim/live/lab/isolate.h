@@ -20,6 +20,6 @@ void isolate_kill(pid_t child);
 
 /* Returns zeroed memory that is shared with children forked later. The caller frees it with
  * munmap. */
-void *isolate_shared_memory(size_t size);
+void *allocate_shared_memory(size_t size);
 
 #endif

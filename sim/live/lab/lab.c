@@ -6,6 +6,7 @@
 
 #include "sim/live/lab/network.h"
 
+/* Returns the host's IPv4 address in the private network. */
 struct short_text lab_address(uint32_t host)
 {
     struct short_text address;
@@ -33,7 +34,7 @@ struct short_text lab_address(uint32_t host)
 #include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 
-/* Arrays are indexed by host. */
+/* The private network in which real servers run. Arrays are indexed by host. */
 struct lab {
     uint32_t host_count;
     bool holds_syncs;
@@ -42,21 +43,25 @@ struct lab {
     struct child_process processes[LAB_HOSTS_MAX + 1];
     char *root; /* the parent of the hosts' folders */
     struct firewall *firewall;
-    struct relay *relay; /* NULL without delays */
-    struct sleeper *sleeper;
+    struct relay *relay; /* delays packets; NULL if no link has a delay or a bandwidth limit */
+    struct delay_monitor *delay_monitor;
     int timer;
-    uint64_t offset_ns; /* CLOCK_REALTIME minus wall_ns; kept by realtime_to_wall_ns */
-    uint64_t last_ns;   /* the time of the last event */
-    uint64_t due_ns;    /* when lab_wait found its deadline passed; 0 once it returned LAB_TIME */
+    /* CLOCK_REALTIME minus CLOCK_MONOTONIC; a cache for realtime_to_monotonic_ns. */
+    uint64_t offset_ns;
+    uint64_t last_ns; /* the time of the last event */
+    /* When lab_wait first noticed that its deadline had passed, or 0. lab_wait returns the output
+     * written up to this time, then reports the timeout (LAB_TIME) and resets this to 0. */
+    uint64_t due_ns;
 };
 
+/* Creates the private network's namespaces, folders, firewall and helper processes. */
 static bool set_up_lab(struct lab *lab, const struct lab_plan *plan, struct error *error)
 {
     if (lab->timer < 0)
         return refuse(error, "cannot create a timer: %s", strerror(errno));
-    if (!network_open(plan, lab->networks, error))
+    if (!network_create_namespaces(plan, lab->networks, error))
         return false;
-    lab->root = folders_open(plan->data, error);
+    lab->root = folders_create_root(plan->data, error);
     if (!lab->root)
         return false;
     for (uint32_t host = 1; host <= lab->host_count; host++) {
@@ -70,8 +75,8 @@ static bool set_up_lab(struct lab *lab, const struct lab_plan *plan, struct erro
     lab->relay = plan->delays ? relay_open(plan, error) : NULL;
     if (plan->delays && !lab->relay)
         return false;
-    lab->sleeper = sleeper_open(error);
-    return lab->sleeper != NULL;
+    lab->delay_monitor = delay_monitor_open(error);
+    return lab->delay_monitor != NULL;
 }
 
 bool lab_is_supported(struct error *error)
@@ -80,6 +85,7 @@ bool lab_is_supported(struct error *error)
     return true;
 }
 
+/* Creates the private network in which real servers run, or returns NULL. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error)
 {
     must(plan->host_count <= LAB_HOSTS_MAX);
@@ -96,6 +102,7 @@ struct lab *lab_open(const struct lab_plan *plan, struct error *error)
     return NULL;
 }
 
+/* Kills all processes of the private network, deletes their folders, and frees `lab`. */
 void lab_close(struct lab *lab)
 {
     if (!lab)
@@ -108,8 +115,8 @@ void lab_close(struct lab *lab)
         if (lab->networks[host] >= 0)
             close(lab->networks[host]);
     }
-    folders_close(lab->root);
-    sleeper_close(lab->sleeper);
+    folders_remove_root(lab->root);
+    delay_monitor_close(lab->delay_monitor);
     relay_close(lab->relay);
     firewall_close(lab->firewall);
     if (lab->timer >= 0)
@@ -148,6 +155,7 @@ bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *sinc
     return true;
 }
 
+/* Starts a process on one host of the private network. */
 bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
                struct error *error)
 {
@@ -157,12 +165,16 @@ bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process
         (struct process_place){host, lab->networks[host], folder, lab->holds_syncs}, error);
 }
 
+/* Sends a signal to the host's process and its children. */
 void lab_signal(struct lab *lab, uint32_t host, int signal)
 {
     process_signal(process_of(lab, host), signal);
-    lab->due_ns = 0; /* make lab_wait return all output so far before its next timeout */
+    /* Forget any overdue deadline, so that lab_wait reports its next timeout only after it has
+     * returned all output written up to this signal. */
+    lab->due_ns = 0;
 }
 
+/* Writes to the standard input of the host's process, without blocking. */
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
 {
     const struct child_process *process = process_of(lab, host);
@@ -171,18 +183,20 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
 
 bool lab_can_delay_syncs(struct error *error)
 {
-    return syncs_can_be_intercepted(error);
+    return fsync_filter_is_supported(error);
 }
 
-void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
+/* Lets an intercepted fsync call of the host's process continue. `sync` is the call's id. */
+void lab_resume_fsync(struct lab *lab, uint32_t host, uint64_t sync)
 {
     const struct child_process *process = process_of(lab, host);
     if (process->open)
-        syncs_release(process->syncs, sync);
+        fsync_filter_resume_call(process->syncs, sync);
 }
 
-/* Fills sockets[1 .. host_count] with the hosts' output sockets, and the next host_count entries
- * with their sync listeners. A host that already has an event pending gets -1. */
+/* Fills sockets[1 .. host_count] with the hosts' output sockets. Fills the next host_count entries
+ * with the seccomp descriptors that report the hosts' intercepted fsync calls. A host that already
+ * has an event pending gets -1. */
 static void fill_poll_set(const struct lab *lab, struct pollfd *sockets)
 {
     for (uint32_t host = 1; host <= lab->host_count; host++) {
@@ -268,23 +282,31 @@ static struct lab_event make_time_monotonic(struct lab *lab, struct lab_event ev
     return event;
 }
 
+/* Returns the hosts' next event: output, an intercepted fsync or an exit. Returns LAB_TIME once
+ * `until_ns` has passed and all output so far has been returned. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
 {
     return make_time_monotonic(lab, wait_for_event(lab, until_ns, NS_MAX));
 }
 
-struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns)
+/* Works like lab_wait, but leaves events that happened after `until_ns` for a later call. The
+ * difference matters if `until_ns` has already passed at the time of the call. */
+struct lab_event lab_wait_deferring_later_events(struct lab *lab, uint64_t until_ns)
 {
     return make_time_monotonic(lab, wait_for_event(lab, until_ns, until_ns));
 }
 
-bool lab_next_stall(struct lab *lab, struct interval *stall)
+/* Pops the oldest period in which the machine was too busy to wake a process on time. Returns false
+ * if there is none. */
+bool lab_pop_machine_stall(struct lab *lab, struct interval *stall)
 {
-    return sleeper_next_stall(lab->sleeper, stall);
+    return delay_monitor_pop_stall(lab->delay_monitor, stall);
 }
 
+/* Returns how late the machine has woken a test process since the last call, and resets the
+ * statistics. */
 struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
-    return sleeper_read_lateness(lab->sleeper);
+    return delay_monitor_read_and_reset(lab->delay_monitor);
 }
 #endif

@@ -44,17 +44,18 @@ bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size);
  * gives the reason. */
 bool lab_can_delay_syncs(struct error *error);
 /* Lets an intercepted fsync of the host's current process proceed. */
-void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync);
+void lab_resume_fsync(struct lab *lab, uint32_t host, uint64_t sync);
 
 /* Waits for the next event, in time order. Returns LAB_TIME once `until_ns` has passed and all
  * output so far has been returned. The exit of a process follows all its output. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns);
 /* Works like lab_wait, but never returns an event that happened after `until_ns`, even if the call
  * is made later. It returns LAB_TIME instead. */
-struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns);
-/* Returns the machine's scheduling delays since the last call. */
+struct lab_event lab_wait_deferring_later_events(struct lab *lab, uint64_t until_ns);
+/* Returns the machine's scheduling delays since the last call, and resets the statistics. */
 struct lateness lab_take_scheduling_delays(struct lab *lab);
-/* Pops the machine's oldest stall, timed by wall_ns. Returns false if there is none. */
-bool lab_next_stall(struct lab *lab, struct interval *stall);
+/* Pops the oldest period in which the machine was too busy to wake a process on time. Its times are
+ * by the monotonic clock. Returns false if there is none. */
+bool lab_pop_machine_stall(struct lab *lab, struct interval *stall);
 
 #endif

@@ -90,9 +90,9 @@ static void bring_device_up(struct netlink *request, int device)
     netlink_begin_message(request, RTM_NEWLINK, 0, &link, sizeof link);
 }
 
-static void add_veth(struct netlink *request, uint32_t host, int hub)
+static void add_veth(struct netlink *request, uint32_t host, int router)
 {
-    struct ifinfomsg near = {.ifi_index = HOST_PORT}, far = {.ifi_index = HUB_PORTS + (int)host};
+    struct ifinfomsg near = {.ifi_index = HOST_PORT}, far = {.ifi_index = ROUTER_PORTS + (int)host};
     netlink_begin_message(request, RTM_NEWLINK, CREATE, &near, sizeof near);
     netlink_put_string(request, IFLA_IFNAME, "eth0");
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
@@ -104,7 +104,7 @@ static void add_veth(struct netlink *request, uint32_t host, int hub)
     netlink_begin_nested(request, VETH_INFO_PEER);
     netlink_put_raw(request, &far, sizeof far);
     netlink_put(request, IFLA_ADDRESS, hardware_address, sizeof hardware_address);
-    netlink_put_u32(request, IFLA_NET_NS_FD, (uint32_t)hub);
+    netlink_put_u32(request, IFLA_NET_NS_FD, (uint32_t)router);
     netlink_end_nested(request);
     netlink_end_nested(request);
     netlink_end_nested(request);
@@ -151,7 +151,8 @@ static void add_route(struct netlink *request, int device, uint32_t address)
     netlink_end_nested(request);
 }
 
-/* Carries out the request in the caller's present namespace, and frees it. */
+/* Sends the netlink request to the kernel, which applies it to the caller's current network
+ * namespace. Frees the request. */
 static bool send_request(struct netlink *request)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
@@ -162,10 +163,10 @@ static bool send_request(struct netlink *request)
     return done;
 }
 
-static bool configure_host(uint32_t host, int hub)
+static bool configure_host(uint32_t host, int router)
 {
     struct netlink request = {0};
-    add_veth(&request, host, hub);
+    add_veth(&request, host, router);
     bring_device_up(&request, LOOPBACK);
     bring_device_up(&request, HOST_PORT);
     add_address(&request, LAB_SUBNET + host);
@@ -174,22 +175,23 @@ static bool configure_host(uint32_t host, int hub)
     return send_request(&request);
 }
 
-static bool configure_hub(const struct lab_plan *plan)
+static bool configure_router(const struct lab_plan *plan)
 {
     struct netlink request = {0};
     bring_device_up(&request, LOOPBACK);
     for (uint32_t host = 1; host <= plan->host_count; host++) {
-        int port = HUB_PORTS + (int)host;
+        int port = ROUTER_PORTS + (int)host;
         bring_device_up(&request, port);
         add_neighbour(&request, port, LAB_SUBNET + host);
-        /* With delays, route the hub's own packets (the firewall's TCP resets) to the loopback
-         * device. The relay picks them up there and delays them like any other packet. */
+        /* If links have delays, route the packets that the router itself creates (the firewall's
+         * TCP resets) to the loopback device. The process that delays packets (relay.h) picks them
+         * up there, and delays them like any other packet. */
         add_route(&request, plan->delays ? LOOPBACK : port, LAB_SUBNET + host);
     }
     return send_request(&request);
 }
 
-static bool connect_hosts(const struct lab_plan *plan, int hub, int *namespaces,
+static bool connect_hosts(const struct lab_plan *plan, int router, int *namespaces,
                           struct error *error)
 {
     /* Always set ip_forward, because a new namespace inherits it from the machine. */
@@ -199,27 +201,29 @@ static bool connect_hosts(const struct lab_plan *plan, int hub, int *namespaces,
         namespaces[host] = enter_new_network();
         if (namespaces[host] < 0)
             return explain_namespace_error(error);
-        if (configure_host(host, hub))
+        if (configure_host(host, router))
             continue;
         if (errno == EPERM)
             return explain_namespace_error(error);
         return refuse(error, "cannot connect a host (%s): the kernel needs veth and tcp_cubic",
                       strerror(errno));
     }
-    if (setns(hub, CLONE_NEWNET) || !configure_hub(plan))
+    if (setns(router, CLONE_NEWNET) || !configure_router(plan))
         return refuse(error, "cannot connect the hosts: %s", strerror(errno));
     return true;
 }
 
-bool network_open(const struct lab_plan *plan, int *namespaces, struct error *error)
+/* Creates a network namespace for each host and one for the router between them, and connects them
+ * with veths. Leaves the caller in the router's namespace. */
+bool network_create_namespaces(const struct lab_plan *plan, int *namespaces, struct error *error)
 {
     if (unshare(CLONE_NEWNS) && (!enter_user_namespace() || unshare(CLONE_NEWNS)))
         return explain_namespace_error(error);
-    int hub = enter_new_network();
-    if (hub < 0)
+    int router = enter_new_network();
+    if (router < 0)
         return explain_namespace_error(error);
-    bool built = connect_hosts(plan, hub, namespaces, error);
-    close(hub);
+    bool built = connect_hosts(plan, router, namespaces, error);
+    close(router);
     return built;
 }
 #endif

@@ -21,14 +21,15 @@
 #include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 
-/* The descriptors of the keeper (the supervising parent of a host's process), after stdin, stdout
- * and stderr. */
+/* Each server or client runs as the child of a supervisor process. These are the supervisor's
+ * descriptors 3 and 4: its socket for reports to raftsim, and the network namespace to enter. */
 enum { REPORT = 3, NETWORK };
 /* The size of a socket's buffer, which no write can exceed. net.core.wmem_max may allow less. */
 enum { WRITE_MAX = 2 << 20 };
 
-/* Sends `number` from the keeper to the lab, together with `descriptor` unless that is -1. */
-static void send_keeper_report(int number, int descriptor)
+/* Sends a report from the supervisor process to raftsim. `number` is the errno value of the start
+ * (0 on success), or later the child's exit status. Also passes `descriptor`, unless it is -1. */
+static void send_supervisor_report(int number, int descriptor)
 {
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof descriptor)] = "";
     struct msghdr message = {.msg_iov = &(struct iovec){&number, sizeof number}, .msg_iovlen = 1};
@@ -45,8 +46,8 @@ static void send_keeper_report(int number, int descriptor)
         _exit(MUST_STATUS);
 }
 
-/* Waits until the keeper reports whether the process started. Returns 0 on success, otherwise an
- * errno value. */
+/* Waits until the supervisor, the parent of the new process, reports whether the process started.
+ * Returns 0 on success, otherwise an errno value. */
 static int await_start(struct child_process *process)
 {
     int failure = ECHILD;
@@ -65,7 +66,7 @@ static int await_start(struct child_process *process)
 
 static _Noreturn void report_errno_and_exit(void)
 {
-    send_keeper_report(errno, -1);
+    send_supervisor_report(errno, -1);
     _exit(127);
 }
 
@@ -81,8 +82,9 @@ static void set_environment(char *const *settings, const char *folder)
         putenv(*settings);
 }
 
-/* Runs the host's program or function in the keeper's child. On success, the descriptor `started`
- * just closes. On failure, the child writes an errno value to `started` for the keeper to read. */
+/* Runs the program or function given in `what`, such as an etcd server, in the supervisor's child
+ * process. On success, the descriptor `started` just closes. On failure, the child writes an errno
+ * value to `started` for the supervisor to read. */
 static _Noreturn void run_child(const struct lab_process *what, struct process_place place,
                                 int started)
 {
@@ -99,16 +101,16 @@ static _Noreturn void run_child(const struct lab_process *what, struct process_p
     report_errno_and_exit();
 }
 
-/* The keeper's main function: forks the host's process, then reports its start and its exit status
- * to the lab. */
-static _Noreturn void run_keeper(const struct lab_process *what, struct process_place place)
+/* The supervisor's main function: forks the server or client process, then reports its start and
+ * its exit status to raftsim. */
+static _Noreturn void run_supervisor(const struct lab_process *what, struct process_place place)
 {
     int started[2], failure = 0, status = 0;
     if (setns(NETWORK, CLONE_NEWNET) || close(NETWORK) || chdir(place.folder) ||
         fcntl(REPORT, F_SETFD, FD_CLOEXEC) ||
         socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, started))
         report_errno_and_exit();
-    int syncs = place.holds_syncs ? syncs_intercept() : -1;
+    int syncs = place.holds_syncs ? fsync_filter_install() : -1;
     if (place.holds_syncs && syncs < 0)
         report_errno_and_exit();
     pid_t child = fork();
@@ -117,10 +119,10 @@ static _Noreturn void run_keeper(const struct lab_process *what, struct process_
     if (child == 0)
         run_child(what, place, started[1]);
     close(started[1]);
-    send_keeper_report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
+    send_supervisor_report(read(started[0], &failure, sizeof failure) < 0 ? errno : failure, syncs);
     for (pid_t ended = 0; ended != child && ended >= 0;) /* this also reaps orphans */
         ended = wait(&status);
-    send_keeper_report(status, -1);
+    send_supervisor_report(status, -1);
     _exit(0);
 }
 
@@ -150,12 +152,12 @@ bool process_start(struct child_process *process, const struct lab_process *what
 
     int descriptors[] = {ends[1], ends[1],
                          ends[1], [REPORT] = reports[1], [NETWORK] = place.network};
-    pid_t keeper = isolate_fork(descriptors, countof(descriptors), error);
-    if (keeper == 0)
-        run_keeper(what, place);
+    pid_t supervisor = isolate_fork(descriptors, countof(descriptors), error);
+    if (supervisor == 0)
+        run_supervisor(what, place);
     close(ends[1]);
     close(reports[1]);
-    *process = (struct child_process){.keeper = keeper,
+    *process = (struct child_process){.supervisor = supervisor,
                                       .open = true,
                                       .socket = ends[0],
                                       .report = reports[0],
@@ -166,7 +168,7 @@ bool process_start(struct child_process *process, const struct lab_process *what
         fcntl(process->report, F_SETFL, O_NONBLOCK);
         return true;
     }
-    if (keeper > 0)
+    if (supervisor > 0)
         refuse(error, "cannot start %s: %s", what->function ? "a process" : what->argv[0],
                strerror(failure));
     process_close(process);
@@ -177,7 +179,7 @@ void process_signal(struct child_process *process, int signal)
 {
     if (!process->open)
         return;
-    kill(-process->keeper, signal);
+    kill(-process->supervisor, signal);
     /* A large process takes a while to die. End its output now, so that its exit can be reported at
      * once. */
     if (signal == SIGKILL)
@@ -187,17 +189,19 @@ void process_signal(struct child_process *process, int signal)
 static struct lab_event make_exit_event(const struct child_process *process)
 {
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
-    /* The keeper reports the status, unless it was killed together with its process. */
+    /* The supervisor (the process's parent) reports the exit status. If there is no report, SIGKILL
+     * has ended both the supervisor and the process. */
     if (read(process->report, &event.status, sizeof event.status) != sizeof event.status)
         event.status = SIGKILL; /* the wait status after a fatal signal is the signal's number */
-    kill(process->keeper, SIGKILL);
+    kill(process->supervisor, SIGKILL);
     return event;
 }
 
 static void read_intercepted_sync(struct child_process *process)
 {
     uint64_t sync;
-    process->has_next = process->syncs >= 0 && syncs_receive(process->syncs, &sync);
+    process->has_next =
+        process->syncs >= 0 && fsync_filter_next_blocked_call(process->syncs, &sync);
     if (process->has_next)
         process->next = (struct lab_event){.kind = LAB_SYNC, .at_ns = wall_ns(), .sync = sync};
 }
@@ -222,7 +226,7 @@ void process_read(struct child_process *process, uint64_t *offset_ns)
         if (stamped) { /* only end of file has no timestamp; even an empty write has one */
             memcpy(&stamp, CMSG_DATA(stamped), sizeof stamp);
             process->next = (struct lab_event){.kind = LAB_OUTPUT,
-                                               .at_ns = realtime_to_wall_ns(offset_ns, stamp),
+                                               .at_ns = realtime_to_monotonic_ns(offset_ns, stamp),
                                                .bytes = process->buffer,
                                                .size = (size_t)size};
         } else {
@@ -258,7 +262,7 @@ struct lab_event process_pop_event(struct child_process *process)
 
 void process_close(struct child_process *process)
 {
-    isolate_kill(process->keeper);
+    isolate_kill(process->supervisor);
     if (process->open)
         close_descriptors(process);
     free(process->buffer);

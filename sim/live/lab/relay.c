@@ -25,16 +25,16 @@
 #include "sim/live/lab/network.h"
 #include "sim/live/lab/timing.h"
 
-/* Incoming packets wait in a memory-mapped ring until the relay reads them, because an unprivileged
- * socket's buffer would hold too few. */
+/* Incoming packets wait in a memory-mapped ring until the relay process reads them, because an
+ * unprivileged socket's buffer would hold too few. */
 enum { FRAME_SIZE = 2048, FRAMES = 4096, BLOCK_SIZE = 65536, RING_SIZE = FRAMES * FRAME_SIZE };
 /* A link queues at most this many bytes and drops further packets, as a router does. */
 enum { QUEUE_MAX = 8 << 20 };
 /* The descriptors of the relay's process. */
 enum { ARRIVALS, DEPARTURES, ERRORS, TIMER, DESCRIPTORS };
 
-/* This struct is shared with the relay's process. That process is a fork of the caller, so the
- * `delays` pointers are valid in both. */
+/* The settings of the relay, the process that delays packets. This struct is in memory shared with
+ * that process. The process is a fork of the caller, so the `delays` pointers are valid in both. */
 struct relay {
     pid_t process;
     uint32_t host_count;
@@ -66,13 +66,14 @@ static uint32_t link_index(const struct relay *relay, uint32_t from, uint32_t to
  * the rest to a network card. */
 static void finish_checksum(struct packet *packet, const struct iphdr *header)
 {
-    size_t start_relay = header->ihl * sizeof(uint32_t);
-    size_t field = start_relay + (header->protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
-                                                                  : offsetof(struct udphdr, check));
+    size_t payload_start = header->ihl * sizeof(uint32_t);
+    size_t field =
+        payload_start + (header->protocol == IPPROTO_TCP ? offsetof(struct tcphdr, check)
+                                                         : offsetof(struct udphdr, check));
     if (field + sizeof(uint16_t) > packet->size)
         return;
     uint32_t sum = 0;
-    for (size_t i = start_relay; i < packet->size; i++)
+    for (size_t i = payload_start; i < packet->size; i++)
         sum += (uint32_t)packet->bytes[i] << (i % 2 ? 0 : 8);
     uint16_t checksum = htons((uint16_t)(0xffff - sum % 0xffff));
     memcpy(packet->bytes + field, &checksum, sizeof checksum);
@@ -125,12 +126,13 @@ static void enqueue_packet(struct relay *relay, struct queue *queues,
     queue->size += packet->size;
 }
 
-/* Sends the packet through the host's veth, named explicitly because the hub's routes lead back to
- * the relay. An error only means that the firewall dropped the packet. */
+/* Sends a delayed packet to host `to`. Names the host's veth explicitly: the routing table points
+ * at the loopback device, where this process would receive the packet again. An error only means
+ * that the firewall dropped the packet. */
 static void send_to_host(struct packet *packet, uint32_t to)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(LAB_SUBNET + to)};
-    struct in_pktinfo route = {.ipi_ifindex = HUB_PORTS + (int)to};
+    struct in_pktinfo route = {.ipi_ifindex = ROUTER_PORTS + (int)to};
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof route)] = {0};
     struct msghdr message = {.msg_name = &address,
                              .msg_namelen = sizeof address,
@@ -166,6 +168,7 @@ static uint64_t send_next_due_packet(const struct relay *relay, struct queue *qu
     return 0;
 }
 
+/* The main loop of the process that delays packets: queues each packet, and sends it when due. */
 static _Noreturn void run_relay(struct relay *relay, void *ring)
 {
     struct queue *queues = allocate(countof(relay->delays), sizeof *queues);
@@ -176,7 +179,7 @@ static _Noreturn void run_relay(struct relay *relay, void *ring)
             /* Count the delay from the kernel's receive timestamp, so that the relay's own wake-up
              * time does not add to it. */
             struct timespec stamp = {.tv_sec = frame->tp_sec, .tv_nsec = frame->tp_nsec};
-            enqueue_packet(relay, queues, frame, realtime_to_wall_ns(&offset_ns, stamp));
+            enqueue_packet(relay, queues, frame, realtime_to_monotonic_ns(&offset_ns, stamp));
             __atomic_store_n(&frame->tp_status, TP_STATUS_KERNEL, __ATOMIC_RELEASE);
             next = (next + 1) % FRAMES;
             continue;
@@ -221,9 +224,10 @@ static bool start_relay(struct relay *relay, const int *descriptors, struct erro
     return process > 0;
 }
 
+/* Starts the process that delays packets, or returns NULL. */
 struct relay *relay_open(const struct lab_plan *plan, struct error *error)
 {
-    struct relay *relay = isolate_shared_memory(sizeof *relay);
+    struct relay *relay = allocate_shared_memory(sizeof *relay);
     relay->host_count = plan->host_count;
     relay->seed = plan->seed;
     relay->buffer_bytes = plan->buffer_bytes;
@@ -241,6 +245,7 @@ struct relay *relay_open(const struct lab_plan *plan, struct error *error)
     return NULL;
 }
 
+/* Sets each link's delays and bandwidth for the packets that are sent from now on. */
 void relay_set(struct relay *relay, const struct lab_link *links)
 {
     for (uint32_t from = 1; from <= relay->host_count; from++)

@@ -14,11 +14,12 @@
 
 enum { SLEEP_NS = 5000000, FIRST_BOUND_NS = 1000, BUCKETS = 320, STALLS = 4096 };
 
-/* This struct is shared with the sleeping process. */
-struct sleeper {
+/* The measurements of a process that sleeps in a loop and records how late it wakes. This struct is
+ * in memory shared with that process. */
+struct delay_monitor {
     pid_t process;
     _Atomic uint64_t max_ns;
-    _Atomic uint32_t wakes[BUCKETS]; /* a histogram of lateness, from 1 us to 4 minutes */
+    _Atomic uint32_t wakes[BUCKETS]; /* a histogram of wake-up delays, from 1 us to 4 minutes */
     struct interval stalls[STALLS];  /* a ring buffer */
     _Atomic uint64_t stalls_added, stalls_taken;
 };
@@ -28,7 +29,9 @@ static uint64_t next_bucket_bound(uint64_t bound_ns)
     return bound_ns + bound_ns / 16;
 }
 
-static _Noreturn void run_sleeper(struct sleeper *sleeper)
+/* Sleeps for SLEEP_NS again and again, and records how late each wake-up is. A delay of at least
+ * LAB_STALL_NS is also stored as a stall of the machine. */
+static _Noreturn void measure_wake_up_delays_forever(struct delay_monitor *delay_monitor)
 {
     prctl(PR_SET_TIMERSLACK, 1UL);
     uint64_t woke_ns = wall_ns(), stalled_ns = 0;
@@ -41,44 +44,46 @@ static _Noreturn void run_sleeper(struct sleeper *sleeper)
             stalled_ns = due_ns;
         /* Store the stall. If the ring buffer is full, the stall stays open and grows until there
          * is room. */
-        if (stalled_ns && sleeper->stalls_added - sleeper->stalls_taken < STALLS) {
-            sleeper->stalls[sleeper->stalls_added % STALLS] =
+        if (stalled_ns && delay_monitor->stalls_added - delay_monitor->stalls_taken < STALLS) {
+            delay_monitor->stalls[delay_monitor->stalls_added % STALLS] =
                 (struct interval){stalled_ns, woke_ns};
-            sleeper->stalls_added++;
+            delay_monitor->stalls_added++;
             stalled_ns = 0;
         }
         size_t bucket = 0;
         for (uint64_t bound_ns = FIRST_BOUND_NS; bound_ns < late_ns && bucket < BUCKETS - 1;
              bucket++)
             bound_ns = next_bucket_bound(bound_ns);
-        if (late_ns > sleeper->max_ns)
-            sleeper->max_ns = late_ns;
-        sleeper->wakes[bucket]++;
+        if (late_ns > delay_monitor->max_ns)
+            delay_monitor->max_ns = late_ns;
+        delay_monitor->wakes[bucket]++;
     }
 }
 
-struct sleeper *sleeper_open(struct error *error)
+/* Forks the process that measures the machine's scheduling delays, or returns NULL. */
+struct delay_monitor *delay_monitor_open(struct error *error)
 {
-    struct sleeper *sleeper = isolate_shared_memory(sizeof *sleeper);
+    struct delay_monitor *delay_monitor = allocate_shared_memory(sizeof *delay_monitor);
     pid_t process = isolate_fork(NULL, 0, error);
     if (process == 0)
-        run_sleeper(sleeper);
-    sleeper->process = process;
+        measure_wake_up_delays_forever(delay_monitor);
+    delay_monitor->process = process;
     if (process > 0)
-        return sleeper;
-    sleeper_close(sleeper);
+        return delay_monitor;
+    delay_monitor_close(delay_monitor);
     return NULL;
 }
 
-struct lateness sleeper_read_lateness(struct sleeper *sleeper)
+/* Returns the wake-up delays measured since the last call, and resets the statistics. */
+struct lateness delay_monitor_read_and_reset(struct delay_monitor *delay_monitor)
 {
     struct lateness lateness = {0};
     uint32_t wakes[BUCKETS];
     for (size_t i = 0; i < BUCKETS; i++) {
-        wakes[i] = atomic_exchange(&sleeper->wakes[i], 0);
+        wakes[i] = atomic_exchange(&delay_monitor->wakes[i], 0);
         lateness.wakes += wakes[i];
     }
-    lateness.max_ns = atomic_exchange(&sleeper->max_ns, 0);
+    lateness.max_ns = atomic_exchange(&delay_monitor->max_ns, 0);
     uint64_t rank = quantile_rank(lateness.wakes, 99, 100), bound_ns = FIRST_BOUND_NS;
     for (size_t i = 0; i < BUCKETS && rank > wakes[i]; i++) {
         rank -= wakes[i];
@@ -88,20 +93,22 @@ struct lateness sleeper_read_lateness(struct sleeper *sleeper)
     return lateness;
 }
 
-bool sleeper_next_stall(struct sleeper *sleeper, struct interval *stall)
+/* Pops the oldest period in which the machine was too busy to wake the measuring process on time.
+ * Returns false if there is none. */
+bool delay_monitor_pop_stall(struct delay_monitor *delay_monitor, struct interval *stall)
 {
-    if (sleeper->stalls_taken == sleeper->stalls_added)
+    if (delay_monitor->stalls_taken == delay_monitor->stalls_added)
         return false;
-    *stall = sleeper->stalls[sleeper->stalls_taken % STALLS];
-    sleeper->stalls_taken++;
+    *stall = delay_monitor->stalls[delay_monitor->stalls_taken % STALLS];
+    delay_monitor->stalls_taken++;
     return true;
 }
 
-void sleeper_close(struct sleeper *sleeper)
+void delay_monitor_close(struct delay_monitor *delay_monitor)
 {
-    if (!sleeper)
+    if (!delay_monitor)
         return;
-    isolate_kill(sleeper->process);
-    munmap(sleeper, sizeof *sleeper);
+    isolate_kill(delay_monitor->process);
+    munmap(delay_monitor, sizeof *delay_monitor);
 }
 #endif

@@ -20,7 +20,9 @@
  * this flag, each signal would restart the intercepted fsync or fdatasync. */
 enum { ONLY_KILLS_INTERRUPT = 1 << 5 };
 
-int syncs_intercept(void)
+/* Installs a seccomp filter that blocks each fsync and fdatasync of this process and its future
+ * children. Returns the listener, a descriptor that reports the blocked calls, or -1. */
+int fsync_filter_install(void)
 {
     struct sock_filter steps[] = {
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
@@ -36,9 +38,10 @@ int syncs_intercept(void)
                         SECCOMP_FILTER_FLAG_NEW_LISTENER | ONLY_KILLS_INTERRUPT, &filter);
 }
 
-/* Uses syscall() rather than ioctl(), because musl declares the request as an int, which these
- * request numbers overflow. */
-bool syncs_receive(int listener, uint64_t *sync)
+/* Stores the id of the next blocked fsync call in `*sync`, without waiting. Returns false if there
+ * is none. Uses syscall() rather than ioctl(), because musl declares the request as an int, which
+ * these request numbers overflow. */
+bool fsync_filter_next_blocked_call(int listener, uint64_t *sync)
 {
     struct pollfd waiting = {.fd = listener, .events = POLLIN};
     struct seccomp_notif call = {.id = 0};
@@ -51,26 +54,28 @@ bool syncs_receive(int listener, uint64_t *sync)
     return true;
 }
 
-void syncs_release(int listener, uint64_t sync)
+/* Lets the blocked fsync call with the id `sync` continue. */
+void fsync_filter_resume_call(int listener, uint64_t sync)
 {
     struct seccomp_notif_resp answer = {.id = sync, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
     while (syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SEND, &answer) && errno == EINTR)
         continue;
 }
 #else
-int syncs_intercept(void)
+/* Stubs for Linux headers older than 5.5, with which fsync calls cannot be intercepted. */
+int fsync_filter_install(void)
 {
     errno = ENOTSUP;
     return -1;
 }
 
-bool syncs_receive(int listener, uint64_t *sync)
+bool fsync_filter_next_blocked_call(int listener, uint64_t *sync)
 {
     (void)listener, (void)sync;
     return false;
 }
 
-void syncs_release(int listener, uint64_t sync)
+void fsync_filter_resume_call(int listener, uint64_t sync)
 {
     (void)listener, (void)sync;
 }
@@ -78,14 +83,14 @@ void syncs_release(int listener, uint64_t sync)
 
 /* Tests the seccomp filter in a child process, because a filter cannot be removed once
  * installed. */
-bool syncs_can_be_intercepted(struct error *error)
+bool fsync_filter_is_supported(struct error *error)
 {
     int status = 0;
     pid_t child = fork();
     if (child < 0)
         return refuse(error, "cannot start a process: %s", strerror(errno));
     if (child == 0)
-        _exit(syncs_intercept() < 0 ? errno : 0);
+        _exit(fsync_filter_install() < 0 ? errno : 0);
     while (waitpid(child, &status, 0) < 0 && errno == EINTR)
         continue;
     int failure = WIFEXITED(status) ? WEXITSTATUS(status) : EPERM;

@@ -12,7 +12,8 @@ static uint64_t timespec_to_ns(struct timespec instant)
     return (uint64_t)instant.tv_sec * NS_PER_S + (uint64_t)instant.tv_nsec;
 }
 
-uint64_t realtime_to_wall_ns(uint64_t *offset_ns, struct timespec stamp)
+/* Converts a CLOCK_REALTIME stamp to CLOCK_MONOTONIC, the clock that wall_ns() reads. */
+uint64_t realtime_to_monotonic_ns(uint64_t *offset_ns, struct timespec stamp)
 {
     for (;;) {
         struct timespec date;
@@ -26,6 +27,7 @@ uint64_t realtime_to_wall_ns(uint64_t *offset_ns, struct timespec stamp)
     }
 }
 
+/* Returns a new timerfd on the monotonic clock, or -1. */
 int alarm_open(void)
 {
     return timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);

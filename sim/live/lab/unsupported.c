@@ -1,4 +1,5 @@
-/* Stubs for lab.h on systems without Linux namespaces, where no lab can be opened. */
+/* Stubs for lab.h on systems without Linux namespaces, where the private network for real servers
+ * cannot be created. */
 #include "sim/live/lab/linux.h"
 
 #include "sim/live/lab/lab.h"
@@ -67,7 +68,7 @@ bool lab_can_delay_syncs(struct error *error)
     return lab_is_supported(error);
 }
 
-void lab_release_sync(struct lab *lab, uint32_t host, uint64_t sync)
+void lab_resume_fsync(struct lab *lab, uint32_t host, uint64_t sync)
 {
     (void)lab, (void)host, (void)sync;
 }
@@ -78,17 +79,20 @@ struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
     return (struct lab_event){.kind = LAB_TIME, .at_ns = until_ns};
 }
 
-struct lab_event lab_wait_no_later_than(struct lab *lab, uint64_t until_ns)
+/* Stub: there are no processes, so there are no events to defer. */
+struct lab_event lab_wait_deferring_later_events(struct lab *lab, uint64_t until_ns)
 {
     return lab_wait(lab, until_ns);
 }
 
-bool lab_next_stall(struct lab *lab, struct interval *stall)
+/* Stub: nothing measures when the machine is too busy, so there is no such period to return. */
+bool lab_pop_machine_stall(struct lab *lab, struct interval *stall)
 {
     (void)lab, (void)stall;
     return false;
 }
 
+/* Stub: nothing measures the machine's scheduling delays, so there are none to return or reset. */
 struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
     (void)lab;
