@@ -41,7 +41,8 @@ void comment_list(struct doc *doc, const char *title, struct text *lines)
     text_clear(lines);
 }
 
-/* Adds one line with an objective's result. `before` is its result without the change, or NULL. */
+/* Appends to `lines` one line for a pull request comment: whether an objective was met, and its
+ * value. `before` is the result of A (the original scenario), or NULL. */
 void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
                        struct text *lines)
 {
@@ -54,7 +55,7 @@ void comment_objective(const struct objective_answer *answer, const struct objec
     text_add(lines, "\n");
 }
 
-/* Opens a collapsed <details> section. */
+/* Opens a collapsed <details> section in a pull request comment. */
 void comment_fold(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n<details><summary>%s</summary>\n", title);

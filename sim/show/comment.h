@@ -6,12 +6,13 @@
 #include "sim/observe/run/objective.h"
 #include "sim/show/document.h"
 
-/* Begins a comment with its title, which is not escaped, and the verdict in bold. */
+/* Begins a pull request comment with its title, which is not escaped, and the verdict in bold. */
 void comment_headline(struct doc *doc, const char *title, const char *verdict);
 /* Adds a bullet list with one item per line, and empties `lines`. Items after the tenth are
  * collapsed. */
 void comment_list(struct doc *doc, const char *title, struct text *lines);
-/* Adds one line about an objective. `before` is its result without the change, or NULL. */
+/* Appends to `lines` one line for a pull request comment: whether an objective was met, and its
+ * value. `before` is the result of A (the original scenario), or NULL. */
 void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
                        struct text *lines);
 /* Everything between these two calls goes into a collapsed <details> section. */

@@ -23,8 +23,8 @@ static bool replaces_default_limit(const struct expectation *objective)
     return false;
 }
 
-/* Widens `limits` to include the scenario's default failover limit, unless an objective replaces
- * it. */
+/* `limits` holds the smallest and the largest default failover limit of several scenarios. Widens
+ * that range to include this scenario's default, unless an objective replaces the default. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
@@ -52,7 +52,7 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
             .text);
 }
 
-/* Prints the scenario's default failover limit, but only if its verdict is green. */
+/* Prints one scenario's default failover limit, but only if its verdict is green (a clean pass). */
 void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc)
 {
     struct default_limits limits = {0};

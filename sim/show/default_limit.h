@@ -1,5 +1,6 @@
-/* Prints the default failover limit, and how to replace it. Without objectives, a green verdict
- * depends on this limit, which is derived from the very timeouts under test. */
+/* Prints the default time limit for a failover, and how to replace it with an objective. Without
+ * objectives, a green verdict (passed, with no harm) depends on this limit, which is derived from
+ * the very timeouts under test. */
 #ifndef SIM_SHOW_DEFAULT_LIMIT_H
 #define SIM_SHOW_DEFAULT_LIMIT_H
 
@@ -11,14 +12,15 @@
 struct default_limits {
     uint64_t least_ns, most_ns;
     uint64_t suggested_ns; /* the limit to suggest; if 0, least_ns rounded down */
-    bool lacks_clients;    /* some scenario has no clients, and so no waits to limit */
+    /* some scenario has no clients: suggest failover_ms, not client.wait_ms */
+    bool lacks_clients;
 };
 
 /* Adds the scenario's default limit, unless its objectives already limit all failovers or waits. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario);
 /* Prints one sentence about the limits, or nothing if they are empty. */
 void default_limits_print(struct default_limits limits, struct doc *doc);
-/* Prints the default limit of one scenario if its verdict is green. */
+/* Prints one scenario's default failover limit, but only if its verdict is green (a clean pass). */
 void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc);
 
 #endif

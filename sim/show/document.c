@@ -65,7 +65,7 @@ static void finish_paragraph_or_cell(struct doc *doc)
     doc->piece = (struct doc_piece){0};
 }
 
-/* Sets the colour of the open paragraph or cell. */
+/* Sets the colour of the paragraph or cell that is being filled in. */
 void doc_paint(struct doc *doc, enum paint paint)
 {
     doc->piece.paint = paint;
@@ -234,18 +234,19 @@ struct text *doc_cell(struct doc *doc, const char *words)
     return &doc->piece.words;
 }
 
-/* Shows a confidence interval below the current cell. A narrow page omits it. */
+/* Shows a confidence interval below the current cell. A narrow terminal omits the interval. */
 void doc_interval(struct doc *doc, const char *low, const char *high)
 {
     text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
 }
 
-void doc_add_below_cell(struct doc *doc, const char *words)
+/* Shows `words` below the current cell, in the place that a confidence interval would take. */
+void doc_add_text_below_cell(struct doc *doc, const char *words)
 {
     text_add(&doc->piece.interval, "%s", words);
 }
 
-/* Makes the open cell a link to this address (HTML only). */
+/* Makes the current cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address)
 {
     text_add(&doc->piece.link, "%s", address);
@@ -305,13 +306,15 @@ static void lay_out_paragraph(struct doc *doc)
         add_command(&lines, text_of(&margin), text_of(&piece->words), doc->columns);
     else
         text_wrap(&lines, margin.count, doc->columns, text_of(&piece->words));
-    lines.data[--lines.count] = '\0'; /* the colour ends before the last newline */
+    /* Strip the last newline and add it back below, so that the colour is reset before it. */
+    lines.data[--lines.count] = '\0';
     add_coloured_text(doc, piece->paint, lines.data + margin.count);
     text_add(&doc->text, "\n");
     text_close(&margin);
     text_close(&lines);
 }
 
+/* Begins a paragraph, and returns its text for the caller to fill in. */
 struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
 {
     doc_text(doc);
@@ -330,7 +333,8 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column)
 
 /* ---- the whole document ---- */
 
-/* Finishes the open paragraph or table, and returns the output so far. */
+/* Finishes the paragraph or table that is being filled in, and returns the output so far. Callers
+ * may append raw text to the output. Some call this only to finish the paragraph or table. */
 struct text *doc_text(struct doc *doc)
 {
     end_row(doc);

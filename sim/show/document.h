@@ -21,7 +21,7 @@ enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
 struct doc_column {
     const char *title; /* a NULL title ends the array of columns */
     int at;            /* where its cells begin, or end if they are aligned right */
-    int narrow;        /* replaces `at` on a narrow page; DOC_HIDDEN omits the column there */
+    int narrow;        /* replaces `at` in a narrow terminal; DOC_HIDDEN omits the column there */
     bool right;
     bool heading; /* the title names the whole table, and stands at the margin */
     bool breaks;  /* a cell that would overlap goes on the next line */
@@ -35,8 +35,10 @@ struct doc {
     bool colour;
     bool epochs;      /* the campaign table prints "epoch" instead of "term" */
     struct text text; /* laid out, not yet written */
+    /* The paragraph, command or table cell that the caller is filling in. */
     struct doc_piece {
-        void (*lay_out)(struct doc *doc); /* NULL: no piece is open */
+        /* writes the piece to `text`; NULL if there is no piece */
+        void (*lay_out)(struct doc *doc);
         struct text label, words, interval, link;
         size_t column;
         enum paint paint;
@@ -46,7 +48,7 @@ struct doc {
         struct doc_column columns[DOC_COLUMNS_MAX];
         struct text caption, intervals;
         size_t column_count;
-        size_t cells; /* number of cells in the open row */
+        size_t cells; /* number of cells written in the current row */
         bool has_head, numbers, open;
     } table;
 };
@@ -79,8 +81,8 @@ void doc_item(struct doc *doc, size_t column, size_t gap, const char *words);
 struct text *doc_paragraph(struct doc *doc, const char *label, size_t column);
 /* Opens a paragraph for a shell command, whose long lines are continued with backslashes. */
 struct text *doc_command(struct doc *doc, const char *label, size_t column);
-/* Colours the open paragraph or cell. In HTML, PAINT_TITLE on a first cell marks a row of totals.
- */
+/* Colours the current paragraph or cell. In HTML, PAINT_TITLE on a row's first cell marks a row of
+ * totals. */
 void doc_paint(struct doc *doc, enum paint paint);
 
 /* Begins a table, and returns its caption for the caller to fill in before the next table.
@@ -90,12 +92,12 @@ struct text *doc_table(struct doc *doc, const struct doc_column *columns);
 /* doc_row opens the first cell of a new row, and doc_cell opens each further cell. */
 struct text *doc_row(struct doc *doc, const char *words);
 struct text *doc_cell(struct doc *doc, const char *words);
-/* Shows a confidence interval below the current cell. A narrow page omits it. */
+/* Shows a confidence interval below the current cell. A narrow terminal omits the interval. */
 void doc_interval(struct doc *doc, const char *low, const char *high);
 
 /* Shows arbitrary text below the current cell, where a confidence interval would go. */
-void doc_add_below_cell(struct doc *doc, const char *words);
-/* Makes the open cell a link to this address (HTML only). */
+void doc_add_text_below_cell(struct doc *doc, const char *words);
+/* Makes the current cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address);
 
 /* Adds the label and a command, continued with backslashes if it is wider than `columns`. */

@@ -5,7 +5,7 @@
 
 /* ---- outages ---- */
 
-/* Begins the ELECTIONS table, which has one row per outage. */
+/* Prints the heading of the ELECTIONS table and sets up its columns. Each row is one outage. */
 void outages_begin(struct doc *doc, enum origin origin)
 {
     bool logs = origin == ORIGIN_LOGS;
@@ -109,8 +109,8 @@ void campaigns_begin(const struct campaign_table *table, int voters)
     doc_table(doc, columns);
 }
 
-/* Prints one row. The term and the time are omitted if they repeat the previous row; on a narrow
- * page, so is the reason. */
+/* Prints one campaign as a table row. The term and the time are omitted if they repeat the previous
+ * row. In a narrow terminal, so is the reason for campaigning. */
 static void print_campaign(struct campaign_table *table, const struct campaign_row *row)
 {
     struct doc *doc = table->doc;
@@ -146,6 +146,8 @@ static void flush_repeated_campaigns(struct campaign_table *table)
     table->repeats = 0;
 }
 
+/* Adds a campaign to the TERMS table, or merges it with the previous row if the same node failed
+ * again in the same way. Returns false if the table is full. */
 bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
 {
     const struct campaign_row *before = &table->printed;

@@ -24,7 +24,9 @@ void outages_add(struct doc *doc, const struct outage_row *row);
 
 struct campaign_row {
     uint64_t term, node;
-    uint32_t group; /* failed campaigns share a row only if this number is equal */
+    /* Only failed campaigns with the same `group` are merged into one row. The group is the
+     * outage's number in a simulated run, and the campaign's trigger in real logs. */
+    uint32_t group;
     struct short_text at, name;
     char votes[64]; /* at most CAMPAIGN_VOTES_WIDTH characters */
     const char *why;

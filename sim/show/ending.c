@@ -4,7 +4,7 @@
 
 #include "sim/cluster/faults.h"
 
-/* Returns the words that describe this way of ending a process. */
+/* Returns the words that describe one way in which a process can end, such as a crash or a wipe. */
 const struct ending_words *ending_words(enum ending ending)
 {
     static const struct ending_words rows[ENDING_COUNT] = {
@@ -23,7 +23,7 @@ const struct ending_words *ending_words(enum ending ending)
     return &rows[ending];
 }
 
-static enum ending process_ending_of_action(const struct action *action, const void *params)
+static enum ending how_action_ends_process(const struct action *action, const void *params)
 {
     const struct field *power = field_find(action->fields, "power");
     if (action_crashes(action))
@@ -37,9 +37,11 @@ static enum ending process_ending_of_action(const struct action *action, const v
                                                           : ENDING_EXIT;
 }
 
-enum ending process_ending_of_fault(const struct deed *deed)
+/* Returns how the fault or operator action ends a node's process, such as by a crash or a restart.
+ * Returns ENDING_EXIT if `fault` is NULL. */
+enum ending process_ending_of_fault(const struct deed *fault)
 {
-    return deed ? process_ending_of_action(deed->action, deed->params) : ENDING_EXIT;
+    return fault ? how_action_ends_process(fault->action, fault->params) : ENDING_EXIT;
 }
 
 /* Returns the fault or operator action that ended the node's process at `at_ns`, or NULL. A kill
@@ -50,67 +52,70 @@ const struct deed *fault_that_ended_process(const struct cluster_state *cluster,
 {
     struct fault_query query = {
         .during = timespan_at(at_ns), .node = node, .effects = EFFECT(KILLS)};
-    for (const struct deed *deed = NULL; (deed = fault_next(cluster, &query, deed));)
-        if (deed->began_ns == at_ns)
-            return deed;
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
+        if (fault->began_ns == at_ns)
+            return fault;
     query.effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES);
     return fault_find(cluster, query);
 }
 
 /* Returns how the old leader's process ended in this outage, such as by a crash or a restart. */
-enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode)
+enum ending ending_of_leader(const struct scenario *scenario, const struct episode *outage)
 {
-    if (!episode->item)
+    if (!outage->item)
         return ENDING_EXIT;
-    const struct item *item = &scenario->items[episode->item - 1];
-    return process_ending_of_action(item->action, item->params);
+    const struct item *entry = &scenario->items[outage->item - 1];
+    return how_action_ends_process(entry->action, entry->params);
 }
 
-/* Returns how the process of the partition's old leader ended in this outage. */
+/* Returns how the process of the partition's old leader ended in this outage, such as by a crash or
+ * a wipe. */
 enum ending ending_of_broker(const struct cluster_state *cluster,
-                             const struct partition_episode *episode)
+                             const struct partition_episode *outage)
 {
     return process_ending_of_fault(
-        fault_that_ended_process(cluster, episode->lost, episode->begin_ns));
+        fault_that_ended_process(cluster, outage->lost, outage->begin_ns));
 }
 
-static bool hits_only_followers(const struct item *item)
+static bool hits_only_followers(const struct item *entry)
 {
-    const struct field *field = field_find(item->action->fields, "node");
+    const struct field *field = field_find(entry->action->fields, "node");
     if (!field)
         return false;
-    const struct targets *targets = (const void *)((const char *)item->params + field->offset);
+    const struct targets *targets = (const void *)((const char *)entry->params + field->offset);
     uint32_t followers = 0;
     for (uint32_t i = 0; i < targets->count; i++)
         followers += targets->items[i].kind == TARGET_FOLLOWER;
     return followers == targets->count;
 }
 
-/* Returns a bit set of the ways in which the scenario's actions can end a leader's process. For
- * partitions, ENDING_STOP is left out, unless no other ending is possible. The reason is that a
- * broker's graceful stop has a separate failover cause. It counts as "crash" only if the leadership
- * hand-over fails. */
+/* Returns a bit set of the ways (crash, wipe and so on) in which the scenario's actions can end a
+ * leader's process. The set is used to label failovers whose cause is "crash". A broker's graceful
+ * stop has a failover cause of its own, and counts as "crash" only if the hand-over of leadership
+ * fails. So for partitions, ENDING_STOP is left out unless it is the only way. */
 uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (item->action->cause == CAUSE_CRASH && (of_partitions || !hits_only_followers(item)))
-            endings |= 1U << process_ending_of_action(item->action, item->params);
+        const struct item *entry = &scenario->items[i];
+        if (entry->action->cause == CAUSE_CRASH && (of_partitions || !hits_only_followers(entry)))
+            endings |= 1U << how_action_ends_process(entry->action, entry->params);
     }
     if (of_partitions && endings != 1U << ENDING_STOP)
         endings &= ~(1U << ENDING_STOP);
     return endings ? endings : 1U << ENDING_EXIT;
 }
 
-/* Adds the ways in which processes ended as verbs, such as "crashed or was wiped". */
+/* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
+ * which processes ended. */
 void endings_text(uint32_t endings, struct text *text)
 {
     for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
         text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
 }
 
-/* Names the ways in which processes ended, such as "stop" or "crash or wipe". */
+/* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
+ * processes ended. */
 struct short_text endings_name(uint32_t endings)
 {
     struct short_text name = {"process ended"};
@@ -126,32 +131,32 @@ struct short_text endings_name(uint32_t endings)
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t leader_endings(const struct run *run)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes), endings = 0;
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages), endings = 0;
     for (uint32_t i = 0; i < count; i++)
-        if (episodes[i].cause == CAUSE_CRASH)
-            endings |= 1U << ending_of_leader(run->scenario, &episodes[i]);
+        if (outages[i].cause == CAUSE_CRASH)
+            endings |= 1U << ending_of_leader(run->scenario, &outages[i]);
     return endings;
 }
 
 /* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_endings_name(const struct run *run)
 {
-    const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(run->measures, &episodes), endings = 0;
+    const struct partition_episode *outages;
+    uint32_t count = measures_partitions(run->measures, &outages), endings = 0;
     for (uint32_t i = 0; i < count; i++)
-        if (episodes[i].cause == PARTITION_LOST_CRASH)
-            endings |= 1U << ending_of_broker(run->cluster, &episodes[i]);
+        if (outages[i].cause == PARTITION_LOST_CRASH)
+            endings |= 1U << ending_of_broker(run->cluster, &outages[i]);
     return endings_name(endings);
 }
 
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,
-                         const struct partition_episode *episode, struct text *text)
+                         const struct partition_episode *outage, struct text *text)
 {
-    if (episode->cause == PARTITION_LOST_CRASH)
+    if (outage->cause == PARTITION_LOST_CRASH)
         text_add(text, "its leader's broker %s",
-                 ending_words(ending_of_broker(cluster, episode))->past);
+                 ending_words(ending_of_broker(cluster, outage))->past);
     else
-        text_add(text, "%s", partition_cause_help((enum partition_cause)episode->cause));
+        text_add(text, "%s", partition_cause_help((enum partition_cause)outage->cause));
 }

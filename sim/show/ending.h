@@ -6,6 +6,7 @@
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/run/state.h"
 
+/* The ways in which a node's process can end. */
 enum ending {
     ENDING_CRASH,
     ENDING_POWER,
@@ -21,29 +22,32 @@ enum ending {
 
 struct ending_words {
     const char *name; /* a noun, such as "restart" */
-    const char *cell; /* precedes a node's name in ELECTIONS, such as "restart of" */
-    const char *word; /* at most 7 letters, for the table of partitions */
-    const char *past, *present;
+    /* precedes a node's name in the printed table of elections, such as "restart of" */
+    const char *cell;
+    const char *word;           /* at most 7 letters, for the table of partitions */
+    const char *past, *present; /* verbs, such as "was restarted" and "is restarted" */
 };
 
 const struct ending_words *ending_words(enum ending ending);
-/* Returns how the fault or operator action ends a process. Returns ENDING_EXIT if `deed` is NULL
+/* Returns how the fault or operator action ends a process. Returns ENDING_EXIT if `fault` is NULL
  * or ends no process. */
-enum ending process_ending_of_fault(const struct deed *deed);
+enum ending process_ending_of_fault(const struct deed *fault);
 /* Returns the fault or operator action that ended the node's process at that time, or NULL. */
 const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
                                             uint64_t at_ns);
 /* For an outage whose cause is "crash", these return how the leader's process actually ended. */
-enum ending ending_of_leader(const struct scenario *scenario, const struct episode *episode);
+enum ending ending_of_leader(const struct scenario *scenario, const struct episode *outage);
 enum ending ending_of_broker(const struct cluster_state *cluster,
-                             const struct partition_episode *episode);
+                             const struct partition_episode *outage);
 /* Returns a bit set of the ways in which the scenario's actions can end the Raft leader's
  * process, or a partition leader's. Sweeps need this because their results record only the cause
  * "crash". */
 uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions);
-/* Returns a name for a set of endings, such as "stop" or "crash or wipe". */
+/* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
+ * processes ended. */
 struct short_text endings_name(uint32_t endings);
-/* Adds a set of endings as verbs, such as "was shut down" or "crashed or was wiped". */
+/* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
+ * which processes ended. */
 void endings_text(uint32_t endings, struct text *text);
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t leader_endings(const struct run *run);
@@ -51,6 +55,6 @@ uint32_t leader_endings(const struct run *run);
 struct short_text broker_endings_name(const struct run *run);
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,
-                         const struct partition_episode *episode, struct text *text);
+                         const struct partition_episode *outage, struct text *text);
 
 #endif

@@ -22,7 +22,7 @@ struct junit_case {
 
 struct junit {
     struct text properties, cases;
-    struct text output; /* plain lines for <system-out>, which callers add */
+    struct text output; /* callers append plain text here; it is written inside <system-out> */
     uint32_t counts[JUNIT_OUTCOMES];
 };
 

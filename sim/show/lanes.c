@@ -2,7 +2,7 @@
 
 #include <inttypes.h>
 
-/* Rounds `ns` up to the series 1, 2, 5, 10, 20 and so on. */
+/* Rounds `ns` up to the next of 1, 2, 5, 10, 20, 50 and so on, for use as the time per column. */
 uint64_t scope_step(uint64_t ns)
 {
     static const uint64_t digits[] = {1, 2, 5};
@@ -12,7 +12,8 @@ uint64_t scope_step(uint64_t ns)
                 return digits[i] * power;
 }
 
-/* Begins a text timeline that has one lane per node and covers the time range `scope`. */
+/* Begins a text timeline that has one lane (a line of characters) per node, and covers the time
+ * range `scope`. */
 struct lanes lanes_begin(const struct doc *doc, struct scope scope)
 {
     return (struct lanes){.body = {.columns = doc->columns, .colour = doc->colour}, .scope = scope};
@@ -36,7 +37,7 @@ void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
     text_close(doc_text(&lanes->body));
 }
 
-/* Adds a line with a tick mark every SCOPE_TICK columns. */
+/* Adds a line to the timeline with a tick mark (|) every SCOPE_TICK columns. */
 void lanes_ticks(struct lanes *lanes)
 {
     doc_print(&lanes->body, "%s", doc_colour(&lanes->body, PAINT_DIM));
@@ -59,13 +60,15 @@ bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
     return fits;
 }
 
+/* Begins a node's line in the timeline by printing the node's name. */
 void lanes_begin_lane(struct lanes *lanes, const char *name)
 {
     doc_print(&lanes->body, "  %s", name);
     text_column(doc_text(&lanes->body), lanes->scope.left, 1);
 }
 
-/* Adds a glyph to the lane. `rank` is its position in the legend. */
+/* Adds one character, such as 'L' for a leader, to the current line of the timeline. `rank` is the
+ * character's position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 {
     /* These colours are readable on dark and light backgrounds. The glyphs carry the same
@@ -86,6 +89,7 @@ void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
     lanes->legend[rank] = glyph;
 }
 
+/* Returns where a node state, such as leader or down, is listed in the timeline's legend. */
 size_t lanes_legend_position(enum look look)
 {
     /* The order of the glyphs in the legend. */
@@ -98,12 +102,14 @@ size_t lanes_legend_position(enum look look)
     return rank;
 }
 
+/* Adds the character for a node's state, such as leader or down, to the current line. */
 void lanes_add_node_state(struct lanes *lanes, enum look look)
 {
     lanes_glyph(lanes, lanes_legend_position(look),
                 (struct glyph){look_glyph(look), look, look_name(look)});
 }
 
+/* Appends uncoloured text, such as a label or a newline, to the current line of the timeline. */
 void lanes_add_text(struct lanes *lanes, const char *words)
 {
     doc_print(&lanes->body, "%s%s", doc_colour(&lanes->body, PAINT_NONE), words);

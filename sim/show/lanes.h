@@ -1,4 +1,5 @@
-/* Draws a timeline as text, with one lane per node and one character (glyph) per time step. */
+/* Draws a timeline as text, with one line (a lane) per node and one character (a glyph) per time
+ * step. */
 #ifndef SIM_SHOW_LANES_H
 #define SIM_SHOW_LANES_H
 
@@ -8,25 +9,28 @@
 enum { LANES_MAX = 9 };
 enum { SCOPE_TICK = 10 }; /* columns between two labels of the axis */
 
+/* The time range that a text timeline shows. Each column is one character wide. */
 struct scope {
     uint64_t from_ns, step_ns; /* start of the first column; time per column */
     uint32_t columns;
-    uint32_t left; /* where the columns begin on the line */
+    uint32_t left; /* width of the left margin in characters; the first column follows it */
 };
 
+/* Returns the time at which a column of the timeline begins. */
 static inline uint64_t scope_ns(const struct scope *scope, uint32_t column)
 {
     return scope->from_ns + column * scope->step_ns;
 }
 
-/* Returns the position on the line for a time. Earlier times map to the first column. */
+/* Returns the character position at which a time is drawn, including the left margin. Times before
+ * the shown range map to the first column. */
 static inline size_t scope_column(const struct scope *scope, uint64_t at_ns)
 {
     uint64_t after_ns = at_ns > scope->from_ns ? at_ns - scope->from_ns : 0;
     return scope->left + (size_t)(after_ns / scope->step_ns);
 }
 
-/* Rounds `ns` up to the series 1, 2, 5, 10, 20 and so on. */
+/* Rounds `ns` up to the next of 1, 2, 5, 10, 20, 50 and so on, for use as the time per column. */
 uint64_t scope_step(uint64_t ns);
 
 enum { GLYPHS_MAX = LOOK_COUNT };
@@ -58,10 +62,12 @@ bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 /* Begins a lane with its name. The caller then adds glyphs, and ends the lane by passing a
  * newline to lanes_add_text. */
 void lanes_begin_lane(struct lanes *lanes, const char *name);
-/* Adds a glyph to the lane. `rank` is its position in the legend. */
+/* Adds one character, such as 'L' for a leader, to the current line of the timeline. `rank` is the
+ * character's position in the legend. */
 void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
 size_t lanes_legend_position(enum look look);
 void lanes_add_node_state(struct lanes *lanes, enum look look);
+/* Appends uncoloured text, such as a label or a newline, to the current line of the timeline. */
 void lanes_add_text(struct lanes *lanes, const char *words);
 
 #endif

@@ -10,6 +10,8 @@ enum light {
     LIGHT_RED    /* failed or undecided */
 };
 
+/* Returns a verdict's traffic-light colour: red unless it passed, else amber if there were harms,
+ * else green. */
 static inline enum light light_of(bool passed, uint32_t harms)
 {
     return !passed ? LIGHT_RED : harms ? LIGHT_AMBER : LIGHT_GREEN;
@@ -21,6 +23,7 @@ static inline const char *light_name(enum light light)
     return light == LIGHT_GREEN ? "green" : light == LIGHT_AMBER ? "amber" : "red";
 }
 
+/* Returns the text colour in which to print a green, amber or red verdict. */
 static inline enum paint light_paint(enum light light)
 {
     return light == LIGHT_GREEN ? PAINT_GOOD : light == LIGHT_AMBER ? PAINT_WARN : PAINT_BAD;
@@ -30,7 +33,8 @@ static inline enum paint light_paint(enum light light)
  * runs". */
 struct short_text runs_subject(uint64_t runs, uint64_t all);
 
-/* Returns the text between an amber "PASS" and its list of harms. */
+/* A run can pass although harms occurred (an amber verdict). Returns the text to print between
+ * "PASS" and the list of those harms. */
 static inline const char *amber_separator(uint32_t unexpected_harms)
 {
     return unexpected_harms ? ", but " : ", with expected harm: ";

@@ -140,7 +140,8 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
              daily_rate_text(bounds.high).text);
 }
 
-/* Prints the measured and simulated rates of leader changes, if the scenario has "measured". */
+/* Prints the real cluster's and the simulated rate of leader changes. Prints nothing unless the
+ * scenario gives the real rate, under its key "measured". */
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc)
 {
     if (!rates->given)

@@ -1,5 +1,5 @@
-/* Compares the rate of leader changes in simulated runs with that of a real cluster (the scenario's
- * "measured"), and explains the result. */
+/* Compares the rate of leader changes in simulated runs with that of a real cluster, and explains
+ * the result. The scenario gives the real rate under its key "measured". */
 #ifndef SIM_SHOW_MEASURED_H
 #define SIM_SHOW_MEASURED_H
 
@@ -9,12 +9,13 @@
 /* A rate of leader changes. As in etcd, every election after the first counts, even if the old
  * leader won it. */
 struct change_rate {
-    struct run_hits changes; /* a real cluster is one run */
-    uint64_t over_ms;        /* the observation period; 0 if unknown */
+    /* the leader changes, counted per run; a real cluster counts as one run */
+    struct run_hits changes;
+    uint64_t over_ms; /* the observation period; 0 if unknown */
 };
 
 struct change_rates {
-    bool given;      /* the scenario has "measured" */
+    bool given;      /* the scenario gives a real cluster's rate, under its key "measured" */
     bool has_faults; /* the scenario has faults besides its disk and network delays */
     bool leaderless; /* the runs had no leader for most of their time */
     struct change_rate measured, simulated;
@@ -30,7 +31,7 @@ const char *rates_verdict(const struct change_rates *rates);
 /* Adds sentences that explain the verdict and say what to do next. */
 void rates_text(const struct change_rates *rates, struct text *text);
 /* Prints both rates and the explanation, indented to `column`. Prints nothing unless the scenario
- * has "measured". */
+ * has the key "measured". */
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc);
 
 #endif

@@ -70,7 +70,9 @@ static void describe_sample_columns(const struct scenario *scenario, struct text
     }
 }
 
-static void describe_omitted_samples(const struct scenario *scenario, struct text *text)
+/* For each file of measured samples that has a warning (`remark`) about what the samples leave out,
+ * appends the number of samples and the warning. */
+static void describe_sample_file_warnings(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
         const struct measurement *one = &scenario->measurements[i];
@@ -99,7 +101,7 @@ static const struct note {
     {"topics-not-of-system", describe_unsupported_topics},
     {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
-    {"samples-left-out", describe_omitted_samples},
+    {"samples-left-out", describe_sample_file_warnings},
     {"rules-accepted", describe_accepted_rules}, /* stays last: see scenario_has_notes */
 };
 
@@ -126,13 +128,14 @@ static const struct note *next_note(const struct scenario *scenario, const struc
     return NULL;
 }
 
+/* Returns true if the scenario has a note other than the last one, about accepted rules. That note
+ * does not count because `raftsim test` reports accepted rules once, for all scenarios together. */
 bool scenario_has_notes(const struct scenario *scenario)
 {
     struct text text = {0};
     const struct note *first = next_note(scenario, NULL, &text);
     text_close(&text);
-    return first &&
-           first->write != describe_accepted_rules; /* `raftsim test` prints this note only once */
+    return first && first->write != describe_accepted_rules;
 }
 
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
@@ -188,7 +191,9 @@ void notes_add_json(cJSON *object, const struct scenario *scenario)
         add_note(list, note->name, text_of(&text));
 }
 
-/* Prints the note "silent-node" or "early-campaign" about one run, if there is one. */
+/* Prints the warning in `silence`, unless its text is empty. The warning says that a node of the
+ * user's Raft library never sent requests, replied or campaigned, or that it campaigned before its
+ * election timeout. */
 void silent_node_print(struct silent_node silence, struct doc *doc)
 {
     if (!*silence.text)
@@ -197,7 +202,9 @@ void silent_node_print(struct silent_node silence, struct doc *doc)
     doc_paint(doc, PAINT_WARN);
 }
 
-/* Appends the note "silent-node" or "early-campaign", if any, to the JSON list "notes". */
+/* Appends the warning in `silence` to the JSON list "notes", unless its text is empty. Creates the
+ * list if needed. The warning is named "silent-node" if a node never sent requests, replied or
+ * campaigned, and "early-campaign" if a node campaigned before its election timeout. */
 void silent_node_add_json(cJSON *object, struct silent_node silence)
 {
     cJSON *list = cJSON_GetObjectItem(object, "notes");

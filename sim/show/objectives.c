@@ -16,6 +16,7 @@ enum paint objective_paint(const struct objective_answer *answer)
     return answer->needs_sweep && !answer->beyond ? PAINT_NONE : PAINT_WARN;
 }
 
+/* Appends the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text)
 {
     text_add(text, "%s %s", answer->objective->text, answer->limit->text);
@@ -27,6 +28,8 @@ static void add_reason(const struct objective_answer *answer, struct text *text)
         text_add(text, " (%s)", answer->reason);
 }
 
+/* Appends the objective's value and limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and
+ * the reason if the objective is undecided. */
 void objective_text(const struct objective_answer *answer, struct text *text)
 {
     text_add(text, "%s: %s, limit %s", answer->objective->text, answer->value_text,
@@ -34,8 +37,9 @@ void objective_text(const struct objective_answer *answer, struct text *text)
     add_reason(answer, text);
 }
 
-/* Returns "met", "undecided" or "missed". If only a sweep can decide the objective, returns whether
- * the value so far is "within" or "outside" the limit. */
+/* Returns "met", "undecided" or "missed". Some objectives can be decided only by a sweep of many
+ * runs. For those, returns "within" or "outside" if the runs at hand gave a value to compare with
+ * the limit. */
 const char *objective_answer_word(const struct objective_answer *answer)
 {
     if (answer->needs_sweep && (answer->beyond || answer->value.known))
@@ -43,35 +47,38 @@ const char *objective_answer_word(const struct objective_answer *answer)
     return objective_state_name(answer->state);
 }
 
-static void print_objective_line(const struct objective_answer *answer, const char *side,
+static void print_objective_line(const struct objective_answer *answer, const char *scenario_label,
                                  struct doc *doc)
 {
     struct text label = {0};
-    text_add(&label, "  %s%s%s", side ? side : "", side ? " " : "", objective_answer_word(answer));
+    text_add(&label, "  %s%s%s", scenario_label ? scenario_label : "", scenario_label ? " " : "",
+             objective_answer_word(answer));
     objective_text(answer, doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)));
     doc_paint(doc, objective_paint(answer));
     text_close(&label);
 }
 
-void objectives_write(const struct objective_answers *answers, const char *side, struct doc *doc)
+void objectives_write(const struct objective_answers *answers, const char *scenario_label,
+                      struct doc *doc)
 {
     static const struct doc_column columns[] = {
         {.title = "Objective"}, {.title = "Value"}, {.title = "Limit"}, {.title = "Answer"}, {0}};
     if (answers->count && doc->format != DOC_TEXT)
         doc_table(doc, columns);
-    objectives_append_rows(answers, side, doc);
+    objectives_append_rows(answers, scenario_label, doc);
 }
 
-void objectives_append_rows(const struct objective_answers *answers, const char *side,
+void objectives_append_rows(const struct objective_answers *answers, const char *scenario_label,
                             struct doc *doc)
 {
     for (uint32_t i = 0; i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];
         if (doc->format == DOC_TEXT) {
-            print_objective_line(answer, side, doc);
+            print_objective_line(answer, scenario_label, doc);
             continue;
         }
-        text_add(doc_row(doc, side ? side : ""), "%s%s", side ? ": " : "", answer->objective->text);
+        text_add(doc_row(doc, scenario_label ? scenario_label : ""), "%s%s",
+                 scenario_label ? ": " : "", answer->objective->text);
         doc_cell(doc, answer->value_text);
         doc_cell(doc, answer->limit->text);
         add_reason(answer, doc_cell(doc, objective_answer_word(answer)));
@@ -85,7 +92,8 @@ const struct objective_answer *first_unmet_objective(const struct objective_answ
     return missed ? missed : objectives_find(answers, OBJECTIVE_UNDECIDED);
 }
 
-/* Returns why a passing result is not green, such as "an objective is undecided", or NULL. */
+/* Returns why the objectives make a passing verdict amber (passed, with a warning) rather than
+ * green, such as "an objective is undecided". Returns NULL if they do not. */
 const char *objectives_amber_reason(const struct objective_answers *answers)
 {
     if (objectives_find_beyond_limit(answers))
@@ -99,7 +107,8 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
     return NULL;
 }
 
-/* Returns the colour of a single run's verdict, including its objectives. */
+/* Returns the colour of a single run's verdict, including its objectives: green (passed), amber
+ * (passed, with a harm or a warning) or red. */
 enum light run_light(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
@@ -107,7 +116,9 @@ enum light run_light(const struct run *run)
                     run->account.harms || objectives_amber_reason(&answers));
 }
 
-/* Suggests using "objectives" if a check failed only because there was no failover. */
+/* An upper limit on a failover time under the scenario's "expect" fails if the run has no failover.
+ * If a limit failed for that reason, prints a hint to move it to "objectives", where a run without
+ * a failover is not a failure. */
 void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc)
 {
     bool any = false;

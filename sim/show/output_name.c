@@ -10,9 +10,10 @@
 #include "sim/base/file.h"
 #include "sim/scenario/find.h"
 
-/* Adds the scenario's identity: its path relative to the folder, which stays the same when a
- * project is moved. A scenario without a file, such as one from a pipe, is identified by its
- * content. */
+/* Appends to `owner` a line that identifies the scenario, so that two scenarios with the same name
+ * can be told apart. The line is the path of `file` relative to the output folder, which stays the
+ * same when a project is moved. A scenario without a file, such as one from a pipe, is identified
+ * by a hash of its content. */
 static void add_scenario_identity(const struct scenario *scenario, const char *file,
                                   const char *folder, struct text *owner)
 {
@@ -37,8 +38,10 @@ static void add_scenario_identity(const struct scenario *scenario, const char *f
     free(from);
 }
 
-/* Returns true if `name` refers to a scenario in scenarios/ whose file name differs from that of
- * `file`. */
+/* Returns true if `name` belongs to a scenario in scenarios/ other than `file`, the scenario being
+ * run. The two count as different if their file names differ. For example, mine.json copied from
+ * scenarios/split-vote.json still has the name "split-vote", but must not overwrite the original's
+ * output. */
 static bool is_name_of_other_scenario(const char *name, const char *file)
 {
     char *found = NULL;
@@ -50,8 +53,9 @@ static bool is_name_of_other_scenario(const char *name, const char *file)
     return reserved;
 }
 
-/* Registers the name for `owner` if the name is free. Returns true if the name now belongs to
- * `owner`. Each line of `names` has the form "NAME OWNER". */
+/* Registers `name` in the file `names` for the scenario that `owner` identifies, if the name is
+ * free. Returns true if the name now belongs to that scenario. Each line of `names` has the form
+ * "NAME OWNER". */
 static bool claim_name(FILE *names, const char *name, const char *owner, const char *file)
 {
     char *line = NULL;
@@ -67,7 +71,8 @@ static bool claim_name(FILE *names, const char *name, const char *owner, const c
     return own;
 }
 
-/* Writes the header if the file is empty. Returns false if the file is not a list of names. Version
+/* `names` is .raftsim-names, which lists the scenario that owns each prefix of output file names.
+ * Writes the header if the file is empty. Returns false if the file holds something else. Version
  * 0.5.0 wrote no header, so its lists begin with an entry. */
 static bool init_or_check_names_file(FILE *names)
 {
@@ -82,7 +87,8 @@ static bool init_or_check_names_file(FILE *names)
                       scenario_stem_size(owner) < strlen(owner)));
 }
 
-/* Adds a prefix for the scenario's output files that no other scenario uses in `folder`. */
+/* Chooses a prefix for the scenario's output file names that no other scenario uses in `folder`,
+ * and appends the prefix to `name`. Also reserves the prefix, in FOLDER/.raftsim-names. */
 void output_name(const struct scenario *scenario, const char *file, const char *folder,
                  struct text *name)
 {

@@ -91,7 +91,8 @@ static struct text *begin_line(struct lines *lines, const char *beginning)
     return &lines->items[lines->count++];
 }
 
-/* Returns the prefix that says which leaders a line is about. It is empty without topics. */
+/* Returns "partitions: ", "controller: " or "Raft: ", to tell partition leaders from the Raft
+ * leader. A scenario without Kafka topics has only a Raft leader, so its label is "". */
 static const char *leader_prefix(const struct results *results,
                                  const struct leader_results *leaders)
 {
@@ -100,7 +101,8 @@ static const char *leader_prefix(const struct results *results,
     return !results->topics ? "" : results->controller ? "controller: " : "Raft: ";
 }
 
-/* Begins a line with a cause, such as "crash: ", or with topics "partitions (crash): ". */
+/* Begins a line with the cause, such as "crash: ". If `whose` is not empty, the line begins with
+ * both, such as "partitions (crash): ". */
 static struct text *begin_cause_line(struct lines *lines, const char *whose, const char *cause)
 {
     struct text *text = begin_line(lines, "");
@@ -144,9 +146,10 @@ static void add_first_term_wins(const struct results *results, struct first_term
                  short_count(first.elections).text, term_word(results));
 }
 
-/* Returns true if far more terms had no winner than the counted elections explain. This happens
- * when a node keeps starting terms while it cannot reach a quorum. The caller then says that "won
- * in the first term" covers only elections that had a quorum. */
+/* Returns true if there were more than ten terms without a winner for each election that needed
+ * several terms or did not converge. So many terms mean that a node kept campaigning while it could
+ * not reach a quorum. The caller then says that "won in the first term" covers only elections that
+ * had a quorum. */
 static bool has_unexplained_failed_terms(const struct results *results)
 {
     enum { TERMS_PER_RETRIED_ELECTION = 10 };
@@ -317,6 +320,7 @@ static struct lines build_result_lines(const struct results *results, enum resul
     return lines;
 }
 
+/* Appends the summary of convergence, term churn or failover to `text`, as a single line. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text)
 {
     struct lines lines = build_result_lines(results, kind);
@@ -366,8 +370,8 @@ void results_print(const struct results *results, struct doc *doc)
 
 /* ---- summary boxes of the HTML report ---- */
 
-/* Returns the failover cause to show first, preferring those of partitions, or NULL if there is
- * none. */
+/* Returns the failover times to headline: those of the first-ranked cause for partition leaders, if
+ * any failed over, or else for the Raft leader. Returns NULL if there was no failover. */
 const struct result_cause *results_main_failover(const struct results *results)
 {
     if (results->partitions.cause_count)
@@ -375,8 +379,9 @@ const struct result_cause *results_main_failover(const struct results *results)
     return results->raft.cause_count ? results->raft.failover : NULL;
 }
 
-/* Returns the partitions' results if they have convergence data, or else the Raft leader's. */
-const struct leader_results *results_main_convergence(const struct results *results)
+/* Chooses whose convergence time a summary shows. Returns the results of the partition leaders if
+ * they have convergence data, or else the results of the Raft leader. */
+const struct leader_results *results_leaders_for_convergence(const struct results *results)
 {
     return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
 }
@@ -400,27 +405,27 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
 struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
-    const struct result_times *converged = &results_main_convergence(results)->convergence;
+    const struct result_times *converged = &results_leaders_for_convergence(results)->convergence;
     if (!results->runs)
         return (struct short_text){"-"};
     if (kind == RESULT_CONVERGENCE)
         return converged->count ? result_time_text(converged->p50) : (struct short_text){"never"};
     if (kind == RESULT_FAILOVER)
         return cause ? result_time_text(cause->times.p50) : (struct short_text){"none"};
-    struct short_text figure;
+    struct short_text value;
     struct text text = {0};
     if (results->topics)
         add_mean_per_run(results, results->partitions.changes, "leader change", &text);
     else
         add_mean_per_run(results, results->terms, term_word(results), &text);
-    snprintf(figure.text, sizeof figure.text, "%s", text_of(&text));
+    snprintf(value.text, sizeof value.text, "%s", text_of(&text));
     text_close(&text);
-    return figure;
+    return value;
 }
 
-static void convergence_caption(const struct results *results, struct text *text)
+static void add_convergence_caption(const struct results *results, struct text *text)
 {
-    const struct leader_results *leaders = results_main_convergence(results);
+    const struct leader_results *leaders = results_leaders_for_convergence(results);
     const struct result_times *times = &leaders->convergence;
     text_add(text, "%s", leader_prefix(results, leaders));
     if (times->count)
@@ -434,7 +439,7 @@ static void convergence_caption(const struct results *results, struct text *text
     add_first_term_wins(results, results->first_terms, text);
 }
 
-static void churn_caption(const struct results *results, struct text *text)
+static void add_churn_caption(const struct results *results, struct text *text)
 {
     text_add(text, "%s %s%s", results_main_value(results, RESULT_CHURN).text,
              results->topics ? "(partitions) " : "", results->runs > 1 ? "per run" : "in the run");
@@ -448,7 +453,7 @@ static void churn_caption(const struct results *results, struct text *text)
                  term_word(results));
 }
 
-static void failover_caption(const struct results *results, struct text *text)
+static void add_failover_caption(const struct results *results, struct text *text)
 {
     const struct result_cause *cause = results_main_failover(results);
     if (cause) {
@@ -462,11 +467,13 @@ static void failover_caption(const struct results *results, struct text *text)
     }
 }
 
+/* Returns the title of the HTML report's summary box for client waits. */
 const char *results_wait_name(const struct results *results)
 {
     return results->producers ? "Producer wait" : "Client wait";
 }
 
+/* Appends the caption of the HTML report's summary box for client waits. */
 void results_wait_caption(const struct results *results, struct text *text)
 {
     text_add(text, "p50 of the longest wait in each of %s; ",
@@ -474,10 +481,11 @@ void results_wait_caption(const struct results *results, struct text *text)
     add_p99_and_longest(&results->waits, text);
 }
 
+/* Appends the caption of the HTML report's summary box for convergence, term churn or failover. */
 void results_caption(const struct results *results, enum result_kind kind, struct text *text)
 {
     static void (*const writers[RESULT_KINDS])(const struct results *, struct text *) = {
-        convergence_caption, churn_caption, failover_caption};
+        add_convergence_caption, add_churn_caption, add_failover_caption};
     struct text caption = {0};
     if (results->runs)
         writers[kind](results, &caption);

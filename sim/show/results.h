@@ -19,14 +19,14 @@ struct result_time {
 enum { RESULT_P99_SAMPLES = 100 };
 
 /* A 95 % confidence interval, which treats runs (not single samples) as independent. `high` is
- * INFINITY if it falls on a time that was unfinished when its run ended. */
+ * INFINITY if it falls on a time that was still going on when its run ended. */
 struct result_bounds {
     bool known;
     double low, high;
 };
 
 struct result_times {
-    uint64_t count, unended; /* `count` includes the `unended` (unfinished) times */
+    uint64_t count, unended; /* `unended` of the `count` times were cut off by the run's end */
     struct result_time p50, p99, longest;
     struct result_bounds p50_bounds, p99_bounds;
 };
@@ -36,7 +36,9 @@ struct result_cause {
     uint32_t id;      /* enum cause, or enum partition_cause */
     bool planned;     /* a healthy leader was moved on purpose */
     struct result_times times;
-    struct short_text words; /* the name to print; "crash" becomes "stop", "wipe" and so on */
+    /* The name to print. The cause "crash" covers every end of a process, so for that cause this
+     * says how the process ended, such as "stop" or "wipe". */
+    struct short_text words;
 };
 
 enum {
@@ -61,7 +63,9 @@ struct leader_results {
 };
 
 struct first_terms {
-    uint64_t elections, won; /* elections with a winner; `won` counts first-term wins only */
+    /* `elections` counts the elections that had a winner. `won` counts those that took only one
+     * term, with no retry in a later term. */
+    uint64_t elections, won;
 };
 
 /* The results of one or many runs. The struct owns no memory, and {0} means no runs. */
@@ -81,11 +85,13 @@ struct results {
     struct result_times cold_starts;
     bool only_cold_starts;
     struct first_terms first_terms, cold_first_terms; /* for failovers, and for cold starts */
-    /* Counts failovers that took longer than an "expect" limit on total_ms without failing that
-     * check. The check ignores a failover if the old leader resumed without an election. */
+    /* A limit on total_ms in the scenario's "expect" skips failovers in which the old leader
+     * resumed without an election. This counts the skipped failovers that were longer than the
+     * limit. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
-    /* The longest time for which a partition's leader was stuck in any run. */
+    /* The longest time, in any run, for which a partition's leader could not acknowledge writes and
+     * was not being replaced, for example because its disk hung. */
     struct result_time stuck;
     struct result_count terms, failed_terms;
     /* Both values are known only if no run ended early and the duration is at least a minute. */
@@ -100,17 +106,19 @@ const char *result_name(enum result_kind kind);
 /* Formats a time with three significant digits, such as "182 ms", "1.51 s" or "at least 30 s".
  * Returns "-" if the time is unknown. */
 struct short_text result_time_text(struct result_time time);
-/* Returns the failover cause to show first, preferring those of partitions, or NULL if there is
- * none. */
+/* Returns the failover times to headline: those of the first-ranked cause for partition leaders, if
+ * any failed over, or else for the Raft leader. Returns NULL if there was no failover. */
 const struct result_cause *results_main_failover(const struct results *results);
 
-/* Returns the partitions' results if they have convergence data, or else the Raft leader's. */
-const struct leader_results *results_main_convergence(const struct results *results);
+/* Chooses whose convergence time a summary shows. Returns the results of the partition leaders if
+ * they have convergence data, or else the results of the Raft leader. */
+const struct leader_results *results_leaders_for_convergence(const struct results *results);
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 
-/* Prints convergence, term churn and failover. If the scenario has "measured", also compares the
- * rates of leader changes. Prints nothing if there are no runs. */
+/* Prints convergence, term churn and failover. If the scenario gives a real cluster's rate of
+ * leader changes (its key "measured"), also compares the simulated rate with that. Prints nothing
+ * if there are no runs. */
 void results_print(const struct results *results, struct doc *doc);
 /* Adds the summary of one result (convergence, term churn or failover) as a single line, without
  * its heading. */

@@ -16,8 +16,8 @@ static bool is_in_settings_file(const struct scenario *scenario, const char *nee
     return found;
 }
 
-/* Adds a sentence and returns true if the system would not start with these options. `node` is NULL
- * for the first node, whose options usually apply to all nodes. */
+/* If the real system would not start with these options, appends a sentence that says why, and
+ * returns true. `node` is the node to name in that sentence, or NULL to name none. */
 static bool add_start_problem(const struct scenario *scenario, const struct node_options *options,
                               const char *node, struct text *text)
 {
@@ -32,13 +32,13 @@ static bool add_start_problem(const struct scenario *scenario, const struct node
     return start != SYSTEM_STARTS;
 }
 
-/* Checks the options that an action gives a restarted node. Adds a sentence and returns true if the
- * system would not start with them. */
-static bool add_restart_problem(const struct scenario *scenario, const struct item *item,
+/* Checks the options that a timeline entry gives a restarted node. If the real system would not
+ * start with them, appends a sentence that says why, and returns true. */
+static bool add_restart_problem(const struct scenario *scenario, const struct item *entry,
                                 struct text *text)
 {
-    for (const struct field *field = item->action->fields; field && field->name; field++) {
-        const void *member = (const char *)item->params + field->offset;
+    for (const struct field *field = entry->action->fields; field && field->name; field++) {
+        const void *member = (const char *)entry->params + field->offset;
         const struct option_changes *changes =
             field->kind == FIELD_OPTIONS ? *(struct option_changes *const *)member : NULL;
         struct node_options options = node_options_of(&scenario->nodes[1]);
@@ -51,11 +51,12 @@ static bool add_restart_problem(const struct scenario *scenario, const struct it
     return false;
 }
 
-/* Adds a sentence if the real system would not start with the options of some node. */
+/* Appends a warning to `text` if the real system would not start with the options of some node. */
 void start_caveat(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_options options = node_options_of(&scenario->nodes[id]);
+        /* Do not name the first node: its options usually apply to all nodes. */
         if (add_start_problem(scenario, &options, id > 1 ? scenario->nodes[id].name : NULL, text))
             return;
     }
@@ -91,14 +92,14 @@ static void add_model_limitations(const struct scenario *scenario, size_t before
                      "cluster.startup to simulate that.");
 }
 
-/* Adds sentences about what the simulation of this system leaves out, if anything. */
+/* Appends warnings to `text` about what the simulation of this system leaves out, if anything. */
 void model_caveat(const struct scenario *scenario, struct text *text)
 {
     add_model_limitations(scenario, text->count, text);
 }
 
-/* Adds both warnings: that the real system would not start with these options, and what the
- * simulation leaves out. */
+/* Appends two kinds of warning to `text`, where they apply: that the real system would not start
+ * with these options, and what the simulation leaves out. */
 void system_caveat(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;

@@ -5,12 +5,12 @@
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
 
-/* Adds a sentence if the real system would not start with the options of some node. */
+/* Appends a warning to `text` if the real system would not start with the options of some node. */
 void start_caveat(const struct scenario *scenario, struct text *text);
-/* Adds sentences about what the simulation of this system leaves out, if anything. */
+/* Appends warnings to `text` about what the simulation of this system leaves out, if anything. */
 void model_caveat(const struct scenario *scenario, struct text *text);
-/* Adds both warnings: that the real system would not start with these options, and what the
- * simulation leaves out. */
+/* Appends two kinds of warning to `text`, where they apply: that the real system would not start
+ * with these options, and what the simulation leaves out. */
 void system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

@@ -7,7 +7,7 @@
 #include "sim/base/csv.h"
 
 static const struct {
-    const char *key, *title, *figures[TABLE_FIGURES];
+    const char *key, *title, *statistics[TABLE_FIGURES];
 } quantities[QUANTITIES] = {
     [QUANTITY_CONVERGENCE] = {"convergence", "convergence", {"p50", "p99"}},
     [QUANTITY_CHURN] = {"term_churn", "term churn", {"mean"}},
@@ -19,7 +19,7 @@ static const struct {
 static const struct shown {
     const char *title;
     enum quantity quantity;
-    int figure;
+    int statistic;
     bool optional; /* a narrow terminal has no room for it */
 } shown[] = {
     {"convergence", QUANTITY_CONVERGENCE, FIGURE_TYPICAL, true},
@@ -40,9 +40,9 @@ const char *quantity_title(enum quantity quantity)
 }
 
 /* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
-const char *figure_name(enum quantity quantity, int figure)
+const char *figure_name(enum quantity quantity, int statistic)
 {
-    return quantities[quantity].figures[figure];
+    return quantities[quantity].statistics[statistic];
 }
 
 /* ---- rows ---- */
@@ -53,29 +53,32 @@ static struct table_figure statistic_from_time(struct result_time time, struct r
     return (struct table_figure){time.known, time.at_least, time.ms, bounds};
 }
 
-static void set_p50_and_p99(struct table_figure figures[TABLE_FIGURES],
+static void set_p50_and_p99(struct table_figure statistics[TABLE_FIGURES],
                             const struct result_times *times)
 {
-    figures[FIGURE_TYPICAL] = statistic_from_time(times->p50, times->p50_bounds);
-    figures[FIGURE_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
+    statistics[FIGURE_TYPICAL] = statistic_from_time(times->p50, times->p50_bounds);
+    statistics[FIGURE_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
-/* Sets the p50 and p99 of the convergence time. Elections that never converged have no time. If
- * their number exceeds 1 % of the converged elections, p99 is marked as a lower bound. Above 10 %,
- * so is p50. Both percentiles stay unknown if there were failovers but only the cold start
- * converged. */
-static void set_convergence(struct table_figure figures[TABLE_FIGURES],
+/* Sets the p50 and p99 of the convergence time. */
+static void set_convergence(struct table_figure statistics[TABLE_FIGURES],
                             const struct results *results, bool has_failover)
 {
-    const struct leader_results *leaders = results_main_convergence(results);
+    const struct leader_results *leaders = results_leaders_for_convergence(results);
     struct result_times times = leaders->convergence;
+    /* If there were failovers but only the cold start converged, leave both unknown. */
     if (has_failover && leaders == &results->raft && results->only_cold_starts)
         return;
+    /* Elections that never converged have no time, so the percentiles are too low. Mark p50 as a
+     * lower bound if there is more than one such election per 10 converged ones, and p99 if there
+     * is more than one per 100. */
     times.p50.at_least = times.p50.known && 10 * leaders->unconverged > times.count;
     times.p99.at_least = times.p99.known && 100 * leaders->unconverged > times.count;
-    set_p50_and_p99(figures, &times);
+    set_p50_and_p99(statistics, &times);
 }
 
+/* Adds a row with the statistics of `results`, and returns it. `failover` selects which cause of
+ * failover to show, and may be NULL. */
 struct table_row *table_add(struct results_table *table, const struct results *results,
                             const struct result_cause *failover)
 {
@@ -92,7 +95,7 @@ struct table_row *table_add(struct results_table *table, const struct results *r
                               .value = (double)churn.total / (double)results->runs,
                               .bounds = result_count_bounds(churn, results->runs)};
     set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover != NULL);
-    row->unconverged = results_main_convergence(results)->unconverged;
+    row->unconverged = results_leaders_for_convergence(results)->unconverged;
     set_p50_and_p99(row->figures[QUANTITY_WAIT], &results->waits);
     if (failover) {
         row->cause = failover->name;
@@ -136,57 +139,65 @@ static int decimal_places(double number, bool is_time)
 }
 
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
-struct short_text figure_text(struct table_figure figure, bool is_time)
+struct short_text figure_text(struct table_figure statistic, bool is_time)
 {
     struct short_text text = {"-"};
-    if (figure.known)
-        snprintf(text.text, sizeof text.text, "%s%.36s", figure.at_least ? ">=" : "",
-                 is_time ? result_time_text((struct result_time){true, .ms = figure.value}).text
-                         : short_number(figure.value, decimal_places(figure.value, false)).text);
+    if (statistic.known)
+        snprintf(text.text, sizeof text.text, "%s%.36s", statistic.at_least ? ">=" : "",
+                 is_time
+                     ? result_time_text((struct result_time){true, .ms = statistic.value}).text
+                     : short_number(statistic.value, decimal_places(statistic.value, false)).text);
     return text;
 }
 
 /* Adds a table cell with the statistic's value and its confidence interval. The interval has the
  * same unit as the value, and is rounded outwards. */
-void figure_cell(struct table_figure figure, bool is_time, struct doc *doc)
+void figure_cell(struct table_figure statistic, bool is_time, struct doc *doc)
 {
-    struct short_text text = figure_text(figure, is_time);
+    struct short_text text = figure_text(statistic, is_time);
     doc_cell(doc, text.text);
-    if (!figure.known || !figure.bounds.known)
+    if (!statistic.known || !statistic.bounds.known)
         return;
-    double unit = is_time ? span_unit_of(figure.value).ms : 1;
-    bool is_tiny = !is_time && figure.value < .1 && isfinite(figure.bounds.high);
-    int decimals = decimal_places(is_tiny ? figure.bounds.high : figure.value / unit, is_time);
+    double unit = is_time ? span_unit_of(statistic.value).ms : 1;
+    bool is_tiny = !is_time && statistic.value < .1 && isfinite(statistic.bounds.high);
+    int decimals =
+        decimal_places(is_tiny ? statistic.bounds.high : statistic.value / unit, is_time);
     double scale = 1;
     for (int i = 0; i < decimals; i++)
         scale *= 10;
-    struct short_text low = short_number(floor(figure.bounds.low * scale / unit) / scale, decimals);
+    struct short_text low =
+        short_number(floor(statistic.bounds.low * scale / unit) / scale, decimals);
     struct text words = {0};
     text_add(&words, doc->format == DOC_MARKDOWN ? "(" : "");
-    if (isinf(figure.bounds.high))
+    if (isinf(statistic.bounds.high))
         text_add(&words, ">=%s", low.text);
     else
         text_add(&words, "%s-%s", low.text,
-                 short_number(ceil(figure.bounds.high * scale / unit) / scale, decimals).text);
+                 short_number(ceil(statistic.bounds.high * scale / unit) / scale, decimals).text);
     text_add(&words, doc->format == DOC_MARKDOWN ? ")" : "");
-    doc_add_below_cell(doc, text_of(&words));
+    doc_add_text_below_cell(doc, text_of(&words));
     text_close(&words);
 }
 
 /* ---- text, Markdown and HTML ---- */
 
-/* Says which optional columns have content, and how wide the key and verdict columns are. */
+/* Says which optional columns have content, and how wide the row labels (keys) and the verdicts
+ * are. */
 struct layout {
-    bool figures[countof(shown)];
+    bool statistics[countof(shown)];
     bool change, details, command;
     size_t key_width, verdict_width; /* used only for terminal output */
 };
 
+/* Returns the title of a column that identifies the rows: "scenario", or a swept parameter such as
+ * "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key)
 {
     return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];
 }
 
+/* Appends the values that identify the row, such as those of the swept parameters, separated by
+ * slashes. If `row` is NULL, appends their titles. */
 static void join_row_keys(const struct results_table *table, const struct table_row *row,
                           struct text *text)
 {
@@ -202,8 +213,8 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
     struct text keys = {0};
     for (const struct table_row *row = table->rows + first; row < table->rows + end; row++) {
         for (size_t i = 0; i < countof(shown); i++)
-            layout.figures[i] |= row->figures[shown[i].quantity][shown[i].figure].known &&
-                                 !(shown[i].optional && doc_is_narrow(doc));
+            layout.statistics[i] |= row->figures[shown[i].quantity][shown[i].statistic].known &&
+                                    !(shown[i].optional && doc_is_narrow(doc));
         layout.change |= row->change.count && doc->format != DOC_TEXT;
         layout.details |= (row->details.count || row->unconverged) && doc->format != DOC_TEXT;
         layout.command |= row->command.count && doc->format == DOC_MARKDOWN;
@@ -217,18 +228,19 @@ static struct layout compute_layout(const struct results_table *table, size_t fi
     return layout;
 }
 
-/* Defines the columns. In the terminal, all keys share one column, and their names go above the
- * table. A key that is too wide gets its own line. */
+/* Defines the columns. A row is identified by its keys: the scenario's name, or the value of each
+ * swept parameter. In the terminal, the keys share one column, and their titles go above the table.
+ * Keys that are too wide for that column get a line of their own. */
 static void begin_table(const struct results_table *table, const struct layout *layout,
                         struct doc *doc)
 {
-    enum { FIGURE_WIDTH = 11, GAP = 2 };
+    enum { STATISTIC_WIDTH = 11, GAP = 2 };
     struct doc_column columns[DOC_COLUMNS_MAX] = {{0}};
     struct doc_column *next = columns;
     bool is_text = doc->format == DOC_TEXT;
     size_t rest = layout->verdict_width + 1;
     for (size_t i = 0; i < countof(shown); i++)
-        rest += layout->figures[i] ? FIGURE_WIDTH : 0;
+        rest += layout->statistics[i] ? STATISTIC_WIDTH : 0;
     int at = (int)min_u64(layout->key_width + GAP,
                           doc->columns > rest + GAP ? doc->columns - rest : GAP);
     for (uint32_t i = 0; i < (is_text ? 1 : table->key_count); i++)
@@ -238,8 +250,9 @@ static void begin_table(const struct results_table *table, const struct layout *
     if (layout->change)
         *next++ = (struct doc_column){.title = table->change_title};
     for (size_t i = 0; i < countof(shown); i++)
-        if (layout->figures[i])
-            *next++ = (struct doc_column){shown[i].title, .at = at += FIGURE_WIDTH, .right = true};
+        if (layout->statistics[i])
+            *next++ =
+                (struct doc_column){shown[i].title, .at = at += STATISTIC_WIDTH, .right = true};
     if (layout->details)
         *next++ = (struct doc_column){.title = "details"};
     if (layout->command)
@@ -264,10 +277,10 @@ static void print_row(const struct results_table *table, const struct layout *la
     if (layout->change)
         doc_cell(doc, text_of(&row->change));
     else
-        doc_add_below_cell(doc, text_of(&row->change));
+        doc_add_text_below_cell(doc, text_of(&row->change));
     for (size_t i = 0; i < countof(shown); i++)
-        if (layout->figures[i])
-            figure_cell(row->figures[shown[i].quantity][shown[i].figure],
+        if (layout->statistics[i])
+            figure_cell(row->figures[shown[i].quantity][shown[i].statistic],
                         shown[i].quantity != QUANTITY_CHURN, doc);
     struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
     if (details && row->unconverged)
@@ -308,11 +321,11 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
         marks.of_partitions += row->of_partitions;
         for (size_t i = 0; i < countof(shown); i++) {
             const struct table_figure *both = row->figures[shown[i].quantity];
-            struct table_figure one = both[shown[i].figure];
+            struct table_figure one = both[shown[i].statistic];
             bool has_interval = one.known && one.bounds.known && !doc_is_narrow(doc);
-            if (!layout.figures[i])
+            if (!layout.statistics[i])
                 continue;
-            marks.has[shown[i].quantity][shown[i].figure] = true;
+            marks.has[shown[i].quantity][shown[i].statistic] = true;
             marks.interval |= has_interval;
             marks.lower_bound |= one.at_least || (has_interval && isinf(one.bounds.high));
             marks.lacks_tail |= !one.known && both[FIGURE_TYPICAL].known;
@@ -327,6 +340,7 @@ static struct text *begin_sentence(struct text *text)
     return text;
 }
 
+/* Prints the legend, which explains only the columns and symbols that appear in this table. */
 void table_legend(const struct results_table *table, struct doc *doc)
 {
     struct marks marks = find_what_legend_must_explain(table, doc);
@@ -360,26 +374,26 @@ void table_legend(const struct results_table *table, struct doc *doc)
 
 /* ---- CSV ---- */
 
-static void write_statistic_headers(enum quantity quantity, int figure, struct csv *csv)
+static void write_statistic_headers(enum quantity quantity, int statistic, struct csv *csv)
 {
-    static const char *const endings[] = {"", "_low", "_high", "_at_least"};
+    static const char *const suffixes[] = {"", "_low", "_high", "_at_least"};
     struct text name = {0};
-    for (size_t i = 0; i < countof(endings); i++) {
+    for (size_t i = 0; i < countof(suffixes); i++) {
         text_clear(&name);
-        text_add(&name, "%s.%s%s%s", quantity_key(quantity), figure_name(quantity, figure),
-                 quantity == QUANTITY_CHURN ? "" : "_ms", endings[i]);
+        text_add(&name, "%s.%s%s%s", quantity_key(quantity), figure_name(quantity, statistic),
+                 quantity == QUANTITY_CHURN ? "" : "_ms", suffixes[i]);
         csv_text(csv, text_of(&name));
     }
     text_close(&name);
 }
 
-static void write_statistic_cells(const struct table_figure *figure, struct csv *csv)
+static void write_statistic_cells(const struct table_figure *statistic, struct csv *csv)
 {
-    bool bounded = figure->known && figure->bounds.known;
-    csv_number(csv, figure->known ? figure->value : (double)NAN);
-    csv_number(csv, bounded ? figure->bounds.low : (double)NAN);
-    csv_number(csv, bounded ? figure->bounds.high : (double)NAN);
-    csv_count(csv, figure->at_least);
+    bool bounded = statistic->known && statistic->bounds.known;
+    csv_number(csv, statistic->known ? statistic->value : (double)NAN);
+    csv_number(csv, bounded ? statistic->bounds.low : (double)NAN);
+    csv_number(csv, bounded ? statistic->bounds.high : (double)NAN);
+    csv_count(csv, statistic->at_least);
 }
 
 /* Writes one CSV row, or the header if `row` is NULL. */
@@ -397,15 +411,17 @@ static void write_row(const struct results_table *table, const struct table_row 
     else
         csv_text(csv, "runs");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
-        for (int figure = 0; figure < TABLE_FIGURES && figure_name(quantity, figure); figure++)
+        for (int statistic = 0; statistic < TABLE_FIGURES && figure_name(quantity, statistic);
+             statistic++)
             if (row)
-                write_statistic_cells(&row->figures[quantity][figure], csv);
+                write_statistic_cells(&row->figures[quantity][statistic], csv);
             else
-                write_statistic_headers(quantity, figure, csv);
+                write_statistic_headers(quantity, statistic, csv);
     csv_text(csv, row ? text_of(&row->details) : "details");
     csv_end_row(csv);
 }
 
+/* Writes the table as CSV, with a header line. */
 void table_csv(const struct results_table *table, FILE *out)
 {
     struct csv csv = {.out = out};

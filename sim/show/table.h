@@ -33,11 +33,11 @@ const char *quantity_key(enum quantity quantity);
 /* Returns the quantity's name for display, such as "term churn". */
 const char *quantity_title(enum quantity quantity);
 /* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
-const char *figure_name(enum quantity quantity, int figure);
+const char *figure_name(enum quantity quantity, int statistic);
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
-struct short_text figure_text(struct table_figure figure, bool is_time);
+struct short_text figure_text(struct table_figure statistic, bool is_time);
 /* Adds a table cell with the statistic's value, and its confidence interval below it. */
-void figure_cell(struct table_figure figure, bool is_time, struct doc *doc);
+void figure_cell(struct table_figure statistic, bool is_time, struct doc *doc);
 
 /* One table row, which owns its texts. A column is omitted if its text is empty in all rows. */
 struct table_row {
@@ -45,14 +45,14 @@ struct table_row {
     enum light light;
     struct text verdict; /* in a few words */
     struct text change;  /* how the result compares with the baseline or with scenario A */
-    struct text details; /* what changed, and the harms */
+    struct text details; /* what changed, and any harms (bad outcomes such as lost data) */
     struct text command; /* a command that replays the failing run */
     struct text link;    /* a link to the picture of that run */
     uint64_t runs, unconverged;
     const char *cause;  /* the cause of the failovers; NULL if there were none */
     bool of_producers;  /* the waits are of producers only */
     bool of_partitions; /* failovers and churn refer to partition leaders */
-    struct table_figure figures[QUANTITIES][TABLE_FIGURES];
+    struct table_figure figures[QUANTITIES][TABLE_FIGURES]; /* p50, p99 or mean */
 };
 
 struct results_table {
@@ -71,7 +71,8 @@ struct table_row *table_add(struct results_table *table, const struct results *r
                             const struct result_cause *failover);
 /* Adds a separator to the row's details if needed, and returns them for appending. */
 struct text *table_begin_detail(struct table_row *row);
-/* Returns the display title of a key, such as "election-timeout (ms)". */
+/* Returns the title of a column that identifies the rows: "scenario", or a swept parameter such as
+ * "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key);
 /* Prints the rows from `first` up to, but excluding, `end`. In HTML they can be sorted, and
  * filtered if there are many. */

@@ -13,7 +13,8 @@
 /* The shortest run for which a rate or a share of time is meaningful. */
 #define RATE_MIN_NS (60 * NS_PER_S)
 
-/* Samples of a duration, in ms. Unfinished ones are kept with their length so far. */
+/* Samples of a duration, in ms. A duration is unfinished if it was still going on when its run
+ * ended; its length so far is kept. A spool is a list of numbers that overflows to a file. */
 struct times {
     struct spool ended, unended;
     struct spool sizes;      /* for each run that has samples: how many ended, how many did not */
@@ -33,14 +34,17 @@ struct results_tally {
     struct result_curves *curves; /* or NULL */
     struct tallied_run run;       /* the run being added */
     bool whole_runs;              /* every run lasted its whole duration, long enough for a rate */
-    uint64_t outage_ms, outage_rest_ns;  /* integers, so that the order of runs cannot matter */
-    uint64_t elections;                  /* Raft elections in the current run */
-    uint64_t simulated_ms;               /* sum over all runs */
-    struct run_hits changes;             /* Raft elections, except each run's first */
-    double total_bounds_ms[CAUSE_COUNT]; /* per cause, the tightest limit on total_ms */
+    uint64_t outage_ms, outage_rest_ns; /* integers, so that the order of runs cannot matter */
+    uint64_t elections;                 /* Raft elections in the current run */
+    uint64_t simulated_ms;              /* sum over all runs */
+    struct run_hits changes;            /* Raft elections, except each run's first */
+    /* For each cause of failover, the lowest limit that the scenario's "expect" puts on
+     * failover.total_ms, the time until a new leader's first commit. */
+    double total_bounds_ms[CAUSE_COUNT];
 };
 
-/* Records, for each cause of failover, the tightest upper limit that `expect` puts on total_ms. */
+/* Records, for each cause of failover, the lowest upper limit that `expect` puts on the metric
+ * failover.total_ms (the time until a new leader's first commit). */
 static void collect_total_ms_limits(struct results_tally *tally, const struct expectations *expect)
 {
     for (uint32_t i = 0; i < expect->count; i++) {
@@ -176,43 +180,43 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
 }
 
 static void add_failover(struct results_tally *tally, struct leaders *leaders,
-                         const struct tallied_episode *episode, bool open)
+                         const struct tallied_episode *outage, bool open)
 {
-    uint64_t end_ns = max_u64(tally->run.simulated_ns, episode->begin_ns);
-    must(episode->cause < RESULT_CAUSES_MAX);
-    add_time_sample(tally, &leaders->failover[episode->cause],
-                    open ? value_ms(end_ns - episode->begin_ns).number : episode->outage_ms, open);
+    uint64_t end_ns = max_u64(tally->run.simulated_ns, outage->begin_ns);
+    must(outage->cause < RESULT_CAUSES_MAX);
+    add_time_sample(tally, &leaders->failover[outage->cause],
+                    open ? value_ms(end_ns - outage->begin_ns).number : outage->outage_ms, open);
 }
 
 /* Adds one Raft outage or startup election of the current run to the tally. */
-void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode)
+void results_add_episode(struct results_tally *tally, const struct tallied_episode *outage)
 {
     struct results *results = &tally->results;
-    bool cold = episode->cause == CAUSE_START;
+    bool cold = outage->cause == CAUSE_START;
     if (!cold)
-        add_failover(tally, &tally->raft, episode, episode->outcome == OUTCOME_OPEN);
-    if (episode->outcome == OUTCOME_RESUMED)
-        results->unchecked_failovers += episode->outage_ms > tally->total_bounds_ms[episode->cause];
-    results->resumed += episode->outcome == OUTCOME_RESUMED;
-    if (episode->outcome != OUTCOME_ELECTED)
+        add_failover(tally, &tally->raft, outage, outage->outcome == OUTCOME_OPEN);
+    if (outage->outcome == OUTCOME_RESUMED)
+        results->unchecked_failovers += outage->outage_ms > tally->total_bounds_ms[outage->cause];
+    results->resumed += outage->outcome == OUTCOME_RESUMED;
+    if (outage->outcome != OUTCOME_ELECTED)
         return;
     struct first_terms *first = cold ? &results->cold_first_terms : &results->first_terms;
     tally->elections++;
     first->elections++;
-    first->won += episode->won_in_first_term > 0;
-    results->followers_unseen |= !isnan(episode->convergence_ms) && isnan(episode->announce_ms);
+    first->won += outage->won_in_first_term > 0;
+    results->followers_unseen |= !isnan(outage->convergence_ms) && isnan(outage->announce_ms);
     if (!cold || !tally->run.of_servers)
         add_time_sample(tally, cold ? &tally->cold_starts : &tally->raft.convergence,
-                        episode->convergence_ms, false);
+                        outage->convergence_ms, false);
 }
 
 /* Adds one partition outage of the current run to the tally. */
-void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode)
+void results_add_partition(struct results_tally *tally, const struct tallied_episode *outage)
 {
-    if (episode->cause == PARTITION_LOST_START || episode->outcome == PARTITION_KEPT)
+    if (outage->cause == PARTITION_LOST_START || outage->outcome == PARTITION_KEPT)
         return;
-    add_failover(tally, &tally->partitions, episode, episode->outcome == PARTITION_OPEN);
-    add_time_sample(tally, &tally->partitions.convergence, episode->convergence_ms, false);
+    add_failover(tally, &tally->partitions, outage, outage->outcome == PARTITION_OPEN);
+    add_time_sample(tally, &tally->partitions.convergence, outage->convergence_ms, false);
 }
 
 void results_end_run(struct results_tally *tally)
@@ -243,8 +247,9 @@ static double metric_value_or_nan(const struct run *run, const struct metric_ref
     return seen ? number_or_nan(measure_value(run->measures, ref, 0)) : (double)NAN;
 }
 
-/* Returns the longest time for which a partition's leader was stuck, which objectives count as a
- * failover. If the run was extended past its duration, the extended run gives the full length. */
+/* Returns the longest time for which a partition's leader could not acknowledge writes and was not
+ * being replaced. Objectives count that time as a failover. If the run was continued past its
+ * duration to see how an outage ends, the continued run gives the full length. */
 static struct result_time longest_stuck_leader(const struct run *run)
 {
     const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
@@ -336,9 +341,9 @@ struct results results_of_run(const struct run *run)
 
 /* ---- all runs ---- */
 
-/* Returns a percentile of the times. Unfinished times rank above all finished times. If the
- * percentile falls on an unfinished time, the result is a lower bound, computed from the lengths so
- * far. `items` must begin with the finished times, sorted. */
+/* Returns a percentile of the times. Unfinished times (still going on when their run ended) rank
+ * above all finished times. If the percentile falls on an unfinished time, the result is a lower
+ * bound, computed from the lengths so far. `items` must begin with the finished times, sorted. */
 static struct result_time quantile_of(double *items, const struct result_times *times,
                                       uint64_t percent)
 {
@@ -388,7 +393,8 @@ struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_
                                   value_at_rank(sorted, ranks.high)};
 }
 
-/* Computes the percentiles and their intervals, and closes the spools. `curve` may be NULL. */
+/* Computes the percentiles and their confidence intervals, and frees the samples in `times`. Also
+ * writes the percentiles 0 to 100 to `curve`, unless it is NULL. */
 static struct result_times summarise_times(struct results_tally *tally, struct times *times,
                                            double *curve)
 {
@@ -408,8 +414,9 @@ static struct result_times summarise_times(struct results_tally *tally, struct t
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
         curve[percent] =
             value_at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
-    /* Compute the lower percentiles first. quantile_of reorders `items` when a percentile falls on
-     * an unfinished time. */
+    /* Go from the lowest percentile to the highest. quantile_of needs `items` sorted for low
+     * percentiles, but may reorder `items` for high ones, which fall on times that were still going
+     * on when their run ended. */
     result.p50 = quantile_of(items, &result, 50);
     if (result.count >= RESULT_P99_SAMPLES)
         result.p99 = quantile_of(items, &result, 99);
@@ -457,9 +464,9 @@ static void summarise_leader_results(struct results_tally *tally, struct leaders
     stable_sort(results->failover, results->cause_count, sizeof *results->failover, compare_causes);
 }
 
-/* Marks the client waits as lower bounds if they are far below the longest outage. This happens
- * with clients that do not wait for replies. Their waits are measured only when a command reaches a
- * running node. */
+/* Marks client.wait_ms as a lower bound if the clients send commands without expecting replies, and
+ * the metric is less than half of the longest outage. For such clients the metric covers only
+ * commands that reach a running node, so it can miss most of an outage. */
 static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct results *results)
 {
     for (uint32_t i = 0; !scenario->any_calls && !results->topics && i < results->raft.cause_count;

@@ -14,7 +14,8 @@ struct results_tally;
 struct results_tally *results_tally_new(const struct scenario *scenario);
 /* Adds a finished run; call run_complete first. */
 void results_add_run(struct results_tally *tally, const struct run *run);
-/* A curve holds the percentiles 0 to 100 of a time, in ms. INFINITY marks an unfinished time. */
+/* A curve holds the percentiles 0 to 100 of a time, in ms. INFINITY marks a time that was still
+ * going on when its run ended. */
 enum { CURVE_POINTS = 101 };
 struct result_curves {
     /* indexed by [0 Raft, 1 partitions] and by cause */
@@ -55,22 +56,26 @@ const char *tallied_metric(enum tallied_count count);
 struct tallied_run {
     uint64_t seed, simulated_ns;
     double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
-    bool still_waits;
-    struct result_time stuck; /* the longest time for which a partition's leader was stuck */
-    bool of_servers; /* ran on real servers: no timing of the first election or of followers */
+    bool still_waits; /* a client was still waiting at the end, so wait_ms is a lower bound */
+    /* longest time that a partition's leader could not acknowledge writes and was not replaced */
+    struct result_time stuck;
+    /* The run used real servers. Those do not show how long the first election took, or when
+     * followers learn of a new leader. */
+    bool of_servers;
 };
 
+/* The metrics of one outage of the Raft leader or of a partition. */
 struct tallied_episode {
     uint64_t begin_ns;
     uint32_t cause, outcome; /* for a partition: enum partition_cause, enum partition_outcome */
-    double outage_ms;        /* for a partition, its failover_ms */
+    double outage_ms;        /* the metric failover.outage_ms, or partition.failover_ms */
     double convergence_ms;
     double won_in_first_term, announce_ms; /* not used for partitions */
 };
 
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run);
-void results_add_episode(struct results_tally *tally, const struct tallied_episode *episode);
-void results_add_partition(struct results_tally *tally, const struct tallied_episode *episode);
+void results_add_episode(struct results_tally *tally, const struct tallied_episode *outage);
+void results_add_partition(struct results_tally *tally, const struct tallied_episode *outage);
 void results_end_run(struct results_tally *tally);
 
 #endif

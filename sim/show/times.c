@@ -13,7 +13,9 @@ enum { SPREAD_SAMPLES_MIN = 5 };
 
 struct key {
     const char *name, *words;
-    const char *beside; /* an extra setting needed to match how the time was measured */
+    /* A second argument for --set, or NULL. It makes the simulation apply the time only where it
+     * was measured, such as only to steps of elections. */
+    const char *extra_setting;
     enum process_time time, fallback;
     double averaged; /* each sample is a mean of this many timings, so it varies less */
 };
@@ -30,11 +32,14 @@ struct estimate {
     char setting[80]; /* the argument for --set, such as "cluster.step=..." */
 };
 
-/* Fits a lognormal distribution to the samples' median and quartiles, because a single stall of the
- * machine does not distort those statistics. */
-static struct estimate fit_distribution(const struct process_times *times, const struct key *key)
+/* Returns the samples' count and median, and a setting that simulates them: a lognormal
+ * distribution, or a constant if the spread is unknown or tiny. The distribution is fitted to the
+ * median and the quartiles, because a single stall of the machine does not distort those. */
+static struct estimate estimate_timing_setting(const struct process_times *times,
+                                               const struct key *key)
 {
-    const double quartiles_apart = 1.349, sigma_max = 1; /* in standard deviations */
+    /* The quartiles of a normal distribution are 1.349 standard deviations (sigmas) apart. */
+    const double quartile_gap_in_sigmas = 1.349, sigma_max = 1;
     struct time_samples samples = times->of[times->of[key->time].count ? key->time : key->fallback];
     struct estimate estimate = {.count = samples.count};
     if (samples.count == 0)
@@ -45,7 +50,7 @@ static struct estimate fit_distribution(const struct process_times *times, const
     estimate.median_ns = median_ns < LEAST_NS ? 0 : round_near(median_ns, 2);
     double low = (double)max_u64(samples.ns[last / 4], LEAST_NS);
     double high = (double)max_u64(samples.ns[last - last / 4], LEAST_NS);
-    double sigma = fmin(log(high / low) / quartiles_apart * sqrt(key->averaged), sigma_max);
+    double sigma = fmin(log(high / low) / quartile_gap_in_sigmas * sqrt(key->averaged), sigma_max);
     struct short_text median = duration_write(estimate.median_ns);
     if (samples.count < SPREAD_SAMPLES_MIN || !estimate.median_ns || sigma < 0.01)
         snprintf(estimate.setting, sizeof estimate.setting, "cluster.%s=%.16s", key->name,
@@ -56,20 +61,22 @@ static struct estimate fit_distribution(const struct process_times *times, const
     return estimate;
 }
 
-/* Prints the median timings and the --set flags that simulate them, or nothing without samples. */
+/* Prints how long real processes took (the medians) to handle an election message, to start and to
+ * exit. Then prints the --set flags that simulate those times. Prints nothing if no time was
+ * measured. */
 void times_print(const struct process_times *times, struct doc *doc)
 {
     struct text words = {0}, flags = {0};
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
-        struct estimate estimate = fit_distribution(times, key);
+        struct estimate estimate = estimate_timing_setting(times, key);
         if (estimate.count == 0)
             continue;
         text_add(&words, "%s%s %s (n = %u)", words.count ? ", " : "", key->words,
                  short_span(estimate.median_ns).text, estimate.count);
         text_add(&flags, "%s--set ", flags.count ? " " : "");
         text_shell(&flags, estimate.setting);
-        if (key->beside)
-            text_add(&flags, " --set %s", key->beside);
+        if (key->extra_setting)
+            text_add(&flags, " --set %s", key->extra_setting);
     }
     if (words.count) {
         text_add(doc_paragraph(doc, "", 0), "Median process timings on this machine: %s.",
@@ -84,7 +91,7 @@ void times_add_json(const struct process_times *times, cJSON *object)
 {
     cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();
     for (const struct key *key = keys; key < keys + countof(keys); key++) {
-        struct estimate estimate = fit_distribution(times, key);
+        struct estimate estimate = estimate_timing_setting(times, key);
         if (estimate.count == 0) {
             cJSON_AddNullToObject(all, key->name);
             continue;
@@ -93,8 +100,8 @@ void times_add_json(const struct process_times *times, cJSON *object)
         cJSON_AddNumberToObject(one, "count", estimate.count);
         cJSON_AddNumberToObject(one, "p50_ms", (double)estimate.median_ns / (double)NS_PER_MS);
         cJSON_AddItemToArray(set, cJSON_CreateString(estimate.setting));
-        if (key->beside)
-            cJSON_AddItemToArray(set, cJSON_CreateString(key->beside));
+        if (key->extra_setting)
+            cJSON_AddItemToArray(set, cJSON_CreateString(key->extra_setting));
     }
     cJSON_AddItemToObject(all, "set", set);
 }

@@ -61,6 +61,7 @@ static void describe_tcp_connections(const struct scenario *scenario, struct tex
     text_add(text, ")");
 }
 
+/* Appends the transport settings, such as ", tcp (connections like etcd), bandwidth 10 Mbit/s". */
 void transport_text(const struct scenario *scenario, struct text *text)
 {
     if (scenario->tcp)
@@ -70,59 +71,64 @@ void transport_text(const struct scenario *scenario, struct text *text)
     describe_bandwidth(scenario, text);
 }
 
-/* ---- faults that act differently on TCP ---- */
+/* ---- faults that act differently on TCP than on connectionless messages ---- */
 
-/* Returns a name such as "heavy loss" if this loss rate acts differently on TCP, or else NULL. With
- * up to 10 % loss, real clusters on TCP elect leaders as the connectionless model predicts. */
-static const char *loss_name_if_tcp_sensitive(uint64_t loss, bool both_ways)
+/* Returns "heavy loss" or "a one-way cut" if this packet loss affects TCP differently from
+ * connectionless messages, or else NULL. UINT64_MAX means total loss. With up to 10 % loss, real
+ * clusters on TCP elect leaders as the connectionless model predicts. */
+static const char *loss_name_if_differs_on_tcp(uint64_t loss, bool both_ways)
 {
     if (loss == UINT64_MAX)
         return both_ways ? NULL : "a one-way cut";
     return probability_number(loss) > 0.1 ? "heavy loss" : NULL;
 }
 
-static const void *action_parameter(const struct item *item, const char *name)
+static const void *action_parameter(const struct item *entry, const char *name)
 {
-    const struct field *field = field_find(item->action->fields, name);
+    const struct field *field = field_find(entry->action->fields, name);
     must(field != NULL);
-    return (const char *)item->params + field->offset;
+    return (const char *)entry->params + field->offset;
 }
 
 /* Returns true if the action affects both directions. Without `from` and `to`, an action affects
  * all links, or all links of its `node`. */
-static bool acts_both_ways(const struct item *item)
+static bool acts_both_ways(const struct item *entry)
 {
-    const struct targets *from = action_parameter(item, "from"), *to = action_parameter(item, "to");
-    return *(const bool *)action_parameter(item, "both") ||
+    const struct targets *from = action_parameter(entry, "from"),
+                         *to = action_parameter(entry, "to");
+    return *(const bool *)action_parameter(entry, "both") ||
            ((!from->count || from->items[0].kind == TARGET_ALL) &&
             (!to->count || to->items[0].kind == TARGET_ALL));
 }
 
-static const char *fault_name_if_tcp_sensitive(const struct item *item)
+/* Returns "heavy loss" or "a one-way cut" if the timeline entry causes one, or else NULL. These two
+ * faults affect TCP differently from connectionless messages. */
+static const char *fault_name_if_differs_on_tcp(const struct item *entry)
 {
-    if (action_does(item->action, EFFECT(PARTITIONS)) &&
-        field_find(item->action->fields, "one_way"))
-        return loss_name_if_tcp_sensitive(UINT64_MAX,
-                                          !*(const bool *)action_parameter(item, "one_way"));
-    if (action_does(item->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
-        return loss_name_if_tcp_sensitive(UINT64_MAX, acts_both_ways(item));
-    if (action_does(item->action, EFFECT(LOSES_PACKETS)))
-        return loss_name_if_tcp_sensitive(*(const uint64_t *)action_parameter(item, "probability"),
-                                          acts_both_ways(item));
+    if (action_does(entry->action, EFFECT(PARTITIONS)) &&
+        field_find(entry->action->fields, "one_way"))
+        return loss_name_if_differs_on_tcp(UINT64_MAX,
+                                           !*(const bool *)action_parameter(entry, "one_way"));
+    if (action_does(entry->action, EFFECT(CUTS_LINKS) | EFFECT(FLAPS_LINKS)))
+        return loss_name_if_differs_on_tcp(UINT64_MAX, acts_both_ways(entry));
+    if (action_does(entry->action, EFFECT(LOSES_PACKETS)))
+        return loss_name_if_differs_on_tcp(
+            *(const uint64_t *)action_parameter(entry, "probability"), acts_both_ways(entry));
     return NULL;
 }
 
-static const char *find_tcp_sensitive_fault(const struct scenario *scenario)
+/* Returns "heavy loss" or "a one-way cut" if the scenario's faults or links have one, or NULL. */
+static const char *find_fault_that_differs_on_tcp(const struct scenario *scenario)
 {
     const char *fault = NULL;
     for (uint32_t i = 0; !fault && i < scenario->item_count; i++)
-        fault = fault_name_if_tcp_sensitive(&scenario->items[i]);
+        fault = fault_name_if_differs_on_tcp(&scenario->items[i]);
     for (uint32_t a = 1; a <= scenario->node_count; a++)
         for (uint32_t b = 1; !fault && b <= scenario->node_count; b++)
             if (a != b)
                 fault =
-                    loss_name_if_tcp_sensitive(link_class_of(scenario, a, b)->loss,
-                                               link_class_of(scenario, b, a)->loss == UINT64_MAX);
+                    loss_name_if_differs_on_tcp(link_class_of(scenario, a, b)->loss,
+                                                link_class_of(scenario, b, a)->loss == UINT64_MAX);
     return fault;
 }
 
@@ -131,7 +137,7 @@ static bool can_stall_connections(const struct scenario *scenario)
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, EFFECTS_SEPARATING | EFFECTS_ON_SOME_LINKS))
             return true;
-    return find_tcp_sensitive_fault(scenario) != NULL;
+    return find_fault_that_differs_on_tcp(scenario) != NULL;
 }
 
 static void warn_of_slow_reconnects(const struct scenario *scenario, const char *flag,
@@ -149,7 +155,7 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
     }
 }
 
-/* Adds warnings on how the simulated protocol differs from the real system. */
+/* Appends warnings on how the simulated protocol differs from the real system. */
 void protocol_caveat(const struct scenario *scenario, struct text *text)
 {
     system_caveat(scenario, text);
@@ -158,12 +164,12 @@ void protocol_caveat(const struct scenario *scenario, struct text *text)
                  text->count ? " " : "", scenario->kraft_lacks);
 }
 
-/* Adds a warning if the scenario's network transport may give unrealistic results. */
+/* Appends a warning if the scenario's network transport may give unrealistic results. */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
 {
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return;
-    const char *fault = scenario->transport_given ? NULL : find_tcp_sensitive_fault(scenario);
+    const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
     if (fault)
         text_add(text,
                  "Real clusters behave differently under %s. For realistic results, use %s "
@@ -173,7 +179,8 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
         warn_of_slow_reconnects(scenario, flag, text);
 }
 
-/* If runs stop after their failover, adds a warning that later events were not measured. */
+/* If the scenario stops each run as soon as its failover is over, appends a warning that later
+ * events were not measured. */
 void until_caveat(const struct scenario *scenario, struct text *text)
 {
     if (scenario->until_failover)

@@ -10,15 +10,16 @@
 void transport_text(const struct scenario *scenario, struct text *text);
 /* Returns the bandwidth of the slowest link or interface in bits per second, or 0 if unlimited. */
 uint64_t least_bandwidth(const struct scenario *scenario);
-/* For a scenario that models a real system, adds a warning in two cases. (1) The scenario chooses
- * no transport, but has a fault that acts differently on TCP. (2) Some versions of the system
- * reconnect more slowly than simulated. `flag` is the command's flag for changing a setting, such
- * as "--set". */
+/* For a scenario that models a real system, appends a warning in two cases. (1) The scenario
+ * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
+ * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
+ * flag for changing a setting, such as "--set". */
 void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
 /* Adds warnings on how the simulation differs from the real system. For example, warns if a
  * scenario with a KRaft preset has to run on the standard Raft core. */
 void protocol_caveat(const struct scenario *scenario, struct text *text);
-/* If runs stop after their failover, adds a warning that later events were not measured. */
+/* If the scenario stops each run as soon as its failover is over, appends a warning that later
+ * events were not measured. */
 void until_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

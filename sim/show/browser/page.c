@@ -17,13 +17,13 @@ extern const char picture_style_hash[], picture_script_hash[];
 #define X(id, glyph, name) #id,
 /* Adds the names of node states, trace event kinds and message kinds. The page's script needs them
  * to decode the numbers in its data. */
-void picture_add_names(cJSON *tree)
+void picture_add_names(cJSON *metadata)
 {
     static const char *const ids[] = {LOOKS(X)};
-    cJSON *looks = cJSON_AddArrayToObject(tree, "looks");
-    cJSON *names = cJSON_AddArrayToObject(tree, "lookNames");
-    cJSON *kinds = cJSON_AddArrayToObject(tree, "kinds");
-    cJSON *messages = cJSON_AddArrayToObject(tree, "messages");
+    cJSON *looks = cJSON_AddArrayToObject(metadata, "looks");
+    cJSON *names = cJSON_AddArrayToObject(metadata, "lookNames");
+    cJSON *kinds = cJSON_AddArrayToObject(metadata, "kinds");
+    cJSON *messages = cJSON_AddArrayToObject(metadata, "messages");
     for (enum look look = 0; look < LOOK_COUNT; look++) {
         cJSON_AddItemToArray(looks, cJSON_CreateString(ids[look]));
         cJSON_AddItemToArray(names, cJSON_CreateString(look_name(look)));

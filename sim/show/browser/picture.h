@@ -12,8 +12,10 @@
 struct picture_record {
     uint64_t at_us; /* time since the page's start; records are sorted by it */
     uint64_t term;
-    uint32_t node, peer;     /* 1-based positions in the page's JSON list "nodes", or 0 */
-    uint32_t word, sentence; /* positions in the page's JSON lists "words" and "sentences" */
+    uint32_t node, peer; /* 1-based positions in the page's JSON list "nodes", or 0 */
+    /* The event's short label and its description, as positions in the page's JSON lists "words"
+     * and "sentences". */
+    uint32_t word, sentence;
     uint32_t cause, besides;
     uint8_t kind, message, flags; /* `kind`: enum record_kind; `message`: enum raft_message_kind */
 };
@@ -35,7 +37,9 @@ struct picture_state {
 /* The content of a page: a run, or the logs of a real cluster. */
 struct picture_page {
     const char *name, *description;
-    cJSON *facts; /* the page's JSON metadata, with "sentences" and "words" */
+    /* The page's JSON metadata. Its list "sentences" holds the descriptions of events. Its list
+     * "words" holds short labels, such as the reason why a vote was refused. */
+    cJSON *facts;
     const struct picture_record *records;
     size_t count;
     const struct picture_state *states;
@@ -44,7 +48,7 @@ struct picture_page {
 };
 /* Adds the names of node states, trace event kinds and message kinds. The page's script needs
  * them to decode the numbers in its data. */
-void picture_add_names(cJSON *facts);
+void picture_add_names(cJSON *metadata);
 bool picture_write_page(const struct picture_page *page, const char *path, struct error *error);
 
 #endif

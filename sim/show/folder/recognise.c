@@ -12,15 +12,15 @@
 #include "sim/base/paths.h"
 
 /* The start of a file. */
-struct head {
+struct file_head {
     struct text bytes;
     char *text; /* a copy of `bytes` with NUL bytes replaced by spaces */
 };
 
-static struct head read_file_start(const char *path)
+static struct file_head read_file_head(const char *path)
 {
     enum { SIZE = 1 << 20 };
-    struct head head = {.text = allocate(SIZE + 1, 1)};
+    struct file_head head = {.text = allocate(SIZE + 1, 1)};
     FILE *file = S_ISREG(file_mode(path)) ? fopen(path, "rb") : NULL;
     if (!file)
         return head;
@@ -32,7 +32,7 @@ static struct head read_file_start(const char *path)
     return head;
 }
 
-static void close_file_start(struct head *head)
+static void free_file_head(struct file_head *head)
 {
     text_close(&head->bytes);
     free(head->text);
@@ -53,18 +53,20 @@ static const struct {
     {".tsv", "unix_time\trun_time\tevent\taction\tnodes\tlinks\n*"},
 };
 
-static bool matches_pattern(const struct head *file, const char *pattern)
+static bool matches_pattern(const struct file_head *file, const char *pattern)
 {
     char start[2048];
     snprintf(start, sizeof start, "%s", file->text);
     return fnmatch(pattern, start, 0) == 0;
 }
 
-struct short_text script_checksum_line(const char *rest)
+/* Returns a comment line with the checksum of a gnuplot script's `commands`. raftsim writes this
+ * line at the top of the script, to detect later edits. */
+struct short_text script_checksum_line(const char *commands)
 {
     struct short_text line;
     snprintf(line.text, sizeof line.text, "# raftsim checksum %08lx\n",
-             crc32(0, (const Bytef *)rest, (uInt)strlen(rest)));
+             crc32(0, (const Bytef *)commands, (uInt)strlen(commands)));
     return line;
 }
 
@@ -74,8 +76,8 @@ static bool has_valid_checksum(const char *script)
     return end && starts_with(script, script_checksum_line(end + 1).text);
 }
 
-/* Returns true if the gnuplot script contains its own file name. A script with another name is a
- * copy that the user made. */
+/* Returns true if the gnuplot script at `path`, say NAME.gp, has the line name = "NAME". If that
+ * line gives another name, the file is a copy that the user made. */
 static bool script_has_name(const char *path, const char *script)
 {
     const char *name = path_basename(path);
@@ -86,7 +88,9 @@ static bool script_has_name(const char *path, const char *script)
     return found;
 }
 
-static bool has_signature(const char *path, const struct head *file)
+/* Returns true if the file begins with text that only raftsim writes: a valid checksum line in a
+ * gnuplot script, or one of the patterns in `signatures`. */
+static bool has_raftsim_signature(const char *path, const struct file_head *file)
 {
     if (ends_with(path, ".gp") && !script_has_name(path, file->text))
         return false;
@@ -98,7 +102,7 @@ static bool has_signature(const char *path, const struct head *file)
     return false;
 }
 
-/* ---- files that are recognised through a companion file with a signature ---- */
+/* ---- files that are recognised through another raftsim file in the same folder ---- */
 
 struct picture_size {
     double width, height;
@@ -128,21 +132,21 @@ static bool script_sets_size(const char *script, const char *terminal, struct pi
     return false;
 }
 
-static bool is_chart_data(const struct head *file, const char *script)
+static bool is_chart_data(const struct file_head *file, const char *script)
 {
     (void)script;
     return matches_pattern(file, "# *\n# x: *; y: *") ||
            matches_pattern(file, "# *: from s, to s, *");
 }
 
-static bool is_chart_svg(const struct head *file, const char *script)
+static bool is_chart_svg(const struct file_head *file, const char *script)
 {
     return matches_pattern(file, "<?xml*<desc>Produced by GNUPLOT*") &&
            script_sets_size(script, "terminal svg size ",
                             parse_size_after(file->text, "viewBox=\"0 0 "), 1);
 }
 
-static bool is_chart_png(const struct head *file, const char *script)
+static bool is_chart_png(const struct file_head *file, const char *script)
 {
     enum { WIDTH_AT = 16, HEIGHT_AT = 20, HEADER_SIZE = 24 };
     if (file->bytes.count < HEADER_SIZE || !starts_with(file->text, "\x89PNG"))
@@ -157,7 +161,7 @@ static bool is_chart_png(const struct head *file, const char *script)
 
 /* Recognises a PDF by the marker that cairo writes on its second line. The page size is checked
  * only if it is readable: cairo compresses it since version 1.18. */
-static bool is_chart_pdf(const struct head *file, const char *script)
+static bool is_chart_pdf(const struct file_head *file, const char *script)
 {
     enum { POINTS_PER_INCH = 72 };
     static const char terminal[] = "terminal pdfcairo size ";
@@ -167,7 +171,7 @@ static bool is_chart_pdf(const struct head *file, const char *script)
            (size.width == 0 || script_sets_size(script, terminal, size, POINTS_PER_INCH));
 }
 
-static bool is_live_trace(const struct head *file, const char *faults)
+static bool is_live_trace(const struct file_head *file, const char *faults)
 {
     (void)faults;
     return matches_pattern(file, "{\"at_ns\":*,\"record\":*");
@@ -175,16 +179,18 @@ static bool is_live_trace(const struct head *file, const char *faults)
 
 /* Recognises the log of a node from `raftsim live`. A built-in node's log begins with a
  * timestamp in seconds. A real server's log contains IP addresses of the test network. */
-static bool is_live_log(const struct head *file, const char *faults)
+static bool is_live_log(const struct file_head *file, const char *faults)
 {
     (void)faults;
     return matches_pattern(file, "[0-9]*.[0-9][0-9][0-9] s  *") || strstr(file->text, "10.77.0.");
 }
 
+/* The kinds of file that have no signature of their own. Each is recognised through a companion: a
+ * file in the same folder that has a signature. */
 static const struct dependant {
     const char *ending;
-    const char *companion; /* file name; NULL means the gnuplot script with the same stem */
-    bool (*fits)(const struct head *file, const char *companion);
+    const char *companion; /* the companion's file name; NULL means NAME.gp for NAME.svg etc. */
+    bool (*fits)(const struct file_head *file, const char *companion);
 } dependants[] = {
     {".dat", NULL, is_chart_data},       {".narrow.svg", NULL, is_chart_svg},
     {".svg", NULL, is_chart_svg},        {".png", NULL, is_chart_png},
@@ -192,31 +198,32 @@ static const struct dependant {
     {".log", "faults.tsv", is_live_log},
 };
 
-/* Returns true if raftsim wrote this file's companion (a chart's script, or faults.tsv) and the
- * file's content is consistent with it. An empty file is accepted too, because an interrupted
- * gnuplot or a node that never starts leaves one. */
-static bool matches_companion_file(const char *path, const struct head *file,
+/* Recognises a file through its companion in the same folder: NAME.gp for the files of a chart, or
+ * faults.tsv for those of a live run. Returns true if raftsim wrote the companion and the file's
+ * content fits it. */
+static bool matches_companion_file(const char *path, const struct file_head *file,
                                    const struct dependant *kind)
 {
     struct text other = {0};
     text_bytes(&other, path,
                strlen(path) - strlen(kind->companion ? path_basename(path) : kind->ending));
     text_add(&other, "%s", kind->companion ? kind->companion : ".gp");
-    struct head companion = read_file_start(text_of(&other));
-    bool fits = has_signature(text_of(&other), &companion) &&
+    struct file_head companion = read_file_head(text_of(&other));
+    /* Accept an empty file too: an interrupted gnuplot or a node that never starts leaves one. */
+    bool fits = has_raftsim_signature(text_of(&other), &companion) &&
                 (file->bytes.count == 0 || kind->fits(file, companion.text));
-    close_file_start(&companion);
+    free_file_head(&companion);
     text_close(&other);
     return fits;
 }
 
 bool is_raftsim_output(const char *path)
 {
-    struct head file = read_file_start(path);
-    bool own = has_signature(path, &file);
+    struct file_head file = read_file_head(path);
+    bool own = has_raftsim_signature(path, &file);
     for (size_t i = 0; i < countof(dependants) && !own; i++)
         own = ends_with(path, dependants[i].ending) &&
               matches_companion_file(path, &file, &dependants[i]);
-    close_file_start(&file);
+    free_file_head(&file);
     return own;
 }

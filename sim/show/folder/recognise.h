@@ -8,7 +8,8 @@
 /* Returns true if the file's content shows that raftsim wrote it. The extension only selects which
  * content to look for. */
 bool is_raftsim_output(const char *path);
-/* Returns the first line for a gnuplot script: a checksum that shows whether `rest` was edited. */
-struct short_text script_checksum_line(const char *rest);
+/* Returns a comment line with the checksum of a gnuplot script's `commands`. raftsim writes this
+ * line at the top of the script, to detect later edits. */
+struct short_text script_checksum_line(const char *commands);
 
 #endif

@@ -39,14 +39,14 @@ static enum lock_result acquire_folder_lock(struct staging *stage)
     return locked ? LOCK_REMOVED : LOCK_FAILED;
 }
 
-static void remove_abandoned_stages(const char *root)
+static void remove_old_staging_folders(const char *root)
 {
-    struct paths stages = {0};
-    paths_add_entries(&stages, root, &(struct error){""});
-    for (size_t i = 0; i < stages.count; i++)
-        if (starts_with(path_basename(stages.items[i]), STAGE_PREFIX))
-            directory_remove(stages.items[i]);
-    paths_close(&stages);
+    struct paths entries = {0};
+    paths_add_entries(&entries, root, &(struct error){""});
+    for (size_t i = 0; i < entries.count; i++)
+        if (starts_with(path_basename(entries.items[i]), STAGE_PREFIX))
+            directory_remove(entries.items[i]);
+    paths_close(&entries);
 }
 
 bool staging_open(struct staging *stage, const char *folder, struct error *error)
@@ -60,7 +60,7 @@ bool staging_open(struct staging *stage, const char *folder, struct error *error
     while (lock == LOCK_REMOVED)
         lock = acquire_folder_lock(stage);
     if (lock == LOCK_HELD) /* without the lock, old staging folders may still be in use */
-        remove_abandoned_stages(text_of(&stage->root));
+        remove_old_staging_folders(text_of(&stage->root));
     if (lock != LOCK_FAILED) {
         text_add(&stage->path, "%s/" STAGE_PREFIX "XXXXXX", text_of(&stage->root));
         if (mkdtemp(stage->path.data))

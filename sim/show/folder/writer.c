@@ -50,7 +50,8 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
 
 enum owner { OWNER_NONE, OWNER_RAFTSIM, OWNER_USER, OWNER_EDITOR, OWNER_COMMAND_LINE };
 
-/* Returns true if the file with this name is an input or another output of the command. */
+/* Returns true if the command already uses this file, as an input or as an output named on its
+ * command line. The folder's own output must not overwrite such a file. */
 bool out_folder_reserves(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
@@ -81,14 +82,15 @@ static bool may_replace(const struct out_folder *folder, const char *name)
     return owner == OWNER_NONE || owner == OWNER_RAFTSIM;
 }
 
-/* Returns true if the staged file with this name may be moved into place. Even a file that raftsim
- * does not own may be replaced by identical bytes, because nothing is lost. */
+/* Returns true if the new file with this name may be moved from the staging folder into the output
+ * folder. Even a file that raftsim does not own may be replaced by identical bytes, because nothing
+ * is lost. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name)
 {
-    uint64_t old, fresh;
+    uint64_t old_hash, new_hash;
     return may_replace(folder, name) ||
-           (manifest_hash_file(final_path(folder, name).text, &old) &&
-            manifest_hash_file(staged_path(folder, name).text, &fresh) && old == fresh);
+           (manifest_hash_file(final_path(folder, name).text, &old_hash) &&
+            manifest_hash_file(staged_path(folder, name).text, &new_hash) && old_hash == new_hash);
 }
 
 static bool refuse_to_overwrite(const struct out_folder *folder, const char *name,
@@ -131,8 +133,10 @@ static bool report_write_error(const struct out_folder *folder, const char *name
     return refuse(error, "cannot write %.300s: %s", final_path(folder, name).text, strerror(errno));
 }
 
-static enum folder_check check_declared_name(const struct out_folder *folder, const char *pattern,
-                                             struct error *error)
+/* Checks one file name or pattern that the command may write. Its folder must be writable, and
+ * raftsim must be allowed to replace each existing file that matches. */
+static enum folder_check check_output_name_is_writable(const struct out_folder *folder,
+                                                       const char *pattern, struct error *error)
 {
     const struct short_text subfolder = subfolder_of(pattern);
     const struct joined_path parent = final_path(folder, subfolder.text);
@@ -152,7 +156,9 @@ static enum folder_check check_declared_name(const struct out_folder *folder, co
     return ok ? FOLDER_READY : FOLDER_CLASH;
 }
 
-static enum folder_check lock_folder(struct out_folder *folder, struct error *error)
+/* Locks the output folder and creates a staging folder in it for unfinished files (staging_open
+ * does both). Then reads the manifest, the list of files that raftsim wrote there. */
+static enum folder_check lock_and_read_manifest(struct out_folder *folder, struct error *error)
 {
     if (!staging_open(&folder->stage, folder->path, error))
         return FOLDER_UNWRITABLE;
@@ -164,12 +170,13 @@ static enum folder_check lock_folder(struct out_folder *folder, struct error *er
     return FOLDER_CLASH;
 }
 
-/* Checks that all declared names can be written. Creates the folder if it is missing. */
+/* Checks that the command can write every file that it announced with out_folder_declare. Creates
+ * the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error)
 {
-    enum folder_check result = lock_folder(folder, error);
+    enum folder_check result = lock_and_read_manifest(folder, error);
     for (size_t i = 0; i < folder->declared.count && result == FOLDER_READY; i++)
-        result = check_declared_name(folder, folder->declared.items[i], error);
+        result = check_output_name_is_writable(folder, folder->declared.items[i], error);
     staging_close(&folder->stage);
     return result;
 }
@@ -182,10 +189,11 @@ static bool accept_any_file(const char *path)
     return true;
 }
 
-/* Prepares a staged file for its move into place, and lists it in `fresh`. The file gets the
- * permissions of the file that it replaces. It is also synced, which gnuplot does not do. */
-static bool prepare_staged_file(const struct out_folder *folder, const char *name,
-                                struct manifest *fresh, struct error *error)
+/* Gets a finished file in the staging folder ready to be moved into the output folder. Checks that
+ * it may replace the file there, and gives it that file's permissions. Syncs it to disk, because
+ * gnuplot does not sync the charts that it writes. Adds its name and hash to `new_files`. */
+static bool check_and_sync_staged_file(const struct out_folder *folder, const char *name,
+                                       struct manifest *new_files, struct error *error)
 {
     const struct joined_path staged = staged_path(folder, name);
     mode_t old_mode = file_mode(final_path(folder, name).text);
@@ -201,18 +209,18 @@ static bool prepare_staged_file(const struct out_folder *folder, const char *nam
     close(file);
     if (!synced || !manifest_hash_file(staged.text, &hash))
         return report_write_error(folder, name, error);
-    manifest_add(fresh, name, hash);
+    manifest_add(new_files, name, hash);
     return directories_make(final_path(folder, subfolder_of(name).text).text, error);
 }
 
-static bool prepare_all_staged_files(const struct out_folder *folder, struct manifest *fresh,
-                                     struct error *error)
+static bool check_and_sync_staged_files(const struct out_folder *folder, struct manifest *new_files,
+                                        struct error *error)
 {
     struct paths files = {0};
     bool ok = paths_add_recursively(&files, text_of(&folder->stage.path), accept_any_file, error);
     for (size_t i = 0; i < files.count && ok; i++)
-        ok = prepare_staged_file(folder, files.items[i] + folder->stage.path.count + 1, fresh,
-                                 error);
+        ok = check_and_sync_staged_file(folder, files.items[i] + folder->stage.path.count + 1,
+                                        new_files, error);
     paths_close(&files);
     return ok;
 }
@@ -220,7 +228,7 @@ static bool prepare_all_staged_files(const struct out_folder *folder, struct man
 /* Lists the old output files to replace or delete. A file that matches a wildcard but is not in
  * the manifest is kept, because it may be the user's copy. */
 static void list_old_files(const struct out_folder *folder, const struct paths *patterns,
-                           struct manifest *old)
+                           struct manifest *old_files)
 {
     for (size_t i = 0; i < patterns->count; i++) {
         struct paths names = {0};
@@ -231,7 +239,7 @@ static void list_old_files(const struct out_folder *folder, const struct paths *
             if ((!is_pattern(patterns->items[i]) || manifest_has_name(&folder->manifest, name)) &&
                 owner_of(folder, name) == OWNER_RAFTSIM &&
                 manifest_hash_file(final_path(folder, name).text, &hash))
-                manifest_add(old, name, hash);
+                manifest_add(old_files, name, hash);
         }
         paths_close(&names);
     }
@@ -243,6 +251,7 @@ static bool move_into_place(const struct out_folder *folder, const char *name, s
            report_write_error(folder, name, error);
 }
 
+/* Writes the manifest into the staging folder, from where it can be moved into place. */
 static bool stage_manifest(const struct out_folder *folder, struct error *error)
 {
     return manifest_write(&folder->manifest, staged_path(folder, MANIFEST_NAME).text, error);
@@ -260,25 +269,25 @@ static void remove_entries(struct manifest *manifest, const struct manifest *ent
         manifest_remove(manifest, entries->items[i].name);
 }
 
-/* Moves the `fresh` files into place, and deletes the `old` files that they do not replace. During
+/* Moves `new_files` into place, and deletes those of `old_files` that they do not replace. During
  * the move the manifest lists both sets, so that raftsim still recognises its files after a
  * SIGKILL. All data is on the disk before the first file is replaced. */
-static bool replace_files(struct out_folder *folder, const struct manifest *old,
-                          const struct manifest *fresh, struct error *error)
+static bool replace_files(struct out_folder *folder, const struct manifest *old_files,
+                          const struct manifest *new_files, struct error *error)
 {
-    add_entries(&folder->manifest, old);
-    add_entries(&folder->manifest, fresh);
+    add_entries(&folder->manifest, old_files);
+    add_entries(&folder->manifest, new_files);
     if (!stage_manifest(folder, error) || !move_into_place(folder, MANIFEST_NAME, error))
         return false;
-    remove_entries(&folder->manifest, old);
-    remove_entries(&folder->manifest, fresh);
-    add_entries(&folder->manifest, fresh);
+    remove_entries(&folder->manifest, old_files);
+    remove_entries(&folder->manifest, new_files);
+    add_entries(&folder->manifest, new_files);
     bool ok = stage_manifest(folder, error);
-    for (size_t i = 0; i < fresh->count && ok; i++)
-        ok = move_into_place(folder, fresh->items[i].name, error);
-    for (size_t i = 0; i < old->count && ok; i++)
-        if (!manifest_has_name(fresh, old->items[i].name))
-            unlink(final_path(folder, old->items[i].name).text);
+    for (size_t i = 0; i < new_files->count && ok; i++)
+        ok = move_into_place(folder, new_files->items[i].name, error);
+    for (size_t i = 0; i < old_files->count && ok; i++)
+        if (!manifest_has_name(new_files, old_files->items[i].name))
+            unlink(final_path(folder, old_files->items[i].name).text);
     return ok && move_into_place(folder, MANIFEST_NAME, error);
 }
 
@@ -286,7 +295,8 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old,
 const char *out_folder_begin(struct out_folder *folder, struct error *error)
 {
     interrupt_watch();
-    return lock_folder(folder, error) == FOLDER_READY ? text_of(&folder->stage.path) : NULL;
+    return lock_and_read_manifest(folder, error) == FOLDER_READY ? text_of(&folder->stage.path)
+                                                                 : NULL;
 }
 
 /* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
@@ -296,9 +306,10 @@ bool out_folder_uninterrupted(const struct out_folder *folder, struct error *err
            refuse(error, "interrupted, so no page or chart was written to %.300s", folder->path);
 }
 
-/* Unlocks the folder and returns `ok`. On failure, removes the staging folder from the path in
- * `error`, so that the message names the file that the user asked for. */
-static bool unlock_folder(struct out_folder *folder, bool ok, struct error *error)
+/* Deletes the staging folder, unlocks the output folder and returns `ok`. On failure, cuts the
+ * staging folder out of the path in `error`, so that the message names the file that the user asked
+ * for. */
+static bool unlock_and_fix_error_path(struct out_folder *folder, bool ok, struct error *error)
 {
     if (!ok && folder->stage.path.count) {
         const char *hidden = text_of(&folder->stage.path) + strlen(folder->path);
@@ -314,20 +325,21 @@ static bool unlock_folder(struct out_folder *folder, bool ok, struct error *erro
  * folder. Returns true if the files are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error)
 {
-    struct manifest old = {0}, fresh = {0};
+    struct manifest old_files = {0}, new_files = {0};
     must(!written || folder->stage.path.count);
-    bool ok = written && prepare_all_staged_files(folder, &fresh, error);
+    bool ok = written && check_and_sync_staged_files(folder, &new_files, error);
     if (ok) {
-        list_old_files(folder, &folder->declared, &old);
-        list_old_files(folder, &folder->retired, &old);
-        ok = replace_files(folder, &old, &fresh, error);
+        list_old_files(folder, &folder->declared, &old_files);
+        list_old_files(folder, &folder->retired, &old_files);
+        ok = replace_files(folder, &old_files, &new_files, error);
     }
-    manifest_close(&old);
-    manifest_close(&fresh);
-    return unlock_folder(folder, ok, error);
+    manifest_close(&old_files);
+    manifest_close(&new_files);
+    return unlock_and_fix_error_path(folder, ok, error);
 }
 
-/* Records in the manifest a file that is written directly, without staging, such as a database. */
+/* Adds a file to the manifest (the list of files that raftsim wrote). Use it for a file such as a
+ * database, which is written in place instead of through the temporary staging folder. */
 bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
                        struct error *error)
 {
@@ -336,7 +348,7 @@ bool out_folder_record(struct out_folder *folder, const char *name, uint64_t has
     manifest_remove(&folder->manifest, name);
     manifest_add(&folder->manifest, name, hash);
     bool ok = stage_manifest(folder, error) && move_into_place(folder, MANIFEST_NAME, error);
-    return unlock_folder(folder, ok, error);
+    return unlock_and_fix_error_path(folder, ok, error);
 }
 
 void out_folder_close(struct out_folder *folder)

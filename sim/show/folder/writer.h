@@ -15,14 +15,15 @@
 struct out_folder {
     const char *path;
     struct paths declared; /* shell patterns of the names that the command may write */
-    struct paths retired;  /* names that only earlier versions wrote */
+    struct paths retired;  /* names that only earlier versions wrote; such output is deleted */
     struct paths reserved; /* paths of the command's inputs and other outputs: never touched */
     struct staging stage;
     struct manifest manifest; /* as it was when the folder was last locked */
 };
 
-/* Declares a name such as "index.html", or a pattern such as "runs/a-seed[0-9]*.html". Old output
- * under a declared or retired name is deleted if the command does not write it again. */
+/* Declares that the command may write a file such as "index.html", or files that match a pattern
+ * such as "runs/a-seed[0-9]*.html". Old output under such a name is deleted if the command does not
+ * write it again. */
 void out_folder_declare(struct out_folder *folder, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
@@ -31,13 +32,14 @@ enum folder_check {
     FOLDER_CLASH, /* user error: an output would overwrite a file that must be kept */
     FOLDER_UNWRITABLE,
 };
-/* Checks that all declared names can be written. Creates the folder if it is missing. */
+/* Checks that the command can write every file that it announced with out_folder_declare. Creates
+ * the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error);
 
 /* Locks the output folder, and returns the path of an empty staging folder to write into, or
  * NULL on failure. From now on, SIGINT and SIGTERM only set a flag (sim/base/interrupt.h). */
 const char *out_folder_begin(struct out_folder *folder, struct error *error);
-/* Returns true if the staged file with this name may be moved into place. */
+/* Returns true if the new file with this name may be moved from the staging folder into place. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name);
 /* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error);
@@ -45,9 +47,11 @@ bool out_folder_uninterrupted(const struct out_folder *folder, struct error *err
  * folder. Returns true if the files are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error);
 
-/* Returns true if the file with this name is an input or another output of the command. */
+/* Returns true if the command already uses this file, as an input or as an output named on its
+ * command line. The folder's own output must not overwrite such a file. */
 bool out_folder_reserves(const struct out_folder *folder, const char *name);
-/* Records in the manifest a file that is written directly, without staging, such as a database. */
+/* Adds a file to the manifest (the list of files that raftsim wrote). Use it for a file such as a
+ * database, which is written in place instead of through the temporary staging folder. */
 bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
                        struct error *error);
 

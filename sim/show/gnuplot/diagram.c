@@ -40,13 +40,14 @@ _Static_assert(countof(colours) == COLOURS, "every colour has its number");
 struct layout {
     const struct diagram *diagram;
     uint32_t width, height;
-    uint32_t left, panel; /* the left margin, and the panel's height */
+    uint32_t left, panel; /* the left margin, and the plot area's height */
     uint32_t y;           /* the centre of the next row of text, from the top */
     FILE *out;
 };
 
 /* ---- series ---- */
 
+/* Adds an empty data series to the diagram, and returns the series. */
 struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum colour colour,
                            const char *name)
 {
@@ -147,6 +148,7 @@ static void write_data_file(const void *of, FILE *out)
 
 /* ---- axes ---- */
 
+/* Returns the spacing of marks on a chart axis of this length: 1, 2 or 5 times a power of ten. */
 double tick_step(double length)
 {
     double power = pow(10, floor(log10(length / 10)));
@@ -233,7 +235,7 @@ static void write_axis(const struct axis *axis, const char *name, double most_ti
     text_close(&ticks);
 }
 
-/* ---- text above the panel ---- */
+/* ---- text above the plot area ---- */
 
 /* Returns the position and size of a diagram's plot area, in SVG pixels. */
 struct panel diagram_panel(bool narrow)
@@ -493,8 +495,8 @@ static void write_script(const void *of, FILE *out)
     text_close(&quoted);
 }
 
-/* Returns the title of one part of the drawing, or NULL if it has none. Part 0 is the whole
- * diagram, and the series are numbered from 1. */
+/* Returns the title of the whole diagram if `part` is 0, or else the name of series number `part`,
+ * counted from 1. Returns NULL if there is none. */
 static const char *diagram_or_series_title(const void *of, size_t part)
 {
     const struct diagram *diagram = ((const struct layout *)of)->diagram;
@@ -503,7 +505,8 @@ static const char *diagram_or_series_title(const void *of, size_t part)
     return part <= diagram->count ? diagram->series[part - 1].name : NULL;
 }
 
-/* Adds the tooltip data: a line with the panel's position, then the points (wide layout only). */
+/* Adds the data for tooltips. Its first line gives the position and size of the plot area. In the
+ * wide layout, a line for each data point follows. */
 static void add_tooltip_data(const void *of, struct text *xml)
 {
     const struct layout *layout = of;

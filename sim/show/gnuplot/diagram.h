@@ -18,10 +18,12 @@ enum series_kind {
     SERIES_TRACE,  /* x, y: faint steps, one of many */
     SERIES_DOTS,   /* x, y: a scatter; the x axis must have a range */
     SERIES_RINGS,  /* x, y: a few points that stand out */
-    SERIES_MARK,   /* x, y: one point on a vertical rule; see diagram_mark */
+    SERIES_MARK,   /* x, y: one point on a labelled vertical line; see diagram_mark */
     SERIES_CURVE,  /* x, y, low, high: points on a line; add an area to show intervals */
-    SERIES_FLOORS, /* x, y: lower bounds */
-    SERIES_SPANS,  /* x, y, low, high, bar start, bar end: a horizontal interval */
+    SERIES_FLOORS, /* x, y: triangles that mark values which are only lower bounds */
+    /* x, y, low, high, bar start, bar end: a point with a horizontal error bar. The bar is drawn
+     * from its start to its end; low and high are the unclipped interval, for the tooltip. */
+    SERIES_SPANS,
     SERIES_CELLS,  /* x, y, value, 0xRRGGBB: the squares of a heat map, at whole x and y */
     SERIES_FRAMES, /* x, y: outlines around squares of a heat map */
     SERIES_LABELS, /* x, y, text: a label centred on the point */
@@ -35,7 +37,7 @@ struct series {
     enum colour colour;
     char *name; /* shown in the legend; NULL omits the series from it */
     struct text data;
-    double at; /* the x of a mark */
+    double at; /* for SERIES_MARK: the x position of the vertical line */
 };
 
 struct axis {
@@ -43,7 +45,7 @@ struct axis {
     bool time;         /* values are in ms, and shown in s if `to` is above a second */
     bool log, whole;   /* logarithmic scale; ticks only at whole numbers */
     bool tail;         /* percentile scale: 0.9, 0.99 and 0.999 are evenly spaced */
-    bool lanes;        /* its ticks label lanes, so it has no grid */
+    bool lanes;        /* the ticks name categories, such as brokers, so there is no grid */
     double from, to;   /* the range; if both are 0, it fits the data */
     struct text ticks; /* custom ticks, such as "'0.9' 1, '0.99' 2"; may be empty */
 };
@@ -60,7 +62,7 @@ struct diagram {
     struct axis x, y;
     struct series *series; /* the first is drawn first */
     size_t count, room;
-    uint32_t height, left; /* panel height and left margin in pixels; 0 for the default */
+    uint32_t height, left; /* plot area's height and left margin in pixels; 0 for the default */
 };
 
 /* Adds a series to the diagram, which starts as {0}. The name is copied. The returned series is
@@ -74,7 +76,7 @@ void series_add_label(struct series *series, const double place[2], const char *
 /* Adds a tick that has a name instead of its number. */
 void axis_name_tick(struct axis *axis, double at, const char *name);
 /* Marks a point with a vertical line and a label such as "p50 1.09 s". The label goes above the
- * panel, where it covers no data. The x axis must have a range. Add marks from left to right. */
+ * plot area, where it covers no data. The x axis must have a range. Add marks left to right. */
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
                   const char *words);
 
@@ -91,7 +93,7 @@ enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const
 void diagram_close(struct diagram *diagram);
 
 /* Adds the tooltip data as XML text. Each point of the diagram's curves gets a line with its
- * relative x and y in the panel, and its tooltip. Defined in values.c. */
+ * relative x and y in the plot area, and its tooltip. Defined in values.c. */
 void diagram_add_tooltips(const struct diagram *diagram, struct text *xml);
 
 /* ---- curve.c: distributions ---- */

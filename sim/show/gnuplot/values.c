@@ -7,7 +7,7 @@
 #include "sim/base/html.h"
 #include "sim/show/gnuplot/diagram.h"
 
-/* The minimum distance between tooltip points of a dense curve, as a share of the panel. */
+/* The minimum distance between tooltip points of a dense curve, as a share of the plot area. */
 #define LEAST_DISTANCE .012
 
 static void format_axis_value(const struct axis *axis, double value, struct text *text)
@@ -46,7 +46,7 @@ static void add_point_tooltip(const struct diagram *diagram, const struct series
     }
 }
 
-static bool is_inside_panel(double share)
+static bool is_inside_plot_area(double share)
 {
     return share > -1e-6 && share < 1 + 1e-6;
 }
@@ -64,7 +64,7 @@ static void add_series_tooltips(const struct diagram *diagram, const struct seri
             row[i] = strtod(line, &end);
         double x = axis_relative_position(&diagram->x, row[0]);
         double y = axis_relative_position(&diagram->y, row[1]);
-        if (!is_inside_panel(x) || !is_inside_panel(y) ||
+        if (!is_inside_plot_area(x) || !is_inside_plot_area(y) ||
             (is_dense && fabs(x - last[0]) + fabs(y - last[1]) < LEAST_DISTANCE))
             continue;
         last[0] = x;

@@ -65,7 +65,7 @@ void web_print_path(const char *folder)
     text_close(&path);
 }
 
-bool web_write_table(const char *folder, const struct results_table *table, cJSON *tree,
+bool web_write_table(const char *folder, const struct results_table *table, cJSON *json,
                      struct error *error)
 {
     bool ok = true;
@@ -75,13 +75,13 @@ bool web_write_table(const char *folder, const struct results_table *table, cJSO
         text_add(&path, "%s/results.%s", folder, is_json ? "json" : "csv");
         ok = file_out_open(&file, text_of(&path), error);
         if (ok && is_json)
-            tree_print(tree, file.stream);
+            tree_print(json, file.stream);
         else if (ok)
             table_csv(table, file.stream);
         ok = ok && file_out_keep(&file, error);
         text_close(&path);
     }
-    cJSON_Delete(tree);
+    cJSON_Delete(json);
     return ok;
 }
 
@@ -208,7 +208,8 @@ void web_figure(struct doc *doc, const struct web_figure *figure)
     if (layouts[0]) {
         text_add(html, "<figure class=\"%s\">\n", layouts[1] ? "diagram" : "wide");
         for (size_t i = 0; i < countof(layouts) && layouts[i]; i++) {
-            /* Prefix the SVG's ids with the page offset: the chart's name may be user input. */
+            /* Each SVG needs a unique prefix for its ids. Use the length of the HTML so far, rather
+             * than the chart's name, which may be user input. */
             struct short_text prefix;
             snprintf(prefix.text, sizeof prefix.text, "c%zx", html->count);
             add_svg(html, layouts[i], prefix.text, figure->alt);

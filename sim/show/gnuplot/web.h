@@ -23,9 +23,9 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
 /* Prints the path of the folder's index.html on stdout. */
 void web_print_path(const char *folder);
 
-/* Writes the table to results.csv and `tree` to results.json, in a page's folder. Frees
- * `tree`. */
-bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *tree,
+/* Writes the table to results.csv and `json` to results.json, in a page's folder. Frees
+ * `json`. */
+bool web_write_table(const char *folder, const struct results_table *table, struct cJSON *json,
                      struct error *error);
 void web_declare_table(struct out_folder *folder);
 /* Adds a paragraph with links to results.csv and results.json. */

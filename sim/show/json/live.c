@@ -10,7 +10,8 @@ cJSON *server_to_json(const struct server *server)
     return object;
 }
 
-/* Adds the JSON list of harms that a run on real processes cannot check. */
+/* Adds the list "harms_not_checked" to the JSON object. `harms` is a bit set of the harms that a
+ * run on real processes cannot check. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "harms_not_checked");
@@ -26,30 +27,30 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes)
         cJSON_AddItemToArray(list, cJSON_CreateString(changes->items[i]));
 }
 
-static cJSON *incident_to_json(const struct cluster_state *cluster,
-                               const struct live_incident *incident)
+static cJSON *process_event_to_json(const struct cluster_state *cluster,
+                                    const struct live_incident *event)
 {
-    struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
+    struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
     cJSON *object = cJSON_CreateObject();
-    tree_add_ms(object, "at_ms", incident->at_ns);
-    tree_add_text(object, "node", node_name(cluster, incident->node));
-    tree_add_text(object, "refused_by", incident->peer ? node_name(cluster, incident->peer) : NULL);
-    tree_add_text(object, "what", incident->peer ? record_detail_name(&refused) : incident->words);
-    tree_add_count(object, "count", incident->count);
+    tree_add_ms(object, "at_ms", event->at_ns);
+    tree_add_text(object, "node", node_name(cluster, event->node));
+    tree_add_text(object, "refused_by", event->peer ? node_name(cluster, event->peer) : NULL);
+    tree_add_text(object, "what", event->peer ? record_detail_name(&refused) : event->words);
+    tree_add_count(object, "count", event->count);
     return object;
 }
 
 /* Adds the JSON object "live", with the details of a run on real processes. */
-void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts)
+void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *details)
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");
-    cJSON_AddItemToObject(live, "server", server_to_json(facts->server));
-    tree_add_live_changes(live, &facts->changes);
-    tree_add_ms(live, "warm_up_ms", facts->warm_up_ns);
-    tree_add_ms(live, "late_p99_ms", facts->lateness.p99_ns);
-    tree_add_ms(live, "late_max_ms", facts->lateness.max_ns);
-    cJSON_AddBoolToObject(live, "spoiled", facts->spoiled);
-    times_add_json(&facts->times, live);
+    cJSON_AddItemToObject(live, "server", server_to_json(details->server));
+    tree_add_live_changes(live, &details->changes);
+    tree_add_ms(live, "warm_up_ms", details->warm_up_ns);
+    tree_add_ms(live, "late_p99_ms", details->lateness.p99_ns);
+    tree_add_ms(live, "late_max_ms", details->lateness.max_ns);
+    cJSON_AddBoolToObject(live, "spoiled", details->spoiled);
+    times_add_json(&details->times, live);
     cJSON *list = cJSON_AddArrayToObject(live, "rules_not_checked");
     for (size_t i = 0; i < invariant_count(); i++)
         if (invariant_judges(invariant_at(i), run->scenario) &&
@@ -57,6 +58,6 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
             cJSON_AddItemToArray(list, cJSON_CreateString(invariant_at(i)->name));
     tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
-    for (size_t i = 0; i < facts->incident_count; i++)
-        cJSON_AddItemToArray(list, incident_to_json(run->cluster, &facts->incidents[i]));
+    for (size_t i = 0; i < details->incident_count; i++)
+        cJSON_AddItemToArray(list, process_event_to_json(run->cluster, &details->incidents[i]));
 }

@@ -1,17 +1,19 @@
 #include "sim/show/json/tree.h"
 
-/* Adds a statistic to the JSON object, with its interval and whether it is a lower bound. */
-void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure)
+/* Adds a statistic such as p50 to the JSON object, with its confidence interval and whether it is a
+ * lower bound. */
+void tree_add_figure(cJSON *object, const char *name, const char *unit,
+                     struct table_figure statistic)
 {
     struct text key = {0};
     text_add(&key, "%s%s", name, unit);
-    tree_add_value(object, text_of(&key), (struct value){figure.known, figure.value});
+    tree_add_value(object, text_of(&key), (struct value){statistic.known, statistic.value});
     text_clear(&key);
     text_add(&key, "%s_interval", name);
-    tree_add_bounds(object, text_of(&key), figure.bounds);
+    tree_add_bounds(object, text_of(&key), statistic.bounds);
     text_clear(&key);
     text_add(&key, "%s_at_least", name);
-    if (figure.at_least)
+    if (statistic.at_least)
         cJSON_AddTrueToObject(object, text_of(&key));
     text_close(&key);
 }
@@ -40,10 +42,11 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
             tree_add_text(one, "cause", row->cause);
         if (quantity == QUANTITY_CONVERGENCE)
             tree_add_count(one, "not_converged", row->unconverged);
-        for (int figure = 0; figure < TABLE_FIGURES && figure_name(quantity, figure); figure++)
-            tree_add_figure(one, figure_name(quantity, figure),
+        for (int statistic = 0; statistic < TABLE_FIGURES && figure_name(quantity, statistic);
+             statistic++)
+            tree_add_figure(one, figure_name(quantity, statistic),
                             quantity == QUANTITY_CHURN ? "" : "_ms",
-                            row->figures[quantity][figure]);
+                            row->figures[quantity][statistic]);
     }
     return object;
 }

@@ -1,9 +1,12 @@
-/* Writes a run in Chrome's JSON trace format, for https://ui.perfetto.dev. The trace has a process
- * for the scenario, each node and the partitions; their threads are the tracks shown for each.
+/* Writes a run in Chrome's JSON trace format, for https://ui.perfetto.dev. The viewer draws time
+ * spans (slices) on rows (threads), and groups the rows into processes. The trace has one process
+ * for the scenario, one for each node and one for the partitions.
  *
- * Slices of one thread may nest but must not otherwise overlap, so a track gets as many threads as
- * it needs. An arrow attaches to the latest slice of its thread, so a step's slice is written
- * before its arrows. */
+ * A track is one kind of slice within a process, such as a node's campaigns. Slices on one row may
+ * nest but must not otherwise overlap, so a track is spread over as many rows as it needs.
+ *
+ * A message's arrow attaches to the latest slice on its row, so each slice is written before its
+ * arrows. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -18,7 +21,8 @@
 
 enum { SCENARIO_PROCESS = 1 }; /* followed by one per node, then one for the partitions */
 
-/* A step of a node takes no time, but its slice must be wide enough to be clicked. */
+/* A node's step (the handling of one input) takes no time, but its slice must be wide enough to be
+ * clicked. */
 static const uint64_t step_ns = 100 * NS_PER_US;
 
 struct line {
@@ -151,18 +155,17 @@ static uint64_t clamp_to_run_end(const struct trace *trace, uint64_t end_ns)
     return end_ns < last_ns ? end_ns : last_ns;
 }
 
-static void add_outage(struct trace *trace, struct track *track, const struct episode *episode)
+static void add_outage(struct trace *trace, struct track *track, const struct episode *outage)
 {
     struct text name = {0};
-    struct slice slice = {episode->begin_ns, clamp_to_run_end(trace, episode->end_ns), NULL};
+    struct slice slice = {outage->begin_ns, clamp_to_run_end(trace, outage->end_ns), NULL};
     const struct thread *thread = reserve_thread(trace, track, slice.from_ns, slice.to_ns);
-    text_add(&name, "no working leader: %s", cause_name(episode->cause));
+    text_add(&name, "no working leader: %s", cause_name(outage->cause));
     add_slice(trace, thread, text_of(&name), slice);
-    for (enum phase phase = 0; episode->outcome == OUTCOME_ELECTED && phase < PHASE_COUNT;
-         phase++) {
-        uint64_t from_ns = phase_begins_ns(episode, phase);
-        uint64_t to_ns = phase_begins_ns(episode, phase + 1);
-        if (from_ns < to_ns && to_ns <= episode->end_ns)
+    for (enum phase phase = 0; outage->outcome == OUTCOME_ELECTED && phase < PHASE_COUNT; phase++) {
+        uint64_t from_ns = phase_begins_ns(outage, phase);
+        uint64_t to_ns = phase_begins_ns(outage, phase + 1);
+        if (from_ns < to_ns && to_ns <= outage->end_ns)
             add_slice(trace, thread, phase_words(phase), (struct slice){from_ns, to_ns, NULL});
     }
     text_close(&name);
@@ -175,11 +178,11 @@ static void add_faults(struct trace *trace, struct track *track)
     struct page page = {
         .report = trace->report, .scenario = trace->scenario, .name_width = PAGE_NAME_WIDTH_MAX};
     for (size_t i = 0; i < count; i++) {
-        const struct deed *deed = &trace->report->run->cluster->deeds[spans[i].number];
+        const struct deed *fault = &trace->report->run->cluster->deeds[spans[i].number];
         uint64_t end_ns =
-            deed_is_lasting(deed) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
+            deed_is_lasting(fault) ? clamp_to_run_end(trace, spans[i].end_ns) : spans[i].begin_ns;
         struct text name = {0};
-        deed_text(&page, deed, &name);
+        deed_text(&page, fault, &name);
         add_track_slice(trace, track, text_of(&name),
                         (struct slice){spans[i].begin_ns, end_ns, NULL});
         text_close(&name);
@@ -190,15 +193,15 @@ static void add_scenario_tracks(struct trace *trace)
 {
     const struct run *run = trace->report->run;
     const struct judge *judge = &run->cluster->stream->judge;
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
+    const struct episode *all_outages;
+    uint32_t count = measures_episodes(run->measures, &all_outages);
     struct track outages = {.name = {"outages"}, .process = SCENARIO_PROCESS};
     struct track faults = {.name = {"faults"}, .process = SCENARIO_PROCESS};
     struct track broken = {.name = {"broken rule"}, .process = SCENARIO_PROCESS};
     name_thread_or_process(trace, &(struct thread){.process = SCENARIO_PROCESS},
                            trace->scenario->name);
     for (uint32_t i = 0; i < count; i++)
-        add_outage(trace, &outages, &episodes[i]);
+        add_outage(trace, &outages, &all_outages[i]);
     add_faults(trace, &faults);
     if (judge->broken)
         add_instant_event(trace, &broken, judge->rule, judge->at_ns);
@@ -309,7 +312,8 @@ static void add_arrow(struct trace *trace, const struct thread *thread, size_t a
 
 /* Adds a slice for one step of a node. `first` is the index of the step's first trace event, and
  * `next_ns` is the time of the node's next step. */
-static void add_step_slice(struct trace *trace, struct track *track, size_t first, uint64_t next_ns)
+static void add_node_step_slice(struct trace *trace, struct track *track, size_t first,
+                                uint64_t next_ns)
 {
     const struct recorded_event *recorded_events = trace->recording->recorded_events,
                                 *best = &recorded_events[first];
@@ -341,7 +345,9 @@ static void add_step_slice(struct trace *trace, struct track *track, size_t firs
     text_close(&text);
 }
 
-static void add_step_slices(struct trace *trace, struct track *track, uint32_t node)
+/* Adds a slice (a bar in the viewer) for each step of the node that has a trace event worth
+ * showing. A step is the handling of one input, such as a message or a timeout. */
+static void add_node_step_slices(struct trace *trace, struct track *track, uint32_t node)
 {
     const struct recorded_event *recorded_events = trace->recording->recorded_events;
     size_t last = SIZE_MAX;
@@ -351,11 +357,11 @@ static void add_step_slices(struct trace *trace, struct track *track, uint32_t n
         if (last != SIZE_MAX && recorded_events[last].event == recorded_events[i].event)
             continue;
         if (last != SIZE_MAX)
-            add_step_slice(trace, track, last, recorded_events[i].record.at_ns);
+            add_node_step_slice(trace, track, last, recorded_events[i].record.at_ns);
         last = i;
     }
     if (last != SIZE_MAX)
-        add_step_slice(trace, track, last, NS_MAX);
+        add_node_step_slice(trace, track, last, NS_MAX);
 }
 
 static void add_lost_messages(struct trace *trace, struct track *track, uint32_t node)
@@ -412,7 +418,7 @@ static void add_node_tracks(struct trace *trace, uint32_t node)
         void (*add)(struct trace *trace, struct track *track, uint32_t node);
     } tracks[] = {{{"role"}, add_role_slices},
                   {{"campaigns"}, add_campaigns},
-                  {{"messages"}, add_step_slices},
+                  {{"messages"}, add_node_step_slices},
                   {{"lost messages"}, add_lost_messages},
                   {{"connections"}, add_connection_events},
                   {{"disk"}, add_disk_writes}};
@@ -443,8 +449,8 @@ static void add_leader_slice(struct trace *trace, struct track *track,
 
 static void add_partition_tracks(struct trace *trace)
 {
-    const struct partition_episode *episodes;
-    uint32_t count = measures_partitions(trace->report->run->measures, &episodes);
+    const struct partition_episode *all_outages;
+    uint32_t count = measures_partitions(trace->report->run->measures, &all_outages);
     uint32_t partitions = trace->scenario->layout.partition_count;
     uint32_t process = SCENARIO_PROCESS + trace->scenario->node_count + 1;
     if (!partitions)
@@ -455,19 +461,19 @@ static void add_partition_tracks(struct trace *trace)
     for (uint32_t i = 0; i < partitions; i++)
         tracks[i] = (struct track){.name = partition_name(trace->scenario, i), .process = process};
     for (uint32_t i = 0; i < count; i++) {
-        const struct partition_episode *episode = &episodes[i];
-        struct track *track = &tracks[episode->partition];
-        if (episode->outcome == PARTITION_KEPT)
+        const struct partition_episode *outage = &all_outages[i];
+        struct track *track = &tracks[outage->partition];
+        if (outage->outcome == PARTITION_KEPT)
             continue;
         struct text name = {0};
-        add_leader_slice(trace, track, last[episode->partition], episode->begin_ns);
+        add_leader_slice(trace, track, last[outage->partition], outage->begin_ns);
         text_add(&name, "no leader: ");
-        partition_loss_text(trace->report->run->cluster, episode, &name);
+        partition_loss_text(trace->report->run->cluster, outage, &name);
         add_track_slice(
             trace, track, text_of(&name),
-            (struct slice){episode->begin_ns, clamp_to_run_end(trace, episode->end_ns), NULL});
+            (struct slice){outage->begin_ns, clamp_to_run_end(trace, outage->end_ns), NULL});
         text_close(&name);
-        last[episode->partition] = episode;
+        last[outage->partition] = outage;
     }
     for (uint32_t i = 0; i < partitions; i++) {
         add_leader_slice(trace, &tracks[i], last[i], trace->report->run->simulated_ns);

@@ -49,6 +49,7 @@ static struct moves collect_leadership_moves(const struct run *run,
     return moves;
 }
 
+/* Chooses the brokers to show: at most `lanes_max`, those with the most leadership changes. */
 static void choose_busiest_brokers(struct led *led, const struct moves *moves, uint32_t nodes,
                                    uint32_t lanes_max)
 {
@@ -72,7 +73,7 @@ static void choose_busiest_brokers(struct led *led, const struct moves *moves, u
 
 static void add_leadership_period(struct led *led, struct led_stretch stretch, uint64_t end_ns)
 {
-    enum { LABELS = 9 }; /* the number of labels that fit side by side on a phone */
+    enum { LABELS = 9 }; /* how many labels fit across the chart when it is viewed on a phone */
     if (!stretch.partitions || stretch.to_ns <= stretch.from_ns)
         return;
     stretch.labelled = stretch.to_ns - stretch.from_ns >= end_ns / LABELS;
@@ -108,6 +109,7 @@ struct led compute_led_partitions(const struct run *run, const struct strip *str
     return led;
 }
 
+/* Frees the result of compute_led_partitions. */
 void led_close(struct led *led)
 {
     free(led->stretches);

@@ -1,4 +1,5 @@
-/* Computes how many partitions each broker led over the course of a run, as lanes for a chart. */
+/* Computes how many partitions each broker led over the course of a run, for a chart that has one
+ * row (a lane) per broker. */
 #ifndef SIM_SHOW_PLOT_LED_H
 #define SIM_SHOW_PLOT_LED_H
 
@@ -7,6 +8,7 @@
 
 enum { LED_LANES_MAX = 12 };
 
+/* How many partitions each broker led, over time. */
 struct led {
     uint32_t brokers[LED_LANES_MAX]; /* the broker id of each lane; ids start at 1 */
     uint32_t lane_count;
@@ -21,7 +23,8 @@ struct led {
     size_t count, room;
 };
 
-/* Computes at most `lanes_max` lanes. The result has no stretches if the run has no topics. */
+/* Computes how many partitions each broker led over time, for at most `lanes_max` brokers. The
+ * result is empty if the run has no topics. */
 struct led compute_led_partitions(const struct run *run, const struct strip *strip,
                                   uint32_t lanes_max);
 void led_close(struct led *led);

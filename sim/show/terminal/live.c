@@ -1,4 +1,4 @@
-/* Prints the parts of the terminal report that are specific to a run on real processes. */
+/* Formats and prints what the terminal report says about a run on real processes. */
 #include <inttypes.h>
 
 #include "sim/base/quantity.h"
@@ -7,6 +7,7 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
+/* Appends the name and version of the server that a live run used. */
 void describe_server(const struct server *server, struct text *text)
 {
     if (server_reports_steps(server)) {
@@ -51,39 +52,39 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
 /* Prints which real servers a live run used, and what such a run cannot observe. */
 void page_live(const struct page *page)
 {
-    const struct live_facts *facts = page->report->live;
+    const struct live_facts *live = page->report->live;
     const struct cluster_state *cluster = page->report->run->cluster;
-    if (!facts)
+    if (!live)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "This run used real processes of ");
-    describe_server(facts->server, text);
+    describe_server(live->server, text);
     text_add(text, ". The clock started once all were up, which took %s",
-             short_span(facts->warm_up_ns).text);
+             short_span(live->warm_up_ns).text);
     text_add(text,
              cluster_knows(cluster, KNOWS_START) ? "." : "; the first election had begun by then.");
-    if (!facts->server->system->shows_commits)
+    if (!live->server->system->shows_commits)
         text_add(text, " A new leader counts as working once it has committed a write.");
     if (!cluster_knows(cluster, KNOWS_MESSAGES) &&
         (cluster->brokers || !page->scenario->client_count))
         text_add(text, " raftsim cannot detect a leader that stalls without losing leadership%s.",
-                 facts->server->system->has_topics ? "" : ", unless you add a client");
+                 live->server->system->has_topics ? "" : ", unless you add a client");
     if (replaces_members(page->scenario))
         text_add(
             text,
             " Replacing a member takes two membership changes, a removal and then an addition.");
     describe_unchecked_harms(harms_not_checked(cluster), text);
-    describe_live_overrides(&facts->changes, text);
+    describe_live_overrides(&live->changes, text);
 }
 
 void page_warn_of_scheduling_delays(const struct page *page)
 {
-    const struct live_facts *facts = page->report->live;
-    if (!facts || !facts->spoiled)
+    const struct live_facts *live = page->report->live;
+    if (!live || !live->spoiled)
         return;
     struct text *text = doc_paragraph(page->doc, "", 0);
     text_add(text, "Do not trust these times: ");
-    describe_scheduling_delays(&facts->lateness, text);
+    describe_scheduling_delays(&live->lateness, text);
     text_add(
         text,
         ", which is too long for an election timeout of %s. Repeat the run on an idle machine.",
@@ -107,33 +108,34 @@ static void add_with_wrap_points(struct text *text, const char *line)
     }
 }
 
-static void print_incident(const struct page *page, const struct live_incident *incident)
+static void print_process_event(const struct page *page, const struct live_incident *event)
 {
-    struct text *text = page_event(page, incident->at_ns);
-    struct record refused = {.kind = RECORD_DISCONNECTED, .detail = incident->refusal};
-    if (incident->peer)
-        text_add(text, "%s refused a connection from %s: %s", page_node(page, incident->peer).text,
-                 page_node(page, incident->node).text, record_detail_name(&refused));
+    struct text *text = page_event(page, event->at_ns);
+    struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
+    if (event->peer)
+        text_add(text, "%s refused a connection from %s: %s", page_node(page, event->peer).text,
+                 page_node(page, event->node).text, record_detail_name(&refused));
     else
-        text_add(text, "%s ", page_node(page, incident->node).text);
-    add_with_wrap_points(text, incident->words);
-    if (incident->count > 1)
-        text_add(text, " (%u times)", incident->count);
+        text_add(text, "%s ", page_node(page, event->node).text);
+    add_with_wrap_points(text, event->words);
+    if (event->count > 1)
+        text_add(text, " (%u times)", event->count);
 }
 
-/* Prints the PROCESSES section: the incidents of real processes, such as refused connections. */
+/* Prints the terminal report's PROCESSES section, which lists problems of the real processes, such
+ * as refused connections and exits. */
 void page_processes(const struct page *page)
 {
     enum { ROWS_MAX = 12 };
-    const struct live_facts *facts = page->report->live;
-    if (!facts || facts->incident_count == 0)
+    const struct live_facts *live = page->report->live;
+    if (!live || live->incident_count == 0)
         return;
     doc_heading(page->doc, "PROCESSES");
     doc_print(page->doc, "\n");
-    for (size_t i = 0; i < facts->incident_count && i < ROWS_MAX; i++)
-        print_incident(page, &facts->incidents[i]);
-    if (facts->incident_count > ROWS_MAX)
-        doc_print(page->doc, "  .. %zu more\n", facts->incident_count - ROWS_MAX);
+    for (size_t i = 0; i < live->incident_count && i < ROWS_MAX; i++)
+        print_process_event(page, &live->incidents[i]);
+    if (live->incident_count > ROWS_MAX)
+        doc_print(page->doc, "  .. %zu more\n", live->incident_count - ROWS_MAX);
 }
 
 /* Prints a live run's process timings, and the commands that repeat or simulate it. */

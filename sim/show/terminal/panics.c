@@ -2,6 +2,7 @@
  * being crashed by the scenario. */
 #include "sim/show/terminal/page.h"
 
+/* Reports that a node panicked because its disk lost committed log entries. */
 static void print_lost_entries_panic(const struct page *page, uint32_t id)
 {
     const struct lane *lane = strip_lane(page->report->strip, id);
@@ -18,6 +19,7 @@ static void print_lost_entries_panic(const struct page *page, uint32_t id)
     text_add(words, " Remove it from the cluster, then add it back as a new member.");
 }
 
+/* Reports that a leader panicked after removing itself from the cluster. */
 static void print_removed_leader_panic(const struct page *page, uint32_t id)
 {
     text_add(page_event(page, strip_lane(page->report->strip, id)->led_on_ns),
