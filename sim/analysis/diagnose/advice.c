@@ -15,7 +15,9 @@ struct simulation {
     struct text setting; /* the change, in the real system's configuration syntax */
 };
 
-/* Returns the longest stall among the outages with that cause. */
+/* Returns the longest time for which a leader stalled, among the outages with that cause. A stall
+ * is measured from the loss of the leader to the outage's first evidence line, which the leader
+ * logs when its pause or slow write ends. */
 static uint64_t longest_stall_ns(const struct incident *incident, enum lost_cause cause)
 {
     uint64_t most_ns = 0;
@@ -24,7 +26,7 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
         if (outage_cause(outage) != cause || !outage->evidence_count)
             continue;
         const struct fact *after = &incident->logs->facts[outage->evidence[0]];
-        uint64_t ns = elapsed_ns(leader_loss_instant(outage), instant_of(after));
+        uint64_t ns = elapsed_ns(leader_loss_time(outage), log_line_time_range(after));
         most_ns = ns > most_ns ? ns : most_ns;
     }
     return most_ns;
@@ -62,7 +64,7 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
     struct scenario logged = {0}, changed = {0};
     struct trial_variant fix = {0};
     uint64_t stalled = longest_stall_ns(incident, cause) / incident->election_ns;
-    if (stalled <= STALLED_MAX && replay_scenario(incident, &logged)) {
+    if (stalled <= STALLED_MAX && build_replay_scenario(incident, &logged)) {
         if (cause == LOST_REJOIN)
             variant_add_override(&fix, "cluster.raft.pre_vote=true");
         else if (cause == LOST_STARTER)
@@ -83,6 +85,7 @@ static struct simulation simulate_fix(const struct incident *incident, enum lost
     return simulation;
 }
 
+/* Returns true if the changed setting cut the simulated outage time by more than 10 %. */
 static bool reduces_outage_time(const struct simulation *simulation)
 {
     return simulation->seeds && simulation->after_ns * 10 < simulation->before_ns * 9;
@@ -96,6 +99,7 @@ static void add_simulated_outage_times(const struct simulation *simulation, stru
              short_counted(simulation->seeds, "run").text);
 }
 
+/* Appends the advice to start the members with `flag`, and whether the simulation confirmed it. */
 static void add_flag_advice(struct simulation simulation, const char *flag, const char *effect,
                             struct text *text)
 {
@@ -113,6 +117,7 @@ static void add_flag_advice(struct simulation simulation, const char *flag, cons
     text_close(&simulation.setting);
 }
 
+/* Appends whether a longer election timeout helped in the simulation, if one could run. */
 static void add_timeout_advice(struct simulation simulation, struct text *text)
 {
     if (simulation.seeds && simulation.setting.count) {
@@ -172,8 +177,9 @@ static void add_advice_for_cause(const struct incident *incident, enum lost_caus
     }
 }
 
-/* Stores advice for each outage cause in the incident. A setting is first tested in a simulation of
- * up to `seeds` seeds. */
+/* Writes advice for each outage cause into incident->advice. If the advice is to change a setting,
+ * such as turning on pre-vote, the change is first simulated with the logged faults on up to
+ * `seeds` seeds. */
 void diagnose_advise(struct incident *incident, uint32_t seeds)
 {
     bool occurs[LOST_COUNT + 1] = {false};
@@ -185,15 +191,15 @@ void diagnose_advise(struct incident *incident, uint32_t seeds)
 }
 
 /* Appends advice that would have prevented or shortened the outage, if there is any. */
-void advice_text(const struct incident *incident, const struct logged_outage *outage,
-                 struct text *text)
+void append_outage_advice(const struct incident *incident, const struct logged_outage *outage,
+                          struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
     /* After a crash or an isolation, suggest a shorter timeout only if a new leader was elected
      * within 4 timeouts. A longer outage was not just spent waiting for the timeout. */
-    bool waited = outage->after &&
-                  elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage)) <
-                      4 * incident->election_ns;
+    bool waited =
+        outage->after && elapsed_ns(leader_loss_time(outage), next_leader_time(incident, outage)) <
+                             4 * incident->election_ns;
     if (cause != LOST_COUNT && (waited || (cause != LOST_EXIT && cause != LOST_ISOLATE)))
         text_add(text, "%s", text_of(&incident->advice[cause]));
 }

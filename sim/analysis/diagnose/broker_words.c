@@ -1,4 +1,6 @@
-/* Formats Kafka's brokers and partitions as sentences, as sections of the page, and as JSON. */
+/* Describes Kafka's brokers and partitions for `raftsim diagnose`: in the opening summary, in the
+ * sections PARTITIONS and BROKERS of the text output, and in JSON. A "handover" is any event in
+ * which a broker loses the leadership of its partitions, such as being fenced or shut down. */
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -28,9 +30,10 @@ static const char *const health_names[] = {
 
 static struct short_text log_line_time_text(const struct logs *logs, const struct fact *fact)
 {
-    return time_text(logs, instant_of(fact));
+    return time_text(logs, log_line_time_range(fact));
 }
 
+/* Returns how many partitions exist at the end of the logs. HEALTH_COUNT marks the others. */
 static size_t count_existing_partitions(const struct logged_brokers *brokers)
 {
     return brokers->partition_count - brokers->healths[HEALTH_COUNT];
@@ -41,6 +44,7 @@ static const char *list_separator(size_t position, size_t count)
     return position == 0 ? "" : position + 1 == count ? " and " : ", ";
 }
 
+/* Appends a space, unless `text` is empty. */
 static void begin_sentence(struct text *text)
 {
     if (text->count)
@@ -103,6 +107,7 @@ static void add_partition_name_or_count(const struct handover *handover, struct 
         text_add(text, "%s partitions", short_count(handover->led).text);
 }
 
+/* Appends which brokers took over the lost partitions, such as "orders-0 moved to broker 2". */
 static void describe_partition_moves(const struct handover *handover, struct text *text)
 {
     size_t shown = min_u64(handover->successor_count, NAMES_SHOWN), rest = handover->led;
@@ -130,8 +135,8 @@ static void describe_partition_moves(const struct handover *handover, struct tex
 
 /* Appends how a broker lost its partitions and who took them over. The time is included if `dated`
  * is true. */
-static void handover_text(const struct logs *logs, const struct handover *handover, bool dated,
-                          struct text *text)
+static void describe_lost_partitions(const struct logs *logs, const struct handover *handover,
+                                     bool dated, struct text *text)
 {
     const char *sentence = causes[handover->cause].sentence;
     bool stopped = handover->cause == HANDOVER_STOP && !handover->timed_out;
@@ -174,8 +179,8 @@ static void handover_text(const struct logs *logs, const struct handover *handov
 }
 
 /* If it is unknown why the broker lost its partitions, appends which log would show the cause. */
-static void handover_logs_to_collect_text(const struct logged_brokers *brokers,
-                                          const struct handover *handover, struct text *text)
+static void suggest_logs_for_lost_partitions(const struct logged_brokers *brokers,
+                                             const struct handover *handover, struct text *text)
 {
     const struct incident *incident = brokers->incident;
     uint64_t at_ns = handover->at->low_ns, active = active_controller(incident, at_ns);
@@ -202,7 +207,7 @@ static void handover_logs_to_collect_text(const struct logged_brokers *brokers,
     }
 }
 
-/* ---- the answer ---- */
+/* ---- the opening summary ---- */
 
 static const struct logged_partition *
 next_partition_with_health(const struct logged_brokers *brokers, enum logged_health health,
@@ -226,7 +231,8 @@ static void add_partitions_have_phrase(const struct logged_brokers *brokers,
                  short_count(count_existing_partitions(brokers)).text);
 }
 
-static void partition_health_text(const struct logged_brokers *brokers, struct text *text)
+/* Appends how many partitions lack a leader or in-sync replicas at the end of the logs. */
+static void describe_partition_health(const struct logged_brokers *brokers, struct text *text)
 {
     static const char *const lacks[] = {
         [HEALTH_LEADERLESS] = "no leader",
@@ -294,6 +300,7 @@ static void add_still_fenced_brokers(const struct logged_brokers *brokers, size_
     text_add(text, " %s still fenced.", count == 1 ? "is" : "are");
 }
 
+/* Appends how often brokers were fenced or lost partitions, and describes the latest such event. */
 static void describe_broker_history(const struct logged_brokers *brokers, struct text *text)
 {
     size_t fenced = 0, out = 0, moves = 0;
@@ -320,23 +327,24 @@ static void describe_broker_history(const struct logged_brokers *brokers, struct
     bool are_several = fenced > 1 || (!fenced && moves > 1);
     text_add(text, are_several ? ". Most recently, " : " ");
     size_t start = text->count;
-    handover_text(brokers->incident->logs, last, true, text);
+    describe_lost_partitions(brokers->incident->logs, last, true, text);
     if (are_several)
         lower_initial(text, start);
     if (last->cause == HANDOVER_UNKNOWN)
         text_add(text, " These logs do not show why.");
 }
 
-void brokers_summary_text(const struct logged_brokers *brokers, struct text *text)
+/* Appends a few sentences on the partitions' final state and on what happened to the brokers. */
+void append_brokers_summary(const struct logged_brokers *brokers, struct text *text)
 {
     if (!brokers)
         return;
     begin_sentence(text);
-    partition_health_text(brokers, text);
+    describe_partition_health(brokers, text);
     describe_broker_history(brokers, text);
 }
 
-/* ---- the page ---- */
+/* ---- the sections of the text output ---- */
 
 static void add_broker_ids(const struct kafka_brokers *brokers, struct text *text)
 {
@@ -344,8 +352,9 @@ static void add_broker_ids(const struct kafka_brokers *brokers, struct text *tex
         text_add(text, "%s%" PRId32, i ? "," : "", brokers->ids[i]);
 }
 
-static void partition_text(const struct logs *logs, const struct logged_partition *partition,
-                           struct text *text)
+/* Appends the partition's name, replicas, leader and ISR, and which log line shows them. */
+static void describe_partition_state(const struct logs *logs,
+                                     const struct logged_partition *partition, struct text *text)
 {
     text_add(text, "%s: replicas ", partition->name);
     add_broker_ids(&partition->replicas, text);
@@ -360,7 +369,7 @@ static void partition_text(const struct logs *logs, const struct logged_partitio
     if (partition->min_isr && partition->health != HEALTH_LEADERLESS)
         text_add(text, ", min.insync.replicas %" PRId32, partition->min_isr);
     text_add(text, " (");
-    file_and_line_text(logs, partition->at, text);
+    append_file_and_line(logs, partition->at, text);
     text_add(text, ")");
 }
 
@@ -402,8 +411,8 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
         size_t shown = min_u64(brokers->healths[health], verbose ? PARTITIONS_SHOWN : 1);
         for (size_t i = 0; i < shown; i++) {
             partition = next_partition_with_health(brokers, health, partition);
-            partition_text(brokers->incident->logs, partition,
-                           doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
+            describe_partition_state(brokers->incident->logs, partition,
+                                     doc_paragraph(doc, i ? "" : labels[health], TEXT_COLUMN));
         }
         if (shown < brokers->healths[health])
             text_add(doc_paragraph(doc, "", TEXT_COLUMN),
@@ -413,20 +422,22 @@ static void print_partitions(struct doc *doc, const struct logged_brokers *broke
     print_partition_advice(doc, brokers);
 }
 
+/* Appends the file and line number of the log lines that show the broker's loss of its partitions
+ * and the cause. */
 static void add_line_references(const struct logs *logs, const struct handover *handover,
                                 struct text *text)
 {
     text_add(text, " (");
-    file_and_line_text(logs, handover->at, text);
+    append_file_and_line(logs, handover->at, text);
     if (handover->sign) {
         text_add(text, ", ");
-        file_and_line_text(logs, handover->sign, text);
+        append_file_and_line(logs, handover->sign, text);
     }
     text_add(text, ")");
 }
 
 /* Prints the BROKERS section: the latest events in which a broker lost its partitions. */
-static void print_handovers(struct doc *doc, const struct logged_brokers *brokers)
+static void print_broker_events(struct doc *doc, const struct logged_brokers *brokers)
 {
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
     struct map already_printed = {0};
@@ -437,18 +448,18 @@ static void print_handovers(struct doc *doc, const struct logged_brokers *broker
     doc_print(doc, "\n");
     struct short_text day = {""};
     for (size_t i = first; i < count; i++) {
-        struct instant at = instant_of(brokers->handovers[i].at);
+        struct time_range at = log_line_time_range(brokers->handovers[i].at);
         if (update_day_heading(brokers->incident->logs, at, &day))
             doc_print(doc, "  %s\n", day.text);
         char label[sizeof(struct short_text) + 2];
         snprintf(label, sizeof label, "  %s", clock_text(at).text);
         struct text *text = doc_paragraph(doc, label, TEXT_COLUMN);
-        handover_text(brokers->incident->logs, &brokers->handovers[i], false, text);
+        describe_lost_partitions(brokers->incident->logs, &brokers->handovers[i], false, text);
         add_line_references(brokers->incident->logs, &brokers->handovers[i], text);
     }
     for (size_t i = first; i < count; i++) {
         struct text text = {0};
-        handover_logs_to_collect_text(brokers, &brokers->handovers[i], &text);
+        suggest_logs_for_lost_partitions(brokers, &brokers->handovers[i], &text);
         if (text.count && (*map_put(&already_printed, name_hash(text_of(&text)), 0, 0))++ == 0)
             text_add(doc_paragraph(doc, "  next", TEXT_COLUMN), "%s", text_of(&text));
         text_close(&text);
@@ -469,7 +480,7 @@ void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers
                      brokers->handovers[i].cause == HANDOVER_DISK ||
                      has_unknown_cause(&brokers->handovers[i]);
     if (is_needed)
-        print_handovers(doc, brokers);
+        print_broker_events(doc, brokers);
 }
 
 /* ---- JSON ---- */
@@ -497,8 +508,8 @@ static void json_add_line_reference(cJSON *object, const char *name, const struc
     }
     cJSON *line = cJSON_AddObjectToObject(object, name);
     struct text at = {0};
-    text_add(&at, "%sT%sZ", date_text((struct instant){fact->low_ns, fact->low_ns}).text,
-             clock_text((struct instant){fact->low_ns, fact->low_ns}).text);
+    text_add(&at, "%sT%sZ", date_text((struct time_range){fact->low_ns, fact->low_ns}).text,
+             clock_text((struct time_range){fact->low_ns, fact->low_ns}).text);
     cJSON_AddStringToObject(line, "at", text_of(&at));
     cJSON_AddStringToObject(line, "file", logs->sources[fact->source].path);
     tree_add_count(line, "line", fact->line);
@@ -506,8 +517,8 @@ static void json_add_line_reference(cJSON *object, const char *name, const struc
 }
 
 /* Returns JSON for one event in which a broker lost its partitions. */
-static cJSON *handover_to_json(const struct logged_brokers *brokers,
-                               const struct handover *handover)
+static cJSON *lost_partitions_to_json(const struct logged_brokers *brokers,
+                                      const struct handover *handover)
 {
     const struct logs *logs = brokers->incident->logs;
     cJSON *tree = cJSON_CreateObject();
@@ -529,17 +540,17 @@ static cJSON *handover_to_json(const struct logged_brokers *brokers,
         cJSON_AddItemToArray(successors, successor);
     }
     tree_add_count(tree, "unclean", handover->unclean);
-    handover_text(brokers->incident->logs, handover, true, &text);
+    describe_lost_partitions(brokers->incident->logs, handover, true, &text);
     tree_add_text(tree, "text", text_of(&text));
     text_clear(&text);
-    handover_logs_to_collect_text(brokers, handover, &text);
+    suggest_logs_for_lost_partitions(brokers, handover, &text);
     tree_add_text(tree, "fetch", text.count ? text_of(&text) : NULL);
     text_close(&text);
     return tree;
 }
 
 /* Adds the arrays "partitions" and "handovers" (brokers losing their partitions) to `object`. */
-void brokers_json(cJSON *object, const struct logged_brokers *brokers)
+void json_add_brokers(cJSON *object, const struct logged_brokers *brokers)
 {
     if (!brokers)
         return;
@@ -560,5 +571,5 @@ void brokers_json(cJSON *object, const struct logged_brokers *brokers)
     }
     cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");
     for (size_t i = 0; i < brokers->handover_count; i++)
-        cJSON_AddItemToArray(handovers, handover_to_json(brokers, &brokers->handovers[i]));
+        cJSON_AddItemToArray(handovers, lost_partitions_to_json(brokers, &brokers->handovers[i]));
 }

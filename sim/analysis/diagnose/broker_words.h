@@ -9,16 +9,16 @@
 #include "sim/show/document.h"
 
 /* Returns true if a broker was fenced or a partition is unhealthy. The caller should then print
- * brokers_summary_text before it says that the controllers are healthy. */
+ * append_brokers_summary before it says that the controllers are healthy. */
 bool brokers_have_trouble(const struct logged_brokers *brokers);
 /* Returns true if a cause or a partition's state is unknown, so that more logs would help. */
 bool brokers_need_more_logs(const struct logged_brokers *brokers);
 /* Appends a few sentences on the state of the partitions at the end and on what happened to the
  * brokers. A space comes first if `text` is not empty. */
-void brokers_summary_text(const struct logged_brokers *brokers, struct text *text);
-/* Prints the sections PARTITIONS and BROKERS. */
+void append_brokers_summary(const struct logged_brokers *brokers, struct text *text);
+/* Prints the sections PARTITIONS and BROKERS of the text output, if there is anything to say. */
 void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose);
-/* Adds "partitions" and "handovers" to the object. */
-void brokers_json(cJSON *object, const struct logged_brokers *brokers);
+/* Adds the arrays "partitions" and "handovers" (brokers losing their partitions) to `object`. */
+void json_add_brokers(cJSON *object, const struct logged_brokers *brokers);
 
 #endif

@@ -5,15 +5,16 @@
 
 #define DAY_NS (86400 * NS_PER_S)
 
-static void widen_span(struct instant *span, uint64_t first_ns, uint64_t last_ns)
+static void widen_span(struct time_range *span, uint64_t first_ns, uint64_t last_ns)
 {
     span->low_ns = min_u64(span->low_ns, first_ns);
     span->high_ns = max_u64(span->high_ns, last_ns);
 }
 
-static struct instant logged_time_span(const struct logs *logs)
+/* Returns the period that the logs cover, corrected for clock skew. */
+static struct time_range logged_time_span(const struct logs *logs)
 {
-    struct instant span = {UINT64_MAX, 0};
+    struct time_range span = {UINT64_MAX, 0};
     for (size_t i = 0; i < logs->source_count; i++) {
         const struct log_source *source = &logs->sources[i];
         uint64_t ahead_ns = (uint64_t)source->ahead_ns;
@@ -29,11 +30,13 @@ static struct instant logged_time_span(const struct logs *logs)
 /* Returns true if the logs cover more than one calendar day. */
 bool spans_days(const struct logs *logs)
 {
-    struct instant span = logged_time_span(logs);
+    struct time_range span = logged_time_span(logs);
     return span.low_ns / DAY_NS < span.high_ns / DAY_NS;
 }
 
-struct short_text date_text(struct instant at)
+/* Returns the date of `at`, such as "2026-03-04". A time just before midnight may be printed as
+ * 00:00:00 after rounding; the date is then that of the next day. */
+struct short_text date_text(struct time_range at)
 {
     struct short_text text;
     bool may_round_up = strncmp(clock_text(at).text, "00:00:00", 8) == 0;
@@ -43,7 +46,7 @@ struct short_text date_text(struct instant at)
 }
 
 /* Returns the time of day, preceded by the date if the logs span several days. */
-struct short_text time_text(const struct logs *logs, struct instant at)
+struct short_text time_text(const struct logs *logs, struct time_range at)
 {
     struct short_text text = clock_text(at);
     if (spans_days(logs))
@@ -52,15 +55,16 @@ struct short_text time_text(const struct logs *logs, struct instant at)
     return text;
 }
 
-static struct instant whole_second_containing(uint64_t at_ns)
+static struct time_range whole_second_containing(uint64_t at_ns)
 {
     at_ns -= at_ns % NS_PER_S;
-    return (struct instant){at_ns, at_ns + NS_PER_S - 1};
+    return (struct time_range){at_ns, at_ns + NS_PER_S - 1};
 }
 
+/* Returns the dates that the logs cover, such as "2026-03-02" or "2026-03-02 to 2026-03-08". */
 struct short_text date_range_text(const struct logs *logs)
 {
-    struct instant span = logged_time_span(logs);
+    struct time_range span = logged_time_span(logs);
     struct short_text first = date_text(whole_second_containing(span.low_ns)), both;
     snprintf(both.text, sizeof both.text, "%.10s to %.10s", first.text,
              date_text(whole_second_containing(span.high_ns)).text);
@@ -70,8 +74,8 @@ struct short_text date_range_text(const struct logs *logs)
 /* Appends the times given with --since and --until, as " from DATE TIME until DATE TIME". */
 void since_until_text(const struct logs *logs, struct text *text)
 {
-    struct instant since = whole_second_containing(logs->since.at_ns),
-                   until = whole_second_containing(logs->until.at_ns);
+    struct time_range since = whole_second_containing(logs->since.at_ns),
+                      until = whole_second_containing(logs->until.at_ns);
     if (logs->since.grain_ns)
         text_add(text, " from %s %s", date_text(since).text, clock_text(since).text);
     if (logs->until.grain_ns)
@@ -80,7 +84,7 @@ void since_until_text(const struct logs *logs, struct text *text)
 
 /* Sets `day` to the date of `at`. Returns true if a table needs a new date heading, because the
  * logs span several days and the date has changed. */
-bool update_day_heading(const struct logs *logs, struct instant at, struct short_text *day)
+bool update_day_heading(const struct logs *logs, struct time_range at, struct short_text *day)
 {
     struct short_text before = *day;
     *day = date_text(at);

@@ -1,5 +1,5 @@
 /* Explains from a real cluster's logs why it elected a new leader, as text, JSON, HTML or a
- * scenario. Build the incident with incident_open first. */
+ * scenario. First call incident_open, which reconstructs the cluster's history from the logs. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
 #define SIM_ANALYSIS_DIAGNOSE_DIAGNOSE_H
 
@@ -9,30 +9,32 @@
 
 struct diagnosis {
     const struct incident *incident;
-    size_t columns; /* the width of the page */
+    size_t columns; /* the width of the text output */
     bool colour;
     FILE *out;
     bool verbose;
 };
 
-/* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
+/* Marks an outage's cause as unproven if unrecognised errors in the logs contradict it. */
 void diagnose_downgrade_contradicted(struct incident *incident);
 
-/* Stores advice for each outage cause in the incident. Before a setting is recommended, it is
- * tested in a simulation of up to `seeds` seeds. */
+/* Writes advice for each outage cause into incident->advice. If the advice is to change a setting,
+ * such as turning on pre-vote, the change is first simulated with the logged faults on up to
+ * `seeds` seeds. */
 void diagnose_advise(struct incident *incident, uint32_t seeds);
 
-/* Prints the answer, the remedies and the warnings. In verbose mode it adds all evidence, the
- * tables and a timeline. */
+/* Prints the diagnosis as text: a summary, the recovery steps and the warnings. Verbose mode adds
+ * all evidence, the tables of elections and campaigns, and a timeline. */
 void diagnose_page(const struct diagnosis *diagnosis);
 /* Prints the diagnosis as JSON with the schema raftsim-diagnose/1. */
 void diagnose_json(const struct diagnosis *diagnosis);
-/* These print only the unrecognized errors and warnings, for logs that allow no diagnosis. */
+/* These print only the logs' errors, warnings and line counts, as text or as JSON. Use them when
+ * too little of the logs was recognised for a diagnosis. */
 void diagnose_unread_page(const struct logs *logs, FILE *out);
 void diagnose_unread_json(const struct logs *logs, FILE *out);
 
-/* Writes to `text` a scenario that behaves like the logged cluster, and to `match_summary` how well
- * it matches. Returns false and sets `error` on failure. */
+/* Writes to `text` the JSON of a scenario that behaves like the logged cluster, and to
+ * `match_summary` how well its run matches the logs. Returns false and sets `error` on failure. */
 bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
                  struct error *error);
 #define REPLAY_NAME "logged" /* the name of that scenario */

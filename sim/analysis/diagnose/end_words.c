@@ -1,5 +1,5 @@
-/* Formats the state at the end of the logs as the answer's first sentences, as a section of the
- * page, and as JSON. */
+/* This file describes the cluster's state at the end of the logs in three forms: the opening
+ * sentences of the diagnosis, the section AT THE END of the text output, and JSON. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,23 +7,25 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/show/json/tree.h"
 
+/* Formats a time without fractions of a second, with the date if the logs span several days. */
 static struct short_text whole_second_text(const struct logs *logs, uint64_t at_ns)
 {
     at_ns -= at_ns % NS_PER_S;
-    return time_text(logs, (struct instant){at_ns, at_ns + NS_PER_S - 1});
+    return time_text(logs, (struct time_range){at_ns, at_ns + NS_PER_S - 1});
 }
 
 /* ---- the first sentences ---- */
 
+/* Appends who leads at the end of the logs, or that there is no leader or none is known. */
 static void add_leader_status(const struct incident *incident, bool has_obstacle, struct text *text)
 {
     const struct end *end = &incident->end;
     const char *when =
         incident->logs->until.grain_ns ? "at the --until time" : "at the end of these logs";
     struct text names = {0};
-    size_t seeking = names_by_activity_text(incident, ACTIVITY_LEADERLESS, &names);
+    size_t seeking = append_members_in_state(incident, ACTIVITY_LEADERLESS, &names);
     if (!seeking && has_obstacle)
-        seeking = names_by_activity_text(incident, ACTIVITY_NOT_VOTER, &names);
+        seeking = append_members_in_state(incident, ACTIVITY_NOT_VOTER, &names);
     if (end->leading == LEADING_YES)
         text_add(text, "%s is the %s %s", name_text(incident->logs, end->leader).text,
                  incident->brokers ? "active controller" : "leader", when);
@@ -144,22 +146,22 @@ static void add_host_reboots(const struct incident *incident, struct text *text)
         if (!reboot.line)
             continue;
         text_add(text, " The host of %s rebooted (", name_text(logs, logs->members[i].id).text);
-        file_and_line_text(logs, &reboot, text);
+        append_file_and_line(logs, &reboot, text);
         text_add(text, "), and its log does not show it rejoining.");
     }
 }
 
 /* Describes the cluster at the end of the logs: whether it has a leader, and any remaining
  * problem. */
-void end_state_text(const struct incident *incident, struct text *text)
+void describe_cluster_at_end(const struct incident *incident, struct text *text)
 {
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     add_leader_status(incident, obstacle.kind != OBSTACLE_NONE, text);
     if (obstacle.kind != OBSTACLE_NONE)
         text_add(text, incident->end.leading == LEADING_YES ? ", but " : ": ");
-    obstacle_text(incident, &obstacle, text);
+    describe_election_obstacle(incident, &obstacle, text);
     text_add(text, ".");
-    misconfiguration_text(incident, text);
+    describe_misconfigurations(incident, text);
     add_leader_hint(incident, text);
     add_host_reboots(incident, text);
     add_data_loss_sentence(incident, text);
@@ -170,7 +172,7 @@ void end_state_text(const struct incident *incident, struct text *text)
                  logs->program->name, logs->version);
 }
 
-/* ---- the section ---- */
+/* ---- the section AT THE END ---- */
 
 static const char *activity_name(enum activity activity)
 {
@@ -184,6 +186,7 @@ static const char *activity_name(enum activity activity)
     return names[activity];
 }
 
+/* Appends what the member is doing at the end of the logs, such as "follower of m1 since ...". */
 static void add_member_activity(const struct incident *incident, const struct member_state *state,
                                 struct text *text)
 {
@@ -225,18 +228,23 @@ static void add_member_activity(const struct incident *incident, const struct me
     text_add(text, " since %s", whole_second_text(incident->logs, since->low_ns).text);
 }
 
-/* Returns true if the link's peer is down and the failure gives no specific reason of its own. */
-static bool is_implied_by_down_peer(const struct incident *incident, const struct broken_link *link)
+/* Returns true if the link fails only because its peer is down: the log line gives no specific
+ * reason, such as a rejected certificate. */
+static bool fails_only_because_peer_is_down(const struct incident *incident,
+                                            const struct broken_link *link)
 {
     const struct member_state *peer = member_state_of(&incident->end, incident->logs, link->peer);
     return peer && peer->activity == ACTIVITY_DOWN && !reason_is_specific(link->shown->reason);
 }
 
-static void member_state_text(const struct incident *incident, const struct member_state *state,
-                              bool verbose, struct text *text)
+/* Appends the member's state at the end of the logs. Its voter list is added in verbose mode, or if
+ * conflicting voter lists are the main problem. */
+static void describe_member_at_end(const struct incident *incident,
+                                   const struct member_state *state, bool verbose,
+                                   struct text *text)
 {
     const struct logs *logs = incident->logs;
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     add_member_activity(incident, state, text);
     if (final_reboot(incident, state->id).line)
         text_add(text, "; then its host rebooted");
@@ -256,10 +264,11 @@ static void member_state_text(const struct incident *incident, const struct memb
  * the summary already reports the failure, or if the link fails only because the peer is down. */
 static bool is_link_worth_listing(const struct incident *incident, const struct broken_link *link)
 {
-    const struct obstacle obstacle = obstacle_of(incident);
-    bool is_in_answer = obstacle.kind == OBSTACLE_LINKS && link->shown->reason == obstacle.reason &&
-                        incident->end.leading != LEADING_YES;
-    return !is_in_answer && !is_implied_by_down_peer(incident, link);
+    const struct obstacle obstacle = find_election_obstacle(incident);
+    bool is_in_summary = obstacle.kind == OBSTACLE_LINKS &&
+                         link->shown->reason == obstacle.reason &&
+                         incident->end.leading != LEADING_YES;
+    return !is_in_summary && !fails_only_because_peer_is_down(incident, link);
 }
 
 static void print_member(struct doc *doc, const struct incident *incident,
@@ -268,7 +277,7 @@ static void print_member(struct doc *doc, const struct incident *incident,
     const struct logs *logs = incident->logs;
     char label[60];
     snprintf(label, sizeof label, "  %s", name_text(logs, state->id).text);
-    member_state_text(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
+    describe_member_at_end(incident, state, verbose, doc_paragraph(doc, label, LABEL_WIDTH));
     for (size_t i = 0; i < incident->end.link_count; i++) {
         const struct broken_link *link = &incident->end.links[i];
         if (link->node != state->id || (!verbose && !is_link_worth_listing(incident, link)))
@@ -276,9 +285,9 @@ static void print_member(struct doc *doc, const struct incident *incident,
         struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
         text_add(text,
                  reason_is_refusal(link->shown->reason) ? "is rejected by " : "cannot reach ");
-        link_peer_text(logs, link, text);
+        append_unreachable_peer_name(logs, link, text);
         text_add(text, ": ");
-        reason_text(logs, link->shown, text);
+        append_logged_failure_reason(logs, link->shown, text);
     }
 }
 
@@ -292,7 +301,7 @@ struct end_lines {
 static struct end_lines collect_end_evidence(const struct incident *incident)
 {
     const struct fact *by_reason[REASON_COUNT] = {0};
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     struct end_lines lines = {.count = 0};
     for (size_t i = incident->end.link_count; i-- > 0;)
         by_reason[incident->end.links[i].shown->reason] = incident->end.links[i].shown;
@@ -326,11 +335,11 @@ static void print_end_evidence(struct doc *doc, const struct incident *incident,
         bool is_plain = lines.facts[i]->kind == FACT_STOPPED;
         for (size_t j = 0; j < incident->end.link_count; j++)
             is_plain |= incident->end.links[j].shown == lines.facts[i] &&
-                        lines.facts[i] != obstacle_of(incident).fact &&
+                        lines.facts[i] != find_election_obstacle(incident).fact &&
                         !reason_is_specific(lines.facts[i]->reason);
         if (verbose || !is_plain)
-            line_text(incident->logs, lines.facts[i],
-                      doc_paragraph(doc, printed++ ? "" : "  evidence", LABEL_WIDTH));
+            append_quoted_log_line(incident->logs, lines.facts[i],
+                                   doc_paragraph(doc, printed++ ? "" : "  evidence", LABEL_WIDTH));
     }
 }
 
@@ -341,7 +350,8 @@ static bool is_cluster_healthy(const struct incident *incident)
             incident->end.member_states[i].wiped ||
             incident->end.member_states[i].activity == ACTIVITY_LEADERLESS)
             return false;
-    return incident->end.leading == LEADING_YES && obstacle_of(incident).kind == OBSTACLE_NONE;
+    return incident->end.leading == LEADING_YES &&
+           find_election_obstacle(incident).kind == OBSTACLE_NONE;
 }
 
 /* Returns true if non-verbose output would describe all these members identically. */
@@ -350,10 +360,10 @@ static bool have_same_description(const struct incident *incident,
 {
     struct text first = {0}, other = {0};
     bool alike = true;
-    member_state_text(incident, members[0], false, &first);
+    describe_member_at_end(incident, members[0], false, &first);
     for (size_t i = 1; alike && i < count; i++) {
         text_clear(&other);
-        member_state_text(incident, members[i], false, &other);
+        describe_member_at_end(incident, members[i], false, &other);
         alike = strcmp(text_of(&first), text_of(&other)) == 0;
     }
     for (size_t i = 0; alike && i < incident->end.link_count; i++)
@@ -375,13 +385,15 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
             members[count++] = &incident->end.member_states[i];
     bool are_all = incident->voters_known && count == incident->voters;
     if (!verbose && count > 1 && are_all && have_same_description(incident, members, count)) {
-        member_state_text(incident, members[0], false, doc_paragraph(doc, "  all", LABEL_WIDTH));
+        describe_member_at_end(incident, members[0], false,
+                               doc_paragraph(doc, "  all", LABEL_WIDTH));
         return;
     }
     for (size_t i = 0; i < count; i++)
         print_member(doc, incident, members[i], verbose);
 }
 
+/* Prints the section AT THE END and the recovery steps, unless the cluster ends up healthy. */
 void print_end_state(struct doc *doc, const struct incident *incident, bool verbose)
 {
     if (is_cluster_healthy(incident))
@@ -392,7 +404,7 @@ void print_end_state(struct doc *doc, const struct incident *incident, bool verb
     doc_print(doc, "\n");
     print_members(doc, incident, verbose);
     print_end_evidence(doc, incident, verbose);
-    end_logs_to_collect_text(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
+    suggest_logs_for_final_state(incident, doc_paragraph(doc, "  next", LABEL_WIDTH));
     print_recovery_steps(doc, incident);
 }
 
@@ -426,7 +438,7 @@ static cJSON *member_state_to_json(const struct incident *incident,
             continue;
         struct text peer = {0};
         cJSON *item = cJSON_CreateObject();
-        link_peer_text(logs, link, &peer);
+        append_unreachable_peer_name(logs, link, &peer);
         tree_add_text(item, "peer", text_of(&peer));
         tree_add_text(item, "reason", reason_name(link->shown->reason));
         if (link->shown->port)
@@ -437,10 +449,11 @@ static cJSON *member_state_to_json(const struct incident *incident,
     return tree;
 }
 
+/* Returns the cluster's state at the end of the logs as JSON. */
 cJSON *end_state_to_json(const struct incident *incident)
 {
     const struct end *end = &incident->end;
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     cJSON *tree = cJSON_CreateObject();
     cJSON_AddItemToObject(tree, "has_leader",
                           end->leading == LEADING_UNKNOWN
@@ -452,8 +465,8 @@ cJSON *end_state_to_json(const struct incident *incident)
                   obstacle.reason != REASON_OTHER  ? reason_name(obstacle.reason)
                   : obstacle.kind == OBSTACLE_DOWN ? "down"
                                                    : NULL);
-    json_add_text_from(tree, "text", incident, end_state_text);
-    remedies_json(tree, incident);
+    json_add_text_from(tree, "text", incident, describe_cluster_at_end);
+    json_add_recovery_steps(tree, incident);
     const struct end_lines lines = collect_end_evidence(incident);
     cJSON *evidence = cJSON_AddArrayToObject(tree, "evidence");
     for (size_t i = 0; i < lines.count; i++)

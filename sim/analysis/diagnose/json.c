@@ -21,8 +21,8 @@ static void json_add_and_free_text(cJSON *object, const char *name, struct text 
 static void json_add_timestamp(cJSON *object, const char *name, uint64_t at_ns)
 {
     struct text text = {0};
-    text_add(&text, "%sT%sZ", date_text((struct instant){at_ns, at_ns}).text,
-             clock_text((struct instant){at_ns, at_ns}).text);
+    text_add(&text, "%sT%sZ", date_text((struct time_range){at_ns, at_ns}).text,
+             clock_text((struct time_range){at_ns, at_ns}).text);
     json_add_and_free_text(object, name, &text);
 }
 
@@ -42,7 +42,7 @@ cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact)
     cJSON_AddStringToObject(item, "file", logs->sources[fact->source].path);
     tree_add_count(item, "line", fact->line);
     json_add_timestamp(item, "at", fact->low_ns);
-    log_message_text(fact, &text);
+    append_log_message(fact, &text);
     json_add_and_free_text(item, "text", &text);
     return item;
 }
@@ -76,17 +76,17 @@ static cJSON *outage_to_json(const struct incident *incident, const struct logge
     if (outage->after) {
         tree_add_count(tree, "next_term", outage->after->term);
         tree_add_ms(tree, "without_leader_ms",
-                    elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage)) /
+                    elapsed_ns(leader_loss_time(outage), next_leader_time(incident, outage)) /
                         NS_PER_MS * NS_PER_MS);
         tree_add_count(tree, "without_leader_least_ms", outage->least_ns / NS_PER_MS);
         tree_add_count(tree, "without_leader_most_ms",
                        (outage->most_ns + NS_PER_MS - 1) / NS_PER_MS);
     }
-    outage_text(incident, outage, &text);
+    append_outage_summary(incident, outage, &text);
     json_add_and_free_text(tree, "text", &text);
-    logs_to_collect_text(incident, outage, &text);
+    suggest_logs_for_outage(incident, outage, &text);
     json_add_and_free_text(tree, "fetch", &text);
-    advice_text(incident, outage, &text);
+    append_outage_advice(incident, outage, &text);
     json_add_and_free_text(tree, "advice", &text);
     json_add_evidence(tree, incident, outage);
     return tree;
@@ -125,15 +125,16 @@ static void json_add_members(cJSON *tree, const struct logs *logs)
     }
 }
 
-static void json_add_line_groups(cJSON *list, const struct logs *logs, const struct unread *groups,
-                                 size_t count)
+/* Adds one JSON object to `list` for each group of similar errors or warnings in the logs. */
+static void json_add_warning_groups(cJSON *list, const struct logs *logs,
+                                    const struct unread *groups, size_t count)
 {
-    for (size_t i = 0; i < count && i < UNREAD_LISTED; i++) {
+    for (size_t i = 0; i < count && i < JSON_GROUPS_MAX; i++) {
         const struct unread *group = &groups[i];
         uint64_t node = group->writers[0].node;
         cJSON *item = cJSON_CreateObject();
         struct text text = {0};
-        log_message_text(&(struct fact){.text = group->text}, &text);
+        append_log_message(&(struct fact){.text = group->text}, &text);
         tree_add_text(item, "text", text_of(&text));
         text_close(&text);
         tree_add_count(item, "count", group->count);
@@ -156,10 +157,10 @@ static void json_add_line_groups(cJSON *list, const struct logs *logs, const str
 
 static void json_add_warnings_and_counts(cJSON *tree, const struct logs *logs)
 {
-    json_add_line_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unread,
-                         logs->unread_count);
-    json_add_line_groups(cJSON_AddArrayToObject(tree, "known_warnings"), logs, logs->warnings,
-                         logs->warning_count);
+    json_add_warning_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unread,
+                            logs->unread_count);
+    json_add_warning_groups(cJSON_AddArrayToObject(tree, "known_warnings"), logs, logs->warnings,
+                            logs->warning_count);
     cJSON *lines = cJSON_AddObjectToObject(tree, "lines");
     tree_add_count(lines, "given", logs_line_count(logs));
 #define X(id, key, words) tree_add_count(lines, key, logs->fates[FATE_##id]);
@@ -167,7 +168,8 @@ static void json_add_warnings_and_counts(cJSON *tree, const struct logs *logs)
 #undef X
 }
 
-/* Prints JSON with only the warnings, errors and line counts, for logs that allow no diagnosis. */
+/* Prints JSON with only the warnings, errors and line counts. It is used when too little of the
+ * logs was recognised for a diagnosis. */
 void diagnose_unread_json(const struct logs *logs, FILE *out)
 {
     cJSON *tree = cJSON_CreateObject();
@@ -188,12 +190,12 @@ void diagnose_json(const struct diagnosis *diagnosis)
     cJSON_AddStringToObject(tree, "schema", "raftsim-diagnose/1");
     cJSON_AddStringToObject(tree, "system", logs->format->name);
     tree_add_text(tree, "version", *logs->version ? logs->version : NULL);
-    answer_with_caveats_text(incident, &text);
+    append_summary_with_caveats(incident, &text);
     json_add_and_free_text(tree, "answer", &text);
-    mixed_members_text(logs, &text);
+    warn_if_members_are_mixed_up(logs, &text);
     json_add_and_free_text(tree, "mixed_members", &text);
     cJSON *end = end_state_to_json(incident);
-    cJSON_AddBoolToObject(end, "in_doubt", unread_contradicting_end(incident) != NULL);
+    cJSON_AddBoolToObject(end, "in_doubt", find_errors_against_final_state(incident) != NULL);
     cJSON_AddItemToObject(tree, "end", end);
     json_add_members(tree, logs);
     cJSON *outages = cJSON_AddArrayToObject(tree, "losses");
@@ -212,7 +214,7 @@ void diagnose_json(const struct diagnosis *diagnosis)
     }
     cJSON_AddNumberToObject(tree, "lines_without_member", (double)logs->unowned_count);
     json_add_warnings_and_counts(tree, logs);
-    brokers_json(tree, incident->brokers);
+    json_add_brokers(tree, incident->brokers);
     tree_print(tree, diagnosis->out);
     cJSON_Delete(tree);
 }

@@ -1,13 +1,14 @@
-/* Computes a member's lane in a timeline, which is its roles over time. The roles come from its own
- * log or, if that is missing, from the known elections. The inferred outages and end state take
- * precedence, so that diagrams agree with the text. */
+/* Computes a member's roles over time, for its row ("lane") in a timeline diagram. The roles come
+ * from the member's own log. If that log is missing, only the member's terms as leader are drawn.
+ * The diagnosed outages and final state then override these roles, so that diagrams agree with the
+ * text. `enum look` is the state in which a node is drawn, such as follower or down. */
 #include <stdlib.h>
 
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/base/quantity.h"
 
 /* Returns the character and name with which a timeline of real logs shows this node state. */
-struct glyph logged_glyph(enum look look)
+struct glyph diagnosis_glyph_for_state(enum look look)
 {
     return look == LOOK_UNKNOWN      ? (struct glyph){'?', look, "unknown"}
            : look == LOOK_LEADERLESS ? (struct glyph){'!', look, "has no leader"}
@@ -30,26 +31,27 @@ static void add_state_change(struct lane *lane, struct look_change change)
     lane->items[lane->count++] = change;
 }
 
-/* Discards the member's state changes from `from_ns` on, and sets its state to `look` from then. */
-static void overwrite_lane_from(struct lane *lane, uint64_t from_ns, enum look look)
+/* Discards the member's state changes from `from_ns` on, and puts it in `state` from then. */
+static void overwrite_states_from(struct lane *lane, uint64_t from_ns, enum look state)
 {
     uint64_t term = last_change(lane).term;
     while (lane->count && last_change(lane).at_ns >= from_ns)
         lane->count--;
-    add_state_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = look});
+    add_state_change(lane, (struct look_change){.at_ns = from_ns, .term = term, .look = state});
 }
 
-/* Sets the member's state to `look` for a past period, and restores its current state afterwards. A
- * stall or a crash becomes known only from a later log line. */
-static void overwrite_period(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look look)
+/* Puts the member in `state` for a past period, and restores its current state afterwards. A stall
+ * or a crash becomes known only from a later log line. */
+static void overwrite_period(struct lane *lane, uint64_t from_ns, uint64_t to_ns, enum look state)
 {
     struct look_change now = last_change(lane);
-    overwrite_lane_from(lane, from_ns, look);
+    overwrite_states_from(lane, from_ns, state);
     now.at_ns = to_ns;
     add_state_change(lane, now);
 }
 
-static enum look state_after_line(const struct fact *fact, enum look look)
+/* Returns the member's state, such as leader or candidate, after it logged this line. */
+static enum look state_after_line(const struct fact *fact, enum look previous)
 {
     switch ((int)fact->kind) {
     case FACT_LEADER:
@@ -65,7 +67,7 @@ static enum look state_after_line(const struct fact *fact, enum look look)
     case FACT_FOLLOWS:
         return fact->peer == fact->node ? LOOK_LEADER : LOOK_FOLLOWER;
     default: /* any other line shows that the member runs */
-        return look == LOOK_UNKNOWN ? LOOK_FOLLOWER : look;
+        return previous == LOOK_UNKNOWN ? LOOK_FOLLOWER : previous;
     }
 }
 
@@ -89,7 +91,8 @@ static const struct logged_outage *outage_that_ended_term(const struct incident 
     return outage && outage->before->term == term && outage->before->leader == node ? outage : NULL;
 }
 
-static uint64_t estimated_loss_ns(const struct logged_outage *outage)
+/* Returns the best estimate of when the leader was lost: the middle of the likely range. */
+static uint64_t leader_lost_at_ns(const struct logged_outage *outage)
 {
     return outage->low_ns + (outage->high_ns - outage->low_ns) / 2;
 }
@@ -114,19 +117,20 @@ static void end_lost_leadership(const struct incident *incident, uint64_t node, 
     struct look_change change = last_change(lane);
     const struct logged_outage *outage =
         change.look == LOOK_LEADER ? outage_that_ended_term(incident, node, change.term) : NULL;
-    if (!outage || estimated_loss_ns(outage) >= until_ns)
+    if (!outage || leader_lost_at_ns(outage) >= until_ns)
         return;
-    bool runs_on = last_logged_ns(incident->logs, node) > estimated_loss_ns(outage);
-    change.at_ns = estimated_loss_ns(outage);
+    bool runs_on = last_logged_ns(incident->logs, node) > leader_lost_at_ns(outage);
+    change.at_ns = leader_lost_at_ns(outage);
     change.look = runs_on ? LOOK_CUT_LEADER : LOOK_UNKNOWN;
     add_state_change(lane, change);
 }
 
-/* Returns when the member went down: the start of the outage if the member caused one by exiting as
- * the leader, and otherwise `from_ns`. For a former leader without a log, always returns `from_ns`,
- * because that member may have run again since the outage. */
+/* Returns when the member went down. If it was the leader and its exit began an outage by
+ * `latest_ns`, that is the start of the outage. Otherwise returns the caller's estimate,
+ * `fallback_ns`. A former leader without a log also gets `fallback_ns`, because it may have run
+ * again since the outage. */
 static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
-                                const struct lane *lane, uint64_t from_ns, uint64_t to_ns)
+                                const struct lane *lane, uint64_t fallback_ns, uint64_t latest_ns)
 {
     struct look_change last = last_change(lane);
     bool led = last.look == LOOK_LEADER || last.look == LOOK_CUT_LEADER ||
@@ -134,14 +138,15 @@ static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
     const struct logged_outage *outage =
         led ? outage_that_ended_term(incident, node, last.term) : NULL;
     enum lost_cause cause =
-        outage && estimated_loss_ns(outage) <= to_ns ? outage_cause(outage) : LOST_COUNT;
-    return cause == LOST_EXIT || cause == LOST_STOP ? estimated_loss_ns(outage) : from_ns;
+        outage && leader_lost_at_ns(outage) <= latest_ns ? outage_cause(outage) : LOST_COUNT;
+    return cause == LOST_EXIT || cause == LOST_STOP ? leader_lost_at_ns(outage) : fallback_ns;
 }
 
-/* ---- the end ---- */
+/* ---- the end of the logs ---- */
 
-/* Returns when the first member stopped following the last leader. */
-static uint64_t first_leader_loss_ns(const struct incident *incident)
+/* Returns the earliest time at which any member stopped following the cluster's final leader. If
+ * none did, returns the end of the logs. */
+static uint64_t leader_first_doubted_at_ns(const struct incident *incident)
 {
     uint64_t first_ns = incident->end.at_ns;
     for (size_t i = 0; i < incident->logs->member_count; i++)
@@ -169,8 +174,8 @@ static void apply_end_state(const struct incident *incident, uint64_t node, stru
     }
     switch (state->activity) {
     case ACTIVITY_DOWN:
-        overwrite_lane_from(lane, went_down_at_ns(incident, node, lane, since_ns, end->at_ns),
-                            LOOK_DOWN);
+        overwrite_states_from(lane, went_down_at_ns(incident, node, lane, since_ns, end->at_ns),
+                              LOOK_DOWN);
         break;
     case ACTIVITY_LEADERLESS:
     case ACTIVITY_NOT_VOTER:
@@ -185,14 +190,16 @@ static void apply_end_state(const struct incident *incident, uint64_t node, stru
     case ACTIVITY_LEADING:
     case ACTIVITY_UNKNOWN:
         if (last.look == LOOK_LEADER)
-            add_state_change(lane, (struct look_change){first_leader_loss_ns(incident), last.term,
-                                                        LOOK_UNKNOWN});
+            add_state_change(lane, (struct look_change){leader_first_doubted_at_ns(incident),
+                                                        last.term, LOOK_UNKNOWN});
         break;
     }
 }
 
-/* ---- the lane ---- */
+/* ---- a member's roles over time ---- */
 
+/* Adds the roles, crashes and stalls that the member's own log shows. It reads the parsed lines
+ * from index `from` up to, but not including, `to`. */
 static void add_logged_roles(const struct incident *incident, uint64_t node, size_t from, size_t to,
                              struct lane *lane)
 {
@@ -240,7 +247,7 @@ static void add_leaderships(const struct incident *incident, uint64_t node, size
 }
 
 /* Returns the member's roles over time, for its row in a timeline. The caller frees `items`. */
-struct lane lane_of(const struct incident *incident, const struct member *member)
+struct lane compute_roles_over_time(const struct incident *incident, const struct member *member)
 {
     const struct logs *logs = incident->logs;
     struct lane lane = {0};

@@ -28,8 +28,9 @@ static bool are_all_loopback(const char *addresses)
     return false;
 }
 
-/* Returns true if some member fails to connect to this address's port on a non-loopback host. That
- * identifies the port as one for peers: Kafka also logs its listeners for clients. */
+/* Returns true if some member fails to connect to this address's port on a non-loopback host. Such
+ * an attempt shows that the port is for traffic between members. The check is needed because Kafka
+ * also logs the ports on which it listens for clients. */
 static bool is_port_dialed_remotely(const struct end *end, const char *address)
 {
     const char *colon = strrchr(address, ':');

@@ -31,7 +31,8 @@ static void names_add(struct names *names, const char *name)
     names->count++;
 }
 
-static void names_text(const struct names *names, struct text *text)
+/* Appends the names as a list, such as "m1, m2 and m3". */
+static void append_name_list(const struct names *names, struct text *text)
 {
     for (size_t i = 0; i < names->count; i++)
         text_add(text, "%s%s",
@@ -47,10 +48,11 @@ static void names_close(struct names *names)
         text_close(&names->items[i]);
 }
 
-/* Appends the names of the members whose end state is `activity`, such as "m1 and m2", and returns
- * their number. */
-size_t names_by_activity_text(const struct incident *incident, enum activity activity,
-                              struct text *text)
+/* Appends the names of the voters that are in this state at the end of the logs, such as "m1 and
+ * m2" for ACTIVITY_DOWN. Returns their number. Non-voters are included only for ACTIVITY_NOT_VOTER,
+ * or if they are down with a fatal error. */
+size_t append_members_in_state(const struct incident *incident, enum activity activity,
+                               struct text *text)
 {
     struct names names = {0};
     for (size_t i = 0; i < incident->logs->member_count; i++)
@@ -59,12 +61,14 @@ size_t names_by_activity_text(const struct incident *incident, enum activity act
              (activity == ACTIVITY_DOWN &&
               incident->end.member_states[i].since->kind == FACT_FATAL)))
             names_add(&names, name_text(incident->logs, incident->end.member_states[i].id).text);
-    names_text(&names, text);
+    append_name_list(&names, text);
     names_close(&names);
     return names.count;
 }
 
-void link_peer_text(const struct logs *logs, const struct broken_link *link, struct text *text)
+/* Appends the name of the peer that the link's node cannot reach, or else the peer's host. */
+void append_unreachable_peer_name(const struct logs *logs, const struct broken_link *link,
+                                  struct text *text)
 {
     if (link->peer)
         text_add(text, "%s", name_text(logs, link->peer).text);
@@ -121,6 +125,7 @@ static bool voter_lists_differ(const struct incident *incident)
     return false;
 }
 
+/* Returns true if the logs prove that too many voters are down for a quorum. */
 bool lacks_quorum(const struct incident *incident)
 {
     return logs_prove(incident, STATEMENT_QUORUM_DOWN);
@@ -128,7 +133,7 @@ bool lacks_quorum(const struct incident *incident)
 
 /* Returns the main problem at the end of the logs that keeps the cluster from electing a leader, or
  * a member from taking part. */
-struct obstacle obstacle_of(const struct incident *incident)
+struct obstacle find_election_obstacle(const struct incident *incident)
 {
     const struct end *end = &incident->end;
     const struct fact *failure = main_link_failure(incident), *denial = NULL, *fatal = NULL;
@@ -169,7 +174,8 @@ struct obstacle obstacle_of(const struct incident *incident)
 /* ---- describing the obstacle ---- */
 
 /* Appends the failure reason that the log line gives, such as "connections time out". */
-void reason_text(const struct logs *logs, const struct fact *fact, struct text *text)
+void append_logged_failure_reason(const struct logs *logs, const struct fact *fact,
+                                  struct text *text)
 {
     static const char *const clauses[REASON_COUNT] = {
         [REASON_OTHER] = "no reason is logged",
@@ -222,7 +228,7 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
         if (!names_contain(nodes, text_of(&peers->items[i])))
             names_add(&others, text_of(&peers->items[i]));
     bool mutual = shown > others.count + 1;
-    names_text(nodes, text);
+    append_name_list(nodes, text);
     text_add(text, " %s %s%s",
              !reason_is_refusal(reason) ? "cannot reach"
              : mutual && !others.count  ? "reject"
@@ -232,7 +238,7 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
              !mutual || !others.count    ? ""
              : reason_is_refusal(reason) ? " and "
                                          : " or ");
-    names_text(mutual ? &others : peers, text);
+    append_name_list(mutual ? &others : peers, text);
     names_close(&others);
 }
 
@@ -248,13 +254,13 @@ static void describe_broken_links(const struct incident *incident, const struct 
         const struct broken_link *link = &incident->end.links[i];
         if (link->shown->reason != failure->reason || is_down(incident, link->peer))
             continue;
-        /* If there is a leader, report the links of only one node, so that it is clear who is left
-         * out. */
+        /* If there is a leader, report the broken links of only one node. The sentence then shows
+         * which member is cut off from the working cluster. */
         if (incident->end.leading == LEADING_YES && link->node != failure->node)
             continue;
         shown = link->shown == failure ? link : shown;
         text_clear(&peer);
-        link_peer_text(logs, link, &peer);
+        append_unreachable_peer_name(logs, link, &peer);
         names_add(&nodes, name_text(logs, link->node).text);
         names_add(&peers, text_of(&peer));
         all_run &= link->peer && member_log_covers(logs, link->peer, link->last_ns - NS_PER_S,
@@ -262,7 +268,7 @@ static void describe_broken_links(const struct incident *incident, const struct 
     }
     add_who_cannot_reach(&nodes, &peers, failure->reason, text);
     text_add(text, ", because ");
-    reason_text(logs, failure, text);
+    append_logged_failure_reason(logs, failure, text);
     if (all_run && failure->reason == REASON_REFUSED)
         text_add(text, ". The %s running, but nothing listens on that port",
                  peers.count > 1 ? "peers are" : "peer is");
@@ -287,7 +293,7 @@ static bool were_down_voters_shut_down(const struct incident *incident)
 static void describe_down_members(const struct incident *incident, const struct fact *fatal,
                                   struct text *text)
 {
-    size_t down = names_by_activity_text(incident, ACTIVITY_DOWN, text);
+    size_t down = append_members_in_state(incident, ACTIVITY_DOWN, text);
     bool has_reason = fatal && fatal->reason != REASON_OTHER;
     if (!has_reason && were_down_voters_shut_down(incident))
         text_add(text, down > 1 ? " have been shut down" : " has been shut down");
@@ -296,7 +302,7 @@ static void describe_down_members(const struct incident *incident, const struct 
     if (has_reason) {
         text_add(text, " (%s exited because ",
                  down > 1 ? name_text(incident->logs, fatal->node).text : "it");
-        reason_text(incident->logs, fatal, text);
+        append_logged_failure_reason(incident->logs, fatal, text);
         text_add(text, ")");
     }
     if (incident->voters_known && lacks_quorum(incident))
@@ -304,9 +310,10 @@ static void describe_down_members(const struct incident *incident, const struct 
                  incident->voters);
 }
 
-/* Appends a clause that describes the remaining problem, such as "m1 is down". */
-void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
-                   struct text *text)
+/* Appends a clause that says what keeps the cluster from electing a leader, or a member from taking
+ * part, at the end of the logs. An example is "m1 is down". */
+void describe_election_obstacle(const struct incident *incident, const struct obstacle *obstacle,
+                                struct text *text)
 {
     switch (obstacle->kind) {
     case OBSTACLE_DOWN:
@@ -324,14 +331,14 @@ void obstacle_text(const struct incident *incident, const struct obstacle *obsta
         if (obstacle->fact->reason == REASON_CERTIFICATE)
             text_add(text, "of a TLS certificate error");
         else
-            reason_text(incident->logs, obstacle->fact, text);
+            append_logged_failure_reason(incident->logs, obstacle->fact, text);
         break;
     case OBSTACLE_VOTERS:
         text_add(text, "the members have different voter lists");
         break;
     case OBSTACLE_NO_VOTER:
         text_add(text,
-                 names_by_activity_text(incident, ACTIVITY_NOT_VOTER, text) > 1 ? " are" : " is");
+                 append_members_in_state(incident, ACTIVITY_NOT_VOTER, text) > 1 ? " are" : " is");
         text_add(text, " not in any voter list and cannot campaign");
         break;
     case OBSTACLE_NONE:
@@ -383,7 +390,9 @@ static void describe_voter_list_conflict(const struct incident *incident, struct
             }
 }
 
-void misconfiguration_text(const struct incident *incident, struct text *text)
+/* Appends a sentence about members that listen only on loopback, and one about conflicting voter
+ * lists, if the logs show these mistakes. */
+void describe_misconfigurations(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
     struct names names = {0};
@@ -392,12 +401,12 @@ void misconfiguration_text(const struct incident *incident, struct text *text)
             names_add(&names, name_text(logs, logs->members[i].id).text);
     if (names.count) {
         text_add(text, " ");
-        names_text(&names, text);
+        append_name_list(&names, text);
         text_add(text,
                  " use%s a loopback address for peer traffic, which other hosts cannot reach.",
                  names.count > 1 ? "" : "s");
     }
     names_close(&names);
-    if (obstacle_of(incident).kind != OBSTACLE_VOTERS)
+    if (find_election_obstacle(incident).kind != OBSTACLE_VOTERS)
         describe_voter_list_conflict(incident, text);
 }

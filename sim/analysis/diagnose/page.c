@@ -1,4 +1,4 @@
-/* Prints a diagnosis as text: the answer first, then the evidence for it. */
+/* Prints a diagnosis as text: a summary first, then the evidence for it. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -28,7 +28,7 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
     const bool verbose = diagnosis->verbose;
     char title[100];
     snprintf(title, sizeof title, "OUTAGE %zu of %zu, %s", number, count,
-             time_text(incident->logs, leader_loss_instant(outage)).text);
+             time_text(incident->logs, leader_loss_time(outage)).text);
     doc_heading(doc, title);
     if (!verbose)
         doc_print(doc, "\n");
@@ -38,22 +38,22 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
         doc_print(doc, ": %s\n",
                   outage->later_naming ? "length unknown" : "no later leader in these logs");
     if (verbose && count > 1)
-        outage_text(incident, outage, doc_paragraph(doc, "  summary", LABEL_WIDTH));
+        append_outage_summary(incident, outage, doc_paragraph(doc, "  summary", LABEL_WIDTH));
     if (verbose || count == 1 || outage_cause(outage) == LOST_COUNT)
-        certainty_text(outage, doc_paragraph(doc, "  cause", LABEL_WIDTH));
+        append_cause_and_certainty(outage, doc_paragraph(doc, "  cause", LABEL_WIDTH));
     for (uint32_t i = 0; i < outage->evidence_count && (verbose || i == 0); i++)
-        line_text(incident->logs, &incident->logs->facts[outage->evidence[i]],
-                  doc_paragraph(doc, i ? "" : "  evidence", LABEL_WIDTH));
-    logs_to_collect_text(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
+        append_quoted_log_line(incident->logs, &incident->logs->facts[outage->evidence[i]],
+                               doc_paragraph(doc, i ? "" : "  evidence", LABEL_WIDTH));
+    suggest_logs_for_outage(incident, outage, doc_paragraph(doc, "  next", LABEL_WIDTH));
     if (!verbose || is_first_with_its_cause(incident, outage))
-        advice_text(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
+        append_outage_advice(incident, outage, doc_paragraph(doc, "  advice", LABEL_WIDTH));
 }
 
 static bool has_advice(const struct incident *incident, const struct logged_outage *outage)
 {
     struct text advice = {0};
     if (outage && outage->before)
-        advice_text(incident, outage, &advice);
+        append_outage_advice(incident, outage, &advice);
     bool any = advice.count > 0;
     text_close(&advice);
     return any;
@@ -76,8 +76,8 @@ static void print_commonest_cause_advice(struct doc *doc, const struct incident 
         return;
     doc_heading(doc, "ADVICE");
     doc_print(doc, " for the outage at %s\n",
-              time_text(incident->logs, leader_loss_instant(chosen)).text);
-    advice_text(incident, chosen, doc_paragraph(doc, "", 2));
+              time_text(incident->logs, leader_loss_time(chosen)).text);
+    append_outage_advice(incident, chosen, doc_paragraph(doc, "", 2));
 }
 
 /* Prints the outages. Non-verbose output gives details of at most two: the first with an unknown
@@ -137,8 +137,9 @@ static void describe_election_settings(const struct incident *incident, struct t
     text_add(text, logs->prevote ? ". Pre-vote is on." : ".");
 }
 
-/* Appends which logs were analysed and, if `verbose` is set, the settings that they show. */
-void analysed_logs_text(const struct incident *incident, bool verbose, struct text *text)
+/* Appends a sentence that lists the analysed logs, and notes such as clock skew. If `verbose` is
+ * set, also appends the election timeout and other settings found in the logs. */
+void describe_analysed_logs(const struct incident *incident, bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
     text_add(text, "Analysed %s of %s%s%s", short_counted(logs->file_count, "log").text,
@@ -167,20 +168,21 @@ void analysed_logs_text(const struct incident *incident, bool verbose, struct te
     if (logs->forgotten_ns)
         text_add(
             text, " There are too many elections, so those before %s are omitted.",
-            time_text(logs, (struct instant){logs->forgotten_ns, logs->forgotten_ns + NS_PER_S})
+            time_text(logs, (struct time_range){logs->forgotten_ns, logs->forgotten_ns + NS_PER_S})
                 .text);
 }
 
-/* Prints only the unrecognized errors and warnings, for logs that allow no diagnosis. */
+/* Prints only the unrecognised errors and warnings, and the line counts. It is used when too little
+ * of the logs was recognised for a diagnosis. */
 void diagnose_unread_page(const struct logs *logs, FILE *out)
 {
     struct doc doc = doc_terminal();
-    struct text *answer = doc_paragraph(&doc, "", 0);
-    text_add(answer,
+    struct text *summary = doc_paragraph(&doc, "", 0);
+    text_add(summary,
              "raftsim cannot tell from these logs whether there is a leader. Their errors and "
              "warnings may show what is wrong.");
-    unread_reason_text(logs, false, answer);
-    print_unrecognized_lines(&doc, logs, QUOTE_ROUTINE);
+    report_unrecognised_failure(logs, false, summary);
+    print_unrecognised_lines(&doc, logs, QUOTE_ROUTINE);
     print_line_counts(&doc, logs);
     doc_write(&doc, out);
 }
@@ -191,24 +193,24 @@ void diagnose_page(const struct diagnosis *diagnosis)
     const struct incident *incident = diagnosis->incident;
     struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};
     const bool verbose = diagnosis->verbose, is_unsure = is_diagnosis_uncertain(incident);
-    const bool has_obstacle = obstacle_of(incident).kind != OBSTACLE_NONE;
+    const bool has_obstacle = find_election_obstacle(incident).kind != OBSTACLE_NONE;
     /* Quote more of the unrecognised lines if nothing else explains why no leader is known: they
      * may show the cause. */
     const bool quotes_all = verbose || (!has_obstacle && incident->end.leading != LEADING_YES);
-    answer_with_caveats_text(incident, doc_paragraph(&doc, "", 0));
+    append_summary_with_caveats(incident, doc_paragraph(&doc, "", 0));
     if (is_unsure)
-        print_unrecognized_lines(&doc, incident->logs, quotes_all ? QUOTE_ROUTINE : QUOTE_SERIOUS);
+        print_unrecognised_lines(&doc, incident->logs, quotes_all ? QUOTE_ROUTINE : QUOTE_SERIOUS);
     print_end_state(&doc, incident, verbose);
     print_broker_sections(&doc, incident->brokers, verbose);
     print_outages(&doc, diagnosis, has_obstacle);
     print_known_warnings(&doc, incident);
     if (!is_unsure)
-        print_unrecognized_lines(&doc, incident->logs,
+        print_unrecognised_lines(&doc, incident->logs,
                                  quotes_all     ? QUOTE_UNUSUAL
                                  : has_obstacle ? QUOTE_CRITICAL
                                                 : QUOTE_SERIOUS);
     struct text *sources = doc_paragraph(&doc, "\n", 0);
-    analysed_logs_text(incident, verbose, sources);
+    describe_analysed_logs(incident, verbose, sources);
     if (verbose) {
         print_line_counts(&doc, incident->logs);
         print_election_table(&doc, incident);
@@ -217,7 +219,7 @@ void diagnose_page(const struct diagnosis *diagnosis)
         if (longest)
             print_outage_timeline(&doc, incident, longest);
     } else {
-        skipped_lines_text(incident->logs, sources);
+        append_skipped_line_counts(incident->logs, sources);
         text_add(doc_paragraph(&doc, "", 0),
                  "Add -v for all evidence, advice and elections, or --out FILE for a web page.");
     }

@@ -1,5 +1,6 @@
-/* Declares the helpers that the files of this folder share to write a diagnosis. Functions that
- * take a `struct text` append to it. */
+/* Declares the helpers that the files of this folder share to write a diagnosis. A `struct
+ * incident` is the cluster's history as reconstructed from its logs, and a `struct fact` is one
+ * parsed log line. Functions that take a `struct text` append to it. */
 #ifndef SIM_ANALYSIS_DIAGNOSE_PARTS_H
 #define SIM_ANALYSIS_DIAGNOSE_PARTS_H
 
@@ -14,21 +15,22 @@
 enum { LABEL_WIDTH = 13 }; /* the column at which text starts after a label */
 
 /* The range of time in which something happened, as precise as the logs allow. */
-struct instant {
+struct time_range {
     uint64_t low_ns, high_ns;
 };
 
-struct instant instant_of(const struct fact *fact);
+struct time_range log_line_time_range(const struct fact *fact);
 /* Formats a time with the precision that is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
-struct short_text clock_text(struct instant at);
-/* Formats the time between two instants, such as "951 ms" or "about 1 s". */
-struct short_text elapsed_text(struct instant from, struct instant to);
-/* Returns the time between the midpoints of two instants, or 0 if `to` is not later. */
-uint64_t elapsed_ns(struct instant from, struct instant to);
+struct short_text clock_text(struct time_range at);
+/* Formats the time between two events, such as "951 ms" or "about 1 s". */
+struct short_text elapsed_text(struct time_range from, struct time_range to);
+/* Returns the time between the midpoints of two ranges, or 0 if `to` is not later. */
+uint64_t elapsed_ns(struct time_range from, struct time_range to);
 
-struct instant leader_loss_instant(const struct logged_outage *outage);
+struct time_range leader_loss_time(const struct logged_outage *outage);
 /* Returns when the next leader was elected, or the end of the logs if none was. */
-struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage);
+struct time_range next_leader_time(const struct incident *incident,
+                                   const struct logged_outage *outage);
 /* Returns true if the estimated length of the outage may be off by more than a second. */
 bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage);
 /* Formats the outage's length, such as "951 ms", or a range such as "2 s to 7 s" if it is
@@ -39,33 +41,34 @@ struct short_text outage_length_text(const struct incident *incident,
 const struct logged_outage *longest_outage(const struct incident *incident);
 
 /* Appends the summary of the diagnosis: the state at the end, then the outages. */
-void answer_text(const struct incident *incident, struct text *text);
+void append_diagnosis_summary(const struct incident *incident, struct text *text);
 /* Appends a summary of one outage, such as "m1, the leader at the time, crashed or was killed
  * (20:24:07.076). m3 was elected 0.9 s later." */
-void outage_text(const struct incident *incident, const struct logged_outage *outage,
-                 struct text *text);
+void append_outage_summary(const struct incident *incident, const struct logged_outage *outage,
+                           struct text *text);
 /* Lowercases the letter at `start`, so that the sentence there continues the one before it. */
 void lower_initial(struct text *text, size_t start);
 /* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage);
 /* Appends the cause and its certainty, or the possible causes if it is unknown. */
-void certainty_text(const struct logged_outage *outage, struct text *text);
+void append_cause_and_certainty(const struct logged_outage *outage, struct text *text);
 /* Appends advice that would have prevented or shortened the outage, if there is any. */
-void advice_text(const struct incident *incident, const struct logged_outage *outage,
-                 struct text *text);
-/* If the cause is unknown, appends which log to collect, for which period, and what to look for. */
-void logs_to_collect_text(const struct incident *incident, const struct logged_outage *outage,
+void append_outage_advice(const struct incident *incident, const struct logged_outage *outage,
                           struct text *text);
+/* If the cause is unknown, appends which log to collect, for which period, and what to look for. */
+void suggest_logs_for_outage(const struct incident *incident, const struct logged_outage *outage,
+                             struct text *text);
 /* If the state at the end is unexplained, appends which logs to collect. */
-void end_logs_to_collect_text(const struct incident *incident, struct text *text);
+void suggest_logs_for_final_state(const struct incident *incident, struct text *text);
 /* Appends the file and line number of a log line, such as "m1.log:72". It uses the full path if two
  * files have the same name. */
-void file_and_line_text(const struct logs *logs, const struct fact *fact, struct text *text);
-/* Appends the log line from its recognized text on, with JSON punctuation removed. */
-void log_message_text(const struct fact *fact, struct text *text);
+void append_file_and_line(const struct logs *logs, const struct fact *fact, struct text *text);
+/* Appends the message of a log line, with JSON punctuation removed. The start of the line, such as
+ * its timestamp, is left out. */
+void append_log_message(const struct fact *fact, struct text *text);
 
 /* Appends a log line with its file, line number and time. */
-void line_text(const struct logs *logs, const struct fact *fact, struct text *text);
+void append_quoted_log_line(const struct logs *logs, const struct fact *fact, struct text *text);
 
 /* The problem that keeps the cluster from electing a leader at the end, or a member from taking
  * part. */
@@ -83,56 +86,61 @@ struct obstacle {
 };
 /* Are too many voters down for a quorum? */
 bool lacks_quorum(const struct incident *incident);
-struct obstacle obstacle_of(const struct incident *incident);
-/* Appends a clause that describes the problem, such as "m1 cannot reach m2 and m3, because the host
- * name does not resolve". */
-void obstacle_text(const struct incident *incident, const struct obstacle *obstacle,
-                   struct text *text);
+struct obstacle find_election_obstacle(const struct incident *incident);
+/* Appends a clause that says what keeps the cluster from electing a leader, or a member from taking
+ * part. An example is "m1 cannot reach m2 and m3, because the host name does not resolve". */
+void describe_election_obstacle(const struct incident *incident, const struct obstacle *obstacle,
+                                struct text *text);
 /* Returns the line that shows the member listening only on loopback while its peers are on other
  * hosts, or NULL. */
 const struct fact *loopback_listener(const struct incident *incident, const struct member *member);
 /* Appends a sentence about members that listen only on loopback, and one about conflicting voter
  * lists, if the logs show these mistakes. */
-void misconfiguration_text(const struct incident *incident, struct text *text);
+void describe_misconfigurations(const struct incident *incident, struct text *text);
 /* Appends the failure reason that the log line gives, such as "connections are refused on port
  * 2380". */
-void reason_text(const struct logs *logs, const struct fact *fact, struct text *text);
+void append_logged_failure_reason(const struct logs *logs, const struct fact *fact,
+                                  struct text *text);
 /* Appends the name of the peer or host that the link's node cannot reach. */
-void link_peer_text(const struct logs *logs, const struct broken_link *link, struct text *text);
-/* Appends the names of the voters with that activity, such as "m1 and m2", and returns their
- * number. */
-size_t names_by_activity_text(const struct incident *incident, enum activity activity,
-                              struct text *text);
-/* Describes the cluster at the end of the logs: whether it has a leader, any remaining problem, and
- * stalls that caused no outage. */
-void end_state_text(const struct incident *incident, struct text *text);
+void append_unreachable_peer_name(const struct logs *logs, const struct broken_link *link,
+                                  struct text *text);
+/* Appends the names of the voters that are in this state at the end of the logs, such as "m1 and
+ * m2" for ACTIVITY_DOWN. Returns their number. Non-voters are included only for ACTIVITY_NOT_VOTER,
+ * or if they are down with a fatal error. */
+size_t append_members_in_state(const struct incident *incident, enum activity activity,
+                               struct text *text);
+/* Describes the cluster at the end of the logs: whether it has a leader, any unresolved problem,
+ * and stalls that caused no outage. */
+void describe_cluster_at_end(const struct incident *incident, struct text *text);
 /* These two write the recovery steps for the problem at the end of the logs. The first appends them
  * as text; the second adds them to the JSON object `end`. */
-void remedy_text(const struct incident *incident, struct text *text);
-void remedies_json(cJSON *end, const struct incident *incident);
+void append_recovery_steps(const struct incident *incident, struct text *text);
+void json_add_recovery_steps(cJSON *end, const struct incident *incident);
 cJSON *log_line_to_json(const struct logs *logs, const struct fact *fact);
 cJSON *end_state_to_json(const struct incident *incident);
 
-/* Builds a scenario with the logged faults, or returns false if the logs allow none. The caller
- * closes the scenario in either case. */
-bool replay_scenario(const struct incident *incident, struct scenario *scenario);
+/* Builds a scenario with the logged faults. Returns false if the logs show no leader, or the
+ * resulting scenario is invalid. The caller closes the scenario in either case. */
+bool build_replay_scenario(const struct incident *incident, struct scenario *scenario);
 
 /* Timelines of real logs need two extra node states, "unknown" and "has no leader". They borrow the
  * enum values of two states that only simulated nodes have. */
 #define LOOK_UNKNOWN LOOK_ABSENT
 #define LOOK_LEADERLESS LOOK_ISOLATED
-struct glyph logged_glyph(enum look look);
+struct glyph diagnosis_glyph_for_state(enum look look);
 /* Returns the member's roles over time, from time 0 on. The caller frees the result's `items`. */
-struct lane lane_of(const struct incident *incident, const struct member *member);
+struct lane compute_roles_over_time(const struct incident *incident, const struct member *member);
 /* Appends the outage's cause as a table label, such as "crash of m1" or "cold start". */
-void cause_label_text(const struct incident *incident, const struct logged_outage *outage,
-                      struct text *text);
-/* Returns the outage's first vote campaign, or its first pre-vote if `prevote` is set, or NULL. */
-const struct logged_campaign *first_outage_campaign(const struct incident *incident,
-                                                    const struct logged_outage *outage,
-                                                    bool prevote);
-/* Appends which logs were analysed and, if `verbose` is set, the settings that they show. */
-void analysed_logs_text(const struct incident *incident, bool verbose, struct text *text);
+void append_outage_cause_label(const struct incident *incident, const struct logged_outage *outage,
+                               struct text *text);
+/* Returns the first campaign during this outage, or NULL. It considers only pre-votes if `prevote`
+ * is set, and otherwise only real votes. */
+const struct logged_campaign *first_campaign_in_outage(const struct incident *incident,
+                                                       const struct logged_outage *outage,
+                                                       bool prevote);
+/* Appends a sentence that lists the analysed logs, and notes such as clock skew. If `verbose` is
+ * set, also appends the election timeout and other settings found in the logs. */
+void describe_analysed_logs(const struct incident *incident, bool verbose, struct text *text);
 
 void print_end_state(struct doc *doc, const struct incident *incident, bool verbose);
 /* Prints a table of the latest outages. `count` is the total number of lost leaders. */

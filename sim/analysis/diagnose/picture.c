@@ -1,6 +1,6 @@
-/* Draws the logged incident on the same HTML page that `raftsim plot` makes for a run. Nothing is
- * simulated: log lines become the page's trace records, and arrows join the lines of a message's
- * sender and receiver. */
+/* Draws the history reconstructed from real logs on the same HTML page that `raftsim plot` makes
+ * for a run. Nothing is simulated: log lines become the page's trace records, and arrows join the
+ * lines of a message's sender and receiver. Trace records are numbered from 1, and 0 means none. */
 #include "sim/show/browser/picture.h"
 
 #include <stdlib.h>
@@ -24,14 +24,16 @@ enum sent { SENT_OTHER, SENT_REQUEST, SENT_REPLY, SENT_KINDS };
 struct drawing {
     const struct incident *incident;
     const struct logs *logs;
-    uint64_t origin_ns;
-    struct lane *lanes; /* one lane per member */
+    uint64_t origin_ns; /* the logged time at which the HTML page's time axis starts */
+    struct lane *lanes; /* for each member, its roles over time */
     struct down *downs; /* down periods by start time; to_ns is 0 if one lasts to the end */
     size_t down_count, down_room;
     struct picture_record *records;
     size_t count, room;
-    uint32_t *lines;  /* for each log line, 1 + the index of its trace record, or 0 */
-    uint32_t *grants; /* for each member, the trace record of the last vote that it received */
+    /* For each log line, the number (from 1) of its trace record, or 0 if the line is not drawn. */
+    uint32_t *record_of_line;
+    /* For each member, the number of the trace record of the last vote that it received. */
+    uint32_t *last_vote_record;
     struct map sent;
     cJSON *sentences;
     uint32_t sentence_count;
@@ -39,20 +41,22 @@ struct drawing {
 
 /* ---- members and times ---- */
 
+/* Returns the member's position in the list of members, from 1, or 0 if it is unknown. */
 static uint32_t node_number_of(const struct drawing *drawing, uint64_t id)
 {
     const struct member *member = id ? logs_member(drawing->logs, id) : NULL;
     return member ? (uint32_t)(member - drawing->logs->members) + 1 : 0;
 }
 
-static uint64_t page_time_us(const struct drawing *drawing, uint64_t at_ns)
+/* Converts a logged time to microseconds since the start of the HTML page's time axis. */
+static uint64_t time_since_origin_us(const struct drawing *drawing, uint64_t at_ns)
 {
     return at_ns > drawing->origin_ns ? (at_ns - drawing->origin_ns) / NS_PER_US : 0;
 }
 
-static uint64_t midpoint_page_time_us(const struct drawing *drawing, struct instant at)
+static uint64_t midpoint_since_origin_us(const struct drawing *drawing, struct time_range at)
 {
-    return page_time_us(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
+    return time_since_origin_us(drawing, at.low_ns + (at.high_ns - at.low_ns) / 2);
 }
 
 static cJSON *json_number(uint64_t value)
@@ -68,6 +72,8 @@ static void json_add_and_free_text(cJSON *object, const char *name, struct text 
 
 /* ---- trace records ---- */
 
+/* Appends the record and returns its number, from 1. Its time is raised if needed to keep the
+ * records in order. */
 static uint32_t append_trace_record(struct drawing *drawing, struct picture_record record)
 {
     const struct picture_record *last =
@@ -80,6 +86,7 @@ static uint32_t append_trace_record(struct drawing *drawing, struct picture_reco
     return (uint32_t)drawing->count;
 }
 
+/* Moves `text` into the HTML page's list of captions, and returns its index there. */
 static uint32_t store_caption(struct drawing *drawing, struct text *text)
 {
     cJSON_AddItemToArray(drawing->sentences, cJSON_CreateString(text_of(text)));
@@ -93,15 +100,15 @@ static uint32_t add_log_line_caption(struct drawing *drawing, const struct fact 
 {
     struct text text = {0};
     text_add(&text, "%s: ", name_text(drawing->logs, fact->node).text);
-    log_message_text(fact, &text);
+    append_log_message(fact, &text);
     text_add(&text, " (");
-    file_and_line_text(drawing->logs, fact, &text);
+    append_file_and_line(drawing->logs, fact, &text);
     text_add(&text, ")");
     return store_caption(drawing, &text);
 }
 
-/* Returns the map slot that holds the trace record number of this message's send event. The slot
- * holds 0 if the message was not sent yet or its sender's log is missing. */
+/* Looks up the trace record in which this message was sent, and returns a pointer to that record's
+ * number. The number is 0 if the message was not sent yet or its sender's log is missing. */
 static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
                                   const struct picture_record *message)
 {
@@ -150,20 +157,21 @@ static uint32_t add_voter_records(struct drawing *drawing, const struct fact *fa
     record.term += ignores && !fact->prevote;
     record.cause = add_message_arrival(drawing, SENT_REQUEST, record);
     record.kind = votes ? RECORD_VOTED : RECORD_REFUSED;
-    uint32_t line = record.cause;
+    uint32_t number = record.cause;
     if (!fact->prevote)
-        line = append_trace_record(drawing, record);
+        number = append_trace_record(drawing, record);
     if (ignores)
-        return line;
+        return number;
     record.message = fact->prevote ? RAFT_MSG_PREVOTE_REPLY : RAFT_MSG_VOTE_REPLY;
     record.flags |= votes ? 0 : RECORDED_REJECT;
     record.word = votes ? WORD_NONE : older ? WORD_LOG : WORD_VOTED;
     add_sent_message(drawing, SENT_REPLY, record);
-    return line;
+    return number;
 }
 
-/* Adds the arrival of a vote reply at the candidate, linked to the votes that it received
- * before. */
+/* Adds a trace record for the arrival of a vote reply at the candidate. The record is linked to
+ * that of the candidate's previous granted vote. Returns the new record's number, or 0 if the vote
+ * is the candidate's own or the voter is unknown. */
 static uint32_t add_vote_reply(struct drawing *drawing, const struct fact *fact,
                                struct picture_record record)
 {
@@ -172,11 +180,11 @@ static uint32_t add_vote_reply(struct drawing *drawing, const struct fact *fact,
     record.flags |= grant ? 0 : RECORDED_REJECT;
     if (record.peer == record.node)
         return 0;
-    record.besides = drawing->grants[record.node];
-    uint32_t line = add_message_arrival(drawing, SENT_REPLY, record);
+    record.besides = drawing->last_vote_record[record.node];
+    uint32_t number = add_message_arrival(drawing, SENT_REPLY, record);
     if (grant)
-        drawing->grants[record.node] = line;
-    return line;
+        drawing->last_vote_record[record.node] = number;
+    return number;
 }
 
 /* Adds the trace record that shows why the member moved to a later term. Vote requests are not
@@ -225,7 +233,7 @@ static enum record_kind record_kind_of(const struct fact *fact)
 
 static uint32_t add_records_for_line(struct drawing *drawing, const struct fact *fact)
 {
-    struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
+    struct picture_record record = {.at_us = time_since_origin_us(drawing, fact->point_ns),
                                     .term = fact->term,
                                     .node = node_number_of(drawing, fact->node),
                                     .peer = node_number_of(drawing, fact->peer),
@@ -250,7 +258,7 @@ static uint32_t add_records_for_line(struct drawing *drawing, const struct fact 
     case FACT_TIMEOUT_NOW:
         return add_received_message(drawing, RAFT_MSG_TIMEOUT_NOW, record);
     case FACT_LEADER:
-        record.cause = drawing->grants[record.node];
+        record.cause = drawing->last_vote_record[record.node];
         break;
     default:
         break;
@@ -264,13 +272,13 @@ static uint32_t add_records_for_line(struct drawing *drawing, const struct fact 
 static void add_campaign(struct drawing *drawing, const struct logged_campaign *campaign)
 {
     const struct fact *fact = &drawing->logs->facts[campaign->at];
-    struct picture_record record = {.at_us = page_time_us(drawing, fact->point_ns),
+    struct picture_record record = {.at_us = time_since_origin_us(drawing, fact->point_ns),
                                     .term = campaign->term,
                                     .node = node_number_of(drawing, campaign->node),
                                     .sentence = add_log_line_caption(drawing, fact),
                                     .kind = RECORD_CAMPAIGN,
                                     .flags = campaign->prevote ? RECORDED_PREVOTE : 0};
-    drawing->lines[campaign->at] = append_trace_record(drawing, record);
+    drawing->record_of_line[campaign->at] = append_trace_record(drawing, record);
 }
 
 static int by_start_time(const void *a, const void *b)
@@ -281,12 +289,13 @@ static int by_start_time(const void *a, const void *b)
     return (one->from_ns > other->from_ns) - (one->from_ns < other->from_ns);
 }
 
-static void compute_lanes_and_downtime(struct drawing *drawing)
+static void compute_roles_and_downtime(struct drawing *drawing)
 {
     const struct logs *logs = drawing->logs;
     drawing->lanes = allocate(logs->member_count + 1, sizeof *drawing->lanes);
     for (size_t i = 0; i < logs->member_count; i++) {
-        const struct lane lane = drawing->lanes[i] = lane_of(drawing->incident, &logs->members[i]);
+        const struct lane lane = drawing->lanes[i] =
+            compute_roles_over_time(drawing->incident, &logs->members[i]);
         for (size_t k = 0; k < lane.count; k++) {
             if (lane.items[k].look != LOOK_DOWN)
                 continue;
@@ -305,11 +314,11 @@ static void add_crash_record(struct drawing *drawing, const struct down *down)
 {
     struct text text = {0};
     text_add(&text, "%s: its process exited", name_text(drawing->logs, down->node).text);
-    append_trace_record(drawing,
-                        (struct picture_record){.at_us = page_time_us(drawing, down->from_ns),
-                                                .node = node_number_of(drawing, down->node),
-                                                .sentence = store_caption(drawing, &text),
-                                                .kind = RECORD_CRASHED});
+    append_trace_record(
+        drawing, (struct picture_record){.at_us = time_since_origin_us(drawing, down->from_ns),
+                                         .node = node_number_of(drawing, down->node),
+                                         .sentence = store_caption(drawing, &text),
+                                         .kind = RECORD_CRASHED});
 }
 
 static void add_all_trace_records(struct drawing *drawing)
@@ -329,32 +338,35 @@ static void add_all_trace_records(struct drawing *drawing)
             continue;
         if (fact->kind != FACT_CANDIDATE && fact->kind != FACT_PRECANDIDATE &&
             fact->kind != FACT_TIMEOUT && !is_startup_preamble(logs, fact)) {
-            uint32_t line = add_records_for_line(drawing, fact);
-            drawing->lines[i] = drawing->lines[i] ? drawing->lines[i] : line;
+            uint32_t number = add_records_for_line(drawing, fact);
+            drawing->record_of_line[i] =
+                drawing->record_of_line[i] ? drawing->record_of_line[i] : number;
         }
     }
 }
 
-/* Links each outage's evidence lines to its first campaign, as the causes of that campaign. */
+/* Links the trace records of each outage into a chain of causes. The first evidence line becomes a
+ * cause of the outage's first campaign, the second line a cause of the first line, and so on. */
 static void link_evidence_to_campaigns(struct drawing *drawing)
 {
     const struct incident *incident = drawing->incident;
     for (size_t i = 0; drawing->records && i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        uint32_t effect =
-            outage->first == SIZE_MAX ? 0 : drawing->lines[incident->campaigns[outage->first].at];
+        uint32_t effect = outage->first == SIZE_MAX
+                              ? 0
+                              : drawing->record_of_line[incident->campaigns[outage->first].at];
         for (uint32_t k = 0; effect && k < outage->evidence_count; k++) {
-            uint32_t line = drawing->lines[outage->evidence[k]];
+            uint32_t evidence = drawing->record_of_line[outage->evidence[k]];
             struct picture_record *record = &drawing->records[effect - 1];
-            if (!line || line == effect || (record->cause && record->besides))
+            if (!evidence || evidence == effect || (record->cause && record->besides))
                 continue;
-            *(record->cause ? &record->besides : &record->cause) = line;
-            effect = line;
+            *(record->cause ? &record->besides : &record->cause) = evidence;
+            effect = evidence;
         }
     }
 }
 
-/* ---- the page's JSON data ---- */
+/* ---- the HTML page's JSON data ---- */
 
 static uint64_t campaign_time_ns(const struct drawing *drawing,
                                  const struct logged_campaign *campaign)
@@ -383,14 +395,15 @@ static uint32_t campaign_number_at(const struct drawing *drawing, uint64_t node,
     return 0;
 }
 
-static cJSON *lane_to_json(const struct drawing *drawing, const struct member *member)
+/* Returns the member's state changes as [time, state, term, campaign number] arrays. */
+static cJSON *member_roles_to_json(const struct drawing *drawing, const struct member *member)
 {
     const struct lane lane = drawing->lanes[member - drawing->logs->members];
     cJSON *list = cJSON_CreateArray();
     for (size_t i = 0; i < lane.count; i++) {
         const struct look_change *change = &lane.items[i];
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, json_number(page_time_us(drawing, change->at_ns)));
+        cJSON_AddItemToArray(item, json_number(time_since_origin_us(drawing, change->at_ns)));
         cJSON_AddItemToArray(item, json_number(change->look));
         cJSON_AddItemToArray(item, json_number(change->term));
         cJSON_AddItemToArray(item, json_number(campaign_number_at(drawing, member->id, change)));
@@ -399,6 +412,7 @@ static cJSON *lane_to_json(const struct drawing *drawing, const struct member *m
     return list;
 }
 
+/* Returns true if the term in this log line is the current term of the member that wrote it. */
 static bool shows_own_term(const struct fact *fact)
 {
     return fact->kind == FACT_FOLLOWER || fact->kind == FACT_FOLLOWS || fact->kind == FACT_START ||
@@ -421,7 +435,7 @@ static cJSON *member_terms_to_json(const struct drawing *drawing, const struct m
         if (term == last_term)
             continue;
         cJSON *item = cJSON_CreateArray();
-        cJSON_AddItemToArray(item, json_number(page_time_us(drawing, fact->point_ns)));
+        cJSON_AddItemToArray(item, json_number(time_since_origin_us(drawing, fact->point_ns)));
         cJSON_AddItemToArray(item, json_number(last_term = term));
         cJSON_AddItemToArray(list, item);
     }
@@ -435,7 +449,7 @@ static void json_add_nodes(const struct drawing *drawing, cJSON *tree)
         const struct member *member = &drawing->logs->members[i];
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "name", member_name(drawing->logs, member->id).text);
-        cJSON_AddItemToObject(item, "lane", lane_to_json(drawing, member));
+        cJSON_AddItemToObject(item, "lane", member_roles_to_json(drawing, member));
         cJSON_AddItemToObject(item, "terms", member_terms_to_json(drawing, member));
         cJSON_AddArrayToObject(item, "leads");
         cJSON_AddItemToArray(nodes, item);
@@ -449,9 +463,9 @@ static void json_add_fault(const struct drawing *drawing, cJSON *faults, const s
     cJSON *item = cJSON_CreateObject();
     text_add(&text, "%s %s", name_text(drawing->logs, span->node).text, words);
     json_add_and_free_text(item, "words", &text);
-    cJSON_AddItemToObject(item, "at", json_number(page_time_us(drawing, span->from_ns)));
+    cJSON_AddItemToObject(item, "at", json_number(time_since_origin_us(drawing, span->from_ns)));
     cJSON_AddItemToObject(item, "end",
-                          span->to_ns ? json_number(page_time_us(drawing, span->to_ns))
+                          span->to_ns ? json_number(time_since_origin_us(drawing, span->to_ns))
                                       : cJSON_CreateNull());
     cJSON_AddItemToArray(cJSON_AddArrayToObject(item, "nodes"),
                          json_number(node_number_of(drawing, span->node)));
@@ -484,7 +498,8 @@ static void json_add_campaigns(const struct drawing *drawing, cJSON *tree)
         cJSON *item = cJSON_CreateObject();
         cJSON_AddItemToObject(item, "node", json_number(node_number_of(drawing, campaign->node)));
         cJSON_AddItemToObject(
-            item, "at", json_number(page_time_us(drawing, campaign_time_ns(drawing, campaign))));
+            item, "at",
+            json_number(time_since_origin_us(drawing, campaign_time_ns(drawing, campaign))));
         cJSON_AddNullToObject(item, "heard");
         cJSON_AddItemToObject(item, "term", json_number(campaign->term));
         cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
@@ -502,12 +517,13 @@ static void json_add_campaigns(const struct drawing *drawing, cJSON *tree)
 
 /* ---- outages ---- */
 
-/* Returns the time on the page at which the next leader was elected, or at which the logs end. */
+/* Returns when the next leader was elected, or when the logs end if none was. The time is in
+ * microseconds since the start of the HTML page's time axis. */
 static uint64_t elected_us(const struct drawing *drawing, const struct logged_outage *outage)
 {
     return outage->after
-               ? page_time_us(drawing, drawing->logs->facts[outage->after->at].point_ns)
-               : midpoint_page_time_us(drawing, elected_instant(drawing->incident, outage));
+               ? time_since_origin_us(drawing, drawing->logs->facts[outage->after->at].point_ns)
+               : midpoint_since_origin_us(drawing, next_leader_time(drawing->incident, outage));
 }
 
 static void json_add_phase(cJSON *parts, const char *words, uint64_t end_us)
@@ -522,8 +538,9 @@ static void json_add_phase(cJSON *parts, const char *words, uint64_t end_us)
 static uint64_t first_campaign_us(const struct drawing *drawing, const struct logged_outage *outage,
                                   bool prevote)
 {
-    const struct logged_campaign *first = first_outage_campaign(drawing->incident, outage, prevote);
-    return first ? page_time_us(drawing, campaign_time_ns(drawing, first)) : 0;
+    const struct logged_campaign *first =
+        first_campaign_in_outage(drawing->incident, outage, prevote);
+    return first ? time_since_origin_us(drawing, campaign_time_ns(drawing, first)) : 0;
 }
 
 static void json_add_outage_phases(const struct drawing *drawing,
@@ -565,17 +582,17 @@ static void add_outage_explanation(const struct drawing *drawing,
     struct text text = {0};
     if (!outage->before)
         return;
-    outage_text(drawing->incident, outage, &text);
+    append_outage_summary(drawing->incident, outage, &text);
     add_labelled_text(list, "summary", &text);
-    certainty_text(outage, &text);
+    append_cause_and_certainty(outage, &text);
     add_labelled_text(list, "cause", &text);
     for (uint32_t i = 0; i < outage->evidence_count; i++) {
-        line_text(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
+        append_quoted_log_line(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
         add_labelled_text(list, i ? "" : "evidence", &text);
     }
-    logs_to_collect_text(drawing->incident, outage, &text);
+    suggest_logs_for_outage(drawing->incident, outage, &text);
     add_labelled_text(list, "next", &text);
-    advice_text(drawing->incident, outage, &text);
+    append_outage_advice(drawing->incident, outage, &text);
     add_labelled_text(list, "advice", &text);
     text_close(&text);
 }
@@ -589,14 +606,14 @@ static void json_add_outages(const struct drawing *drawing, cJSON *tree)
         struct text cause = {0};
         uint64_t end_us = elected_us(drawing, outage);
         uint64_t at_us =
-            outage->low_ns ? midpoint_page_time_us(drawing, leader_loss_instant(outage)) : end_us;
+            outage->low_ns ? midpoint_since_origin_us(drawing, leader_loss_time(outage)) : end_us;
         cJSON *item = cJSON_CreateObject();
         at_us = at_us < end_us ? at_us : end_us;
         cJSON_AddBoolToObject(item, "startup", i == 0 && incident->begins_cold);
         cJSON_AddItemToObject(item, "at", json_number(at_us));
         cJSON_AddItemToObject(item, "end",
                               outage->after ? json_number(end_us) : cJSON_CreateNull());
-        cause_label_text(incident, outage, &cause);
+        append_outage_cause_label(incident, outage, &cause);
         json_add_and_free_text(item, "cause", &cause);
         cJSON_AddItemToObject(
             item, "leader",
@@ -607,10 +624,10 @@ static void json_add_outages(const struct drawing *drawing, cJSON *tree)
     }
 }
 
-/* ---- the page ---- */
+/* ---- the HTML page ---- */
 
-/* Returns the page's time origin: the last whole second before anything that it shows. */
-static uint64_t page_origin_ns(const struct incident *incident)
+/* Returns where the HTML page's time axis starts: the last whole second before the first event. */
+static uint64_t time_axis_origin_ns(const struct incident *incident)
 {
     uint64_t first_ns = incident->logs->count ? incident->logs->facts[0].point_ns : 0;
     first_ns = first_ns > incident->from_ns ? first_ns : incident->from_ns;
@@ -625,13 +642,13 @@ static void json_add_summary(const struct drawing *drawing, const char *command,
     const struct incident *incident = drawing->incident;
     struct text text = {0};
     uint64_t last_us = drawing->count ? drawing->records[drawing->count - 1].at_us : 0;
-    last_us = max_u64(last_us, page_time_us(drawing, incident->end.at_ns));
+    last_us = max_u64(last_us, time_since_origin_us(drawing, incident->end.at_ns));
     cJSON_AddStringToObject(tree, "schema", "raftsim-picture/1");
     cJSON_AddStringToObject(tree, "settings", "");
     cJSON_AddStringToObject(tree, "judged", "");
-    answer_with_caveats_text(incident, &text);
+    append_summary_with_caveats(incident, &text);
     json_add_and_free_text(tree, "verdict", &text);
-    remedy_text(incident, &text);
+    append_recovery_steps(incident, &text);
     json_add_and_free_text(tree, "gist", &text);
     cJSON_AddBoolToObject(tree, "passed", !diagnosis_is_inconclusive(incident));
     cJSON_AddStringToObject(tree, "replay", command);
@@ -649,13 +666,13 @@ static bool has_coarse_timestamps(const struct logs *logs)
     return false;
 }
 
-/* Returns the sections on unrecognized lines, warnings and line counts as HTML. The caller frees
+/* Returns the sections on unrecognised lines, warnings and line counts as HTML. The caller frees
  * it. */
 static char *warnings_html(const struct incident *incident)
 {
     struct doc doc = {.format = DOC_HTML, .columns = COLUMNS_USUAL};
     doc_print(&doc, "<section>\n");
-    print_unrecognized_lines(&doc, incident->logs,
+    print_unrecognised_lines(&doc, incident->logs,
                              is_diagnosis_uncertain(incident) ? QUOTE_ROUTINE : QUOTE_UNUSUAL);
     print_known_warnings(&doc, incident);
     print_line_counts(&doc, incident->logs);
@@ -671,29 +688,30 @@ bool diagnose_picture(const struct incident *incident, const char *command, cons
         [WORD_NONE] = "", [WORD_LOG] = "log older", [WORD_VOTED] = "voted already"};
     const struct logs *logs = incident->logs;
     cJSON *tree = cJSON_CreateObject();
-    struct drawing drawing = {.incident = incident,
-                              .logs = logs,
-                              .origin_ns = page_origin_ns(incident),
-                              .lines = allocate(logs->count + 1, sizeof *drawing.lines),
-                              .grants = allocate(logs->member_count + 1, sizeof *drawing.grants),
-                              .sentences = cJSON_AddArrayToObject(tree, "sentences")};
+    struct drawing drawing = {
+        .incident = incident,
+        .logs = logs,
+        .origin_ns = time_axis_origin_ns(incident),
+        .record_of_line = allocate(logs->count + 1, sizeof *drawing.record_of_line),
+        .last_vote_record = allocate(logs->member_count + 1, sizeof *drawing.last_vote_record),
+        .sentences = cJSON_AddArrayToObject(tree, "sentences")};
     struct text description = {0};
     cJSON_AddItemToObject(tree, "words", cJSON_CreateStringArray(words, WORD_COUNT));
-    compute_lanes_and_downtime(&drawing);
+    compute_roles_and_downtime(&drawing);
     add_all_trace_records(&drawing);
     link_evidence_to_campaigns(&drawing);
     json_add_summary(&drawing, command, tree);
     picture_add_names(tree);
     for (enum look look = 0; look < LOOK_COUNT; look++)
         cJSON_ReplaceItemInArray(cJSON_GetObjectItem(tree, "lookNames"), (int)look,
-                                 cJSON_CreateString(logged_glyph(look).name));
+                                 cJSON_CreateString(diagnosis_glyph_for_state(look).name));
     cJSON_AddItemToArray(cJSON_GetObjectItem(tree, "messages"),
                          cJSON_CreateString("my term is higher"));
     json_add_nodes(&drawing, tree);
     json_add_faults(&drawing, tree);
     json_add_campaigns(&drawing, tree);
     json_add_outages(&drawing, tree);
-    analysed_logs_text(incident, true, &description);
+    describe_analysed_logs(incident, true, &description);
     if (has_coarse_timestamps(logs))
         text_add(&description, " Some timestamps have only whole seconds, so those events are "
                                "shown in order but at approximate times.");
@@ -714,7 +732,7 @@ bool diagnose_picture(const struct incident *incident, const char *command, cons
     free(drawing.lanes);
     free(drawing.downs);
     free(drawing.records);
-    free(drawing.lines);
-    free(drawing.grants);
+    free(drawing.record_of_line);
+    free(drawing.last_vote_record);
     return ok;
 }

@@ -1,5 +1,5 @@
-/* Builds a scenario that replays the logged incident: it injects the same faults at the same times,
- * and searches for a seed whose run elects the same leaders in the same terms. */
+/* Builds a scenario that replays a real cluster's logs: it injects the same faults at the same
+ * times, and searches for a seed whose run elects the same leaders in the same terms. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,16 +22,17 @@ struct fault {
     char more[60];          /* the action's other parameters, as JSON */
 };
 
-/* Maps a time in the logs to a time in the scenario. Logs may cover days in which little happened,
- * so the gap between two such points is shortened to at most QUIET_TIMEOUTS election timeouts. */
-struct mark {
+/* The time of one event, such as a campaign, in the logs (`logged_ns`) and in the scenario
+ * (`at_ns`). Logs may cover days in which little happened, so the scenario shortens the gap between
+ * consecutive events to at most QUIET_TIMEOUTS election timeouts. */
+struct time_anchor {
     uint64_t logged_ns, at_ns;
 };
 
 struct replay {
     const struct incident *incident;
-    struct mark *marks;
-    size_t mark_count;
+    struct time_anchor *anchors;
+    size_t anchor_count;
     uint64_t duration_ns;
     bool idle;                     /* no client writes, so an absent member's log stays current */
     uint64_t members[MEMBERS_MAX]; /* the ids of the members that become n1, n2 and so on */
@@ -40,33 +41,34 @@ struct replay {
     uint32_t fault_count;
 };
 
+/* Converts a time in the logs to the corresponding time in the scenario. */
 static uint64_t scenario_time_ns(const struct replay *replay, uint64_t logged_ns)
 {
     size_t next = 0;
-    for (size_t end = replay->mark_count; next < end;) {
+    for (size_t end = replay->anchor_count; next < end;) {
         size_t middle = next + (end - next) / 2;
-        if (replay->marks[middle].logged_ns <= logged_ns)
+        if (replay->anchors[middle].logged_ns <= logged_ns)
             next = middle + 1;
         else
             end = middle;
     }
     if (next == 0)
         return 0;
-    const struct mark *mark = &replay->marks[next - 1];
-    uint64_t after_ns = logged_ns - mark->logged_ns;
+    const struct time_anchor *anchor = &replay->anchors[next - 1];
+    uint64_t after_ns = logged_ns - anchor->logged_ns;
     uint64_t most_ns = QUIET_TIMEOUTS * replay->incident->election_ns;
     after_ns = after_ns < most_ns ? after_ns : most_ns;
-    return (mark->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
+    return (anchor->at_ns + after_ns) / NS_PER_MS * NS_PER_MS;
 }
 
 static void add_time_anchor(struct replay *replay, uint64_t logged_ns)
 {
-    replay->marks[replay->mark_count++] = (struct mark){.logged_ns = logged_ns};
+    replay->anchors[replay->anchor_count++] = (struct time_anchor){.logged_ns = logged_ns};
 }
 
 static int by_logged_time(const void *a, const void *b)
 {
-    const struct mark *one = a, *other = b;
+    const struct time_anchor *one = a, *other = b;
     return (one->logged_ns > other->logged_ns) - (one->logged_ns < other->logged_ns);
 }
 
@@ -77,7 +79,7 @@ static void build_time_mapping(struct replay *replay, uint64_t origin_ns)
     const struct fact *facts = incident->logs->facts;
     size_t most = incident->campaign_count + incident->leadership_count + incident->outage_count +
                   2 * incident->down_count + 1;
-    replay->marks = allocate(most, sizeof *replay->marks);
+    replay->anchors = allocate(most, sizeof *replay->anchors);
     add_time_anchor(replay, origin_ns);
     for (size_t i = 0; i < incident->campaign_count; i++)
         add_time_anchor(replay, facts[incident->campaigns[i].at].low_ns);
@@ -89,22 +91,22 @@ static void build_time_mapping(struct replay *replay, uint64_t origin_ns)
         add_time_anchor(replay, incident->downs[i].from_ns);
         add_time_anchor(replay, incident->downs[i].to_ns);
     }
-    stable_sort(replay->marks, replay->mark_count, sizeof *replay->marks, by_logged_time);
+    stable_sort(replay->anchors, replay->anchor_count, sizeof *replay->anchors, by_logged_time);
     size_t kept = 0;
-    for (size_t i = 0; i < replay->mark_count; i++)
-        if (replay->marks[i].logged_ns >= origin_ns)
-            replay->marks[kept++] = replay->marks[i];
-    replay->mark_count = 1;
+    for (size_t i = 0; i < replay->anchor_count; i++)
+        if (replay->anchors[i].logged_ns >= origin_ns)
+            replay->anchors[kept++] = replay->anchors[i];
+    replay->anchor_count = 1;
     for (size_t i = 1; i < kept; i++) {
-        replay->marks[i].at_ns = scenario_time_ns(replay, replay->marks[i].logged_ns);
-        replay->mark_count = i + 1;
+        replay->anchors[i].at_ns = scenario_time_ns(replay, replay->anchors[i].logged_ns);
+        replay->anchor_count = i + 1;
     }
 }
 
 /* ---- members ---- */
 
-/* Returns true if the member belonged to the cluster at its first election. If the logs begin
- * later, all voters count. */
+/* Returns true if the member belonged to the cluster at its first election. If the logs begin after
+ * that election, every voter is assumed to have been there from the start. */
 static bool is_initial_member(const struct incident *incident, const struct member *member)
 {
     size_t first = incident->leadership_count ? incident->leaderships[0].at : 0;
@@ -202,6 +204,7 @@ static void add_crash_faults(struct replay *replay)
     }
 }
 
+/* Returns true if the leader whose exit caused this outage was started again later. */
 static bool does_leader_restart(const struct incident *incident, const struct logged_outage *outage)
 {
     for (size_t i = 0; i < incident->down_count; i++)
@@ -210,7 +213,8 @@ static bool does_leader_restart(const struct incident *incident, const struct lo
     return false;
 }
 
-/* Returns when another member next received a message from this one, or 0 if none did. */
+/* Returns when another member first logged a vote request or a higher term from `node` again, or 0
+ * if none did. Lines up to one election timeout after `after_ns` are ignored. */
 static uint64_t heard_again_ns(const struct incident *incident, uint64_t node, uint64_t after_ns)
 {
     const struct search heard = {.kinds = KIND(HIGHER_TERM) | KIND(REJECTED) | KIND(IGNORED) |
@@ -236,6 +240,7 @@ static uint64_t slow_writes_end_ns(const struct incident *incident, const struct
     return until_ns;
 }
 
+/* Adds the fault that reproduces this outage, unless another function adds that fault. */
 static void add_outage_fault(struct replay *replay, const struct logged_outage *outage)
 {
     const struct incident *incident = replay->incident;
@@ -277,11 +282,13 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
         break;
     case LOST_LATE:
     case LOST_COUNT: /* unknown cause: pause the leader until the next one is elected */
-        add_fault(replay, "pause", 0, middle_ns, elected_instant(incident, outage).high_ns);
+        add_fault(replay, "pause", 0, middle_ns, next_leader_time(incident, outage).high_ns);
         break;
     case LOST_RESTART: /* add_crash_faults has added these restarts already */
     case LOST_QUORUM:
-    case LOST_REJOIN: /* the rejoining member's earlier fault makes the leader step down */
+    /* A rejoin needs no fault on the leader. The rejoining member's own fault, such as an
+     * isolation, is added elsewhere, and that member's return makes the leader step down. */
+    case LOST_REJOIN:
     case LOST_STARTER:
         break;
     }
@@ -309,7 +316,8 @@ static void add_isolations(struct replay *replay)
     const struct incident *incident = replay->incident;
     for (size_t i = 0; i + 1 < incident->campaign_count && replay->fault_count < FAULTS_MAX; i++) {
         const struct logged_campaign *first = &incident->campaigns[i];
-        /* Before the first leader, the others may not have been started yet. */
+        /* Skip campaigns before the first leader was elected. They may have gone unanswered only
+         * because the other members had not been started yet. */
         bool is_early = incident->begins_cold && incident->leadership_count &&
                         first->at < incident->leaderships[0].at;
         if (is_early || first->won || !first->known || first->failure != FAILURE_UNREACHABLE ||
@@ -378,9 +386,10 @@ static void derive_faults(struct replay *replay)
     stable_sort(replay->faults, replay->fault_count, sizeof *replay->faults, by_time);
 }
 
-/* ---- the file ---- */
+/* ---- the scenario file ---- */
 
-/* Returns true if any member logged a campaign of its own, which shows whether pre-vote is on. */
+/* Returns true if some campaign appears in the candidate's own log, not only in a voter's. The logs
+ * then reveal whether pre-vote is on, because a candidate also logs its pre-votes. */
 static bool has_logged_campaign(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->campaign_count; i++)
@@ -417,10 +426,10 @@ static void add_raft_settings(const struct replay *replay, struct text *text)
 static void add_scenario_description(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
-    uint64_t origin_ns = replay->marks[0].logged_ns;
+    uint64_t origin_ns = replay->anchors[0].logged_ns;
     struct date day = date_of(origin_ns);
     text_add(text, "Based on the logs of %" PRIu64 "-%02u-%02u from %s;", day.year, day.month,
-             day.day, clock_text((struct instant){origin_ns, origin_ns}).text);
+             day.day, clock_text((struct time_range){origin_ns, origin_ns}).text);
     for (uint32_t i = 0; i < replay->member_count; i++) {
         struct name_text name = name_text(logs, replay->members[i]);
         text_add(text, "%s n%u is ", i ? "," : "", i + 1);
@@ -515,7 +524,7 @@ static struct likeness compare_run_with_logs(const struct replay *replay, const 
             logged->term - incident->leaderships[0].term != terms[i].term - first_term;
         if (likeness.differs)
             break;
-        struct instant at = instant_of(&incident->logs->facts[logged->at]);
+        struct time_range at = log_line_time_range(&incident->logs->facts[logged->at]);
         uint64_t logged_ns = scenario_time_ns(replay, at.low_ns + (at.high_ns - at.low_ns) / 2);
         likeness.alike++;
         likeness.apart_ns += logged_ns > terms[i].elected_ns ? logged_ns - terms[i].elected_ns
@@ -631,8 +640,9 @@ static bool write_best_match(struct replay *replay, struct text *text, struct li
     return true;
 }
 
-/* Builds a scenario with the logged faults. Returns false if the logs allow none. */
-bool replay_scenario(const struct incident *incident, struct scenario *scenario)
+/* Builds a scenario with the logged faults. Returns false if the logs show no leader, or the
+ * resulting scenario is invalid. */
+bool build_replay_scenario(const struct incident *incident, struct scenario *scenario)
 {
     if (!incident->leadership_count)
         return false;
@@ -640,13 +650,13 @@ bool replay_scenario(const struct incident *incident, struct scenario *scenario)
     struct error error;
     plan_replay_from_incident(replay, incident);
     bool read = build_and_parse_scenario(replay, scenario, &error);
-    free(replay->marks);
+    free(replay->anchors);
     free(replay);
     return read;
 }
 
-/* Writes to `text` a scenario that behaves like the logged cluster, and to `match_summary` how well
- * it matches the logs. */
+/* Writes to `text` the JSON of a scenario that behaves like the logged cluster, and to
+ * `match_summary` how well its run matches the logs. */
 bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
                  struct error *error)
 {
@@ -672,7 +682,7 @@ bool replay_text(const struct incident *incident, struct text *text, struct text
                  "first %u of %zu leaders.",
                  likeness.alike, incident->leadership_count);
     add_unknown_cause_note(incident, match_summary);
-    free(replay->marks);
+    free(replay->anchors);
     free(replay);
     return written;
 }

@@ -1,4 +1,4 @@
-/* Prints the tables of a diagnosis: the elections, and who asked for votes in which term. */
+/* This file prints the three tables of a diagnosis: outages, elections and campaigns. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -6,6 +6,7 @@
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/show/elections.h"
 
+/* Prints "short name = full name" for each member whose name the tables shorten. */
 static void print_member_name_legend(struct doc *doc, const struct logs *logs)
 {
     for (size_t i = 0; i < logs->member_count; i++) {
@@ -18,9 +19,9 @@ static void print_member_name_legend(struct doc *doc, const struct logs *logs)
 
 /* ---- elections ---- */
 
-/* Formats the milliseconds between two instants, rounded to the precision of the logs: "951", or
- * "~950" if they are approximate. */
-static struct short_text elapsed_ms_text(struct instant from, struct instant to)
+/* Formats the milliseconds between two events, rounded to the precision of the logs: "951", or
+ * "~950" if their times are approximate. */
+static struct short_text elapsed_ms_text(struct time_range from, struct time_range to)
 {
     struct short_text number = {""};
     if (!from.low_ns || !to.low_ns)
@@ -34,9 +35,11 @@ static struct short_text elapsed_ms_text(struct instant from, struct instant to)
     return number;
 }
 
-const struct logged_campaign *first_outage_campaign(const struct incident *incident,
-                                                    const struct logged_outage *outage,
-                                                    bool prevote)
+/* Returns the first campaign during this outage, or NULL. It considers only pre-votes if `prevote`
+ * is set, and otherwise only real votes. */
+const struct logged_campaign *first_campaign_in_outage(const struct incident *incident,
+                                                       const struct logged_outage *outage,
+                                                       bool prevote)
 {
     const struct fact *facts = incident->logs->facts;
     for (size_t i = outage->first; i < incident->campaign_count; i++) {
@@ -49,15 +52,17 @@ const struct logged_campaign *first_outage_campaign(const struct incident *incid
     return NULL;
 }
 
-static struct instant first_campaign_instant(const struct incident *incident,
+static struct time_range first_campaign_time(const struct incident *incident,
                                              const struct logged_outage *outage, bool prevote)
 {
-    const struct logged_campaign *first = first_outage_campaign(incident, outage, prevote);
-    return first ? instant_of(&incident->logs->facts[first->at]) : (struct instant){0, 0};
+    const struct logged_campaign *first = first_campaign_in_outage(incident, outage, prevote);
+    return first ? log_line_time_range(&incident->logs->facts[first->at])
+                 : (struct time_range){0, 0};
 }
 
-void cause_label_text(const struct incident *incident, const struct logged_outage *outage,
-                      struct text *text)
+/* Appends the outage's cause as a table label, such as "crash of m1" or "cold start". */
+void append_outage_cause_label(const struct incident *incident, const struct logged_outage *outage,
+                               struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
     if (!outage->before)
@@ -82,16 +87,16 @@ static void print_election_row(struct doc *doc, const struct incident *incident,
                                struct short_text *day)
 {
     const struct logged_outage *outage = &incident->outages[number];
-    struct instant lost = outage->before || incident->begins_cold ? leader_loss_instant(outage)
-                                                                  : (struct instant){0, 0};
-    struct instant prevote = first_campaign_instant(incident, outage, true),
-                   vote = first_campaign_instant(incident, outage, false);
-    struct instant elected =
-        outage->after ? elected_instant(incident, outage) : (struct instant){0, 0};
-    struct instant detect = prevote.low_ns ? prevote : vote;
-    struct instant at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
+    struct time_range lost = outage->before || incident->begins_cold ? leader_loss_time(outage)
+                                                                     : (struct time_range){0, 0};
+    struct time_range prevote = first_campaign_time(incident, outage, true),
+                      vote = first_campaign_time(incident, outage, false);
+    struct time_range elected =
+        outage->after ? next_leader_time(incident, outage) : (struct time_range){0, 0};
+    struct time_range detect = prevote.low_ns ? prevote : vote;
+    struct time_range at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
     struct text cause = {0};
-    cause_label_text(incident, outage, &cause);
+    append_outage_cause_label(incident, outage, &cause);
     struct outage_row row = {.number = number + 1,
                              .at = clock_text(at),
                              .phases = {[PHASE_DETECT] = elapsed_ms_text(lost, detect),
@@ -149,10 +154,10 @@ void print_outage_table(struct doc *doc, const struct incident *incident, size_t
         const struct logged_outage *outage = &incident->outages[i];
         if (!outage->before || left-- > ROWS_MAX)
             continue;
-        if (update_day_heading(logs, leader_loss_instant(outage), &day))
+        if (update_day_heading(logs, leader_loss_time(outage), &day))
             doc_row(doc, day.text);
-        doc_row(doc, clock_text(leader_loss_instant(outage)).text);
-        cause_label_text(incident, outage, doc_cell(doc, ""));
+        doc_row(doc, clock_text(leader_loss_time(outage)).text);
+        append_outage_cause_label(incident, outage, doc_cell(doc, ""));
         doc_cell(doc, certainty_name(outage));
         doc_cell(doc, outage->after ? outage_length_text(incident, outage).text : "unknown");
         doc_cell(doc, outage->after ? member_name(logs, outage->after->leader).text : "not logged");
@@ -162,6 +167,7 @@ void print_outage_table(struct doc *doc, const struct incident *incident, size_t
 
 /* ---- campaigns ---- */
 
+/* Returns why the campaign began, as a label for the table of campaigns. */
 static const char *trigger_label(const struct logged_campaign *campaign)
 {
     if (campaign->trigger == TRIGGER_COUNT)
@@ -175,7 +181,7 @@ static struct campaign_row campaign_row_of(const struct logs *logs,
     struct campaign_row row = {.term = campaign->term,
                                .node = campaign->node,
                                .group = campaign->trigger,
-                               .at = clock_text(instant_of(&logs->facts[campaign->at])),
+                               .at = clock_text(log_line_time_range(&logs->facts[campaign->at])),
                                .name = member_name(logs, campaign->node),
                                .why = trigger_label(campaign),
                                .prevote = campaign->prevote,
@@ -213,7 +219,8 @@ void print_campaign_table(struct doc *doc, const struct incident *incident)
         &table, incident->voters_known || has_all_logs(incident->logs) ? (int)incident->voters : 0);
     for (size_t i = 0; i < incident->campaign_count; i++) {
         struct campaign_row row = campaign_row_of(incident->logs, &incident->campaigns[i]);
-        struct instant at = instant_of(&incident->logs->facts[incident->campaigns[i].at]);
+        struct time_range at =
+            log_line_time_range(&incident->logs->facts[incident->campaigns[i].at]);
         if (update_day_heading(incident->logs, at, &day))
             campaigns_add_day(&table, day.text);
         if (!campaigns_add(&table, &row))

@@ -7,7 +7,8 @@
 
 /* Fills each text column with the member's state at that time. A campaign gets at least one column,
  * however short it was. */
-static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_t *columns)
+static void fill_columns_with_states(const struct scope *scope, const struct lane *lane,
+                                     uint8_t *columns)
 {
     size_t campaigned = SIZE_MAX;
     for (size_t i = 0; i < lane->count; i++) {
@@ -21,20 +22,21 @@ static void fill_lane(const struct scope *scope, const struct lane *lane, uint8_
     }
 }
 
-static void draw_lane(struct lanes *lanes, const struct incident *incident,
-                      const struct member *member)
+static void draw_member_roles(struct lanes *lanes, const struct incident *incident,
+                              const struct member *member)
 {
-    struct lane lane = lane_of(incident, member);
+    struct lane lane = compute_roles_over_time(incident, member);
     uint8_t columns[COLUMNS_MOST] = {LOOK_UNKNOWN};
-    fill_lane(&lanes->scope, &lane, columns);
+    fill_columns_with_states(&lanes->scope, &lane, columns);
     free(lane.items);
     lanes_begin_lane(lanes, member_name(incident->logs, member->id).text);
-    /* As on the HTML page, a lane ends one election timeout after the logs do. */
+    /* As on the HTML page, a member's row ends one election timeout after the logs do. */
     uint64_t last_ns =
         max_u64(incident->end.at_ns, incident->logs->facts[incident->logs->count - 1].high_ns) +
         incident->election_ns;
     for (uint32_t i = 0; i < lanes->scope.columns && scope_ns(&lanes->scope, i) <= last_ns; i++)
-        lanes_glyph(lanes, lanes_legend_position(columns[i]), logged_glyph(columns[i]));
+        lanes_glyph(lanes, lanes_legend_position(columns[i]),
+                    diagnosis_glyph_for_state(columns[i]));
     lanes_add_text(lanes, member->has_log ? "\n" : " (no log)\n");
 }
 
@@ -43,7 +45,7 @@ static void draw_axis(struct lanes *lanes)
     const struct scope *scope = &lanes->scope;
     uint64_t grain_ns = scope->step_ns * 2 * SCOPE_TICK % NS_PER_S == 0 ? NS_PER_S : 0;
     for (uint32_t i = 0; i < scope->columns; i += 2 * SCOPE_TICK) {
-        struct instant at = {scope_ns(scope, i), scope_ns(scope, i) + grain_ns};
+        struct time_range at = {scope_ns(scope, i), scope_ns(scope, i) + grain_ns};
         doc_item(&lanes->body, scope->left + i, 1, clock_text(at).text);
     }
     doc_print(&lanes->body, "\n");
@@ -73,7 +75,7 @@ void print_outage_timeline(struct doc *doc, const struct incident *incident,
     struct scope scope = {.left = LEFT};
     must(doc->columns <= COLUMNS_MOST);
     scope.columns = (uint32_t)(doc->columns - LEFT - RIGHT) / SCOPE_TICK * SCOPE_TICK;
-    uint64_t long_ns = elected_instant(incident, outage).high_ns - outage->low_ns;
+    uint64_t long_ns = next_leader_time(incident, outage).high_ns - outage->low_ns;
     if (!outage->after && long_ns < incident->election_ns)
         long_ns = incident->election_ns;
     scope.step_ns = scope_step(long_ns / (scope.columns - MARGINS) / NS_PER_MS + 1) * NS_PER_MS;
@@ -85,11 +87,11 @@ void print_outage_timeline(struct doc *doc, const struct incident *incident,
     draw_terms(&lanes, incident);
     for (size_t i = 0, drawn = 0; i < logs->member_count && drawn < LANES_MAX; i++)
         if (logs->members[i].has_log || logs->members[i].is_voter) {
-            draw_lane(&lanes, incident, &logs->members[i]);
+            draw_member_roles(&lanes, incident, &logs->members[i]);
             drawn++;
         }
     char title[64];
     snprintf(title, sizeof title, "THE OUTAGE AT %s",
-             time_text(incident->logs, leader_loss_instant(outage)).text);
+             time_text(incident->logs, leader_loss_time(outage)).text);
     lanes_end(&lanes, title, doc);
 }

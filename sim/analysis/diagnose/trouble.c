@@ -1,5 +1,6 @@
-/* Turns the end state of a cluster into the findings from which the recovery steps are chosen (see
- * remedy/ladder.h). Also prints those steps as text and JSON. */
+/* Works out the recovery steps for a cluster that is in trouble where its logs end, and prints them
+ * as text and JSON. This file sums up the trouble, such as a lost majority; remedy/ladder.h chooses
+ * the steps. */
 #include "sim/analysis/diagnose/parts.h"
 #include "sim/analysis/remedy/ladder.h"
 #include "sim/scenario/system_tools.h"
@@ -40,9 +41,9 @@ static bool cannot_reach_peer(const struct incident *incident, uint64_t node, ui
            has_unanswered_vote_requests(incident, node, peer);
 }
 
-/* Returns true if the member is running and takes part in elections. A server whose address changed
- * appears as two members, one per address. Only the member with the new address counts, although no
- * voter list names it. */
+/* Returns true if the member is running, and is a voter or is looking for a leader. A server whose
+ * address changed appears as two members, one per address. The member with the old address
+ * (`has_moved`) is excluded, even though the voter lists still name it. */
 static bool takes_part_in_elections(const struct member_state *state)
 {
     if (state->presence != PRESENCE_RUNS || state->activity == ACTIVITY_UNKNOWN)
@@ -145,7 +146,7 @@ static const char *why_not_force_new_cluster(const struct incident *incident,
 static void build_recovery_steps(const struct incident *incident, struct ladder *ladder)
 {
     const struct logs *logs = incident->logs;
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     struct text absent = {0};
     struct trouble trouble = {
         .system = system_logs(logs->format->name, logs->program->name)->system,
@@ -159,7 +160,7 @@ static void build_recovery_steps(const struct incident *incident, struct ladder 
         .damaged = count_voters_with_bad_data(incident),
         .too_few_left = are_too_few_voters_left(incident)};
     if (obstacle.kind == OBSTACLE_DOWN && obstacle.reason == REASON_OTHER)
-        trouble.absent_count = (uint32_t)names_by_activity_text(incident, ACTIVITY_DOWN, &absent);
+        trouble.absent_count = (uint32_t)append_members_in_state(incident, ACTIVITY_DOWN, &absent);
     trouble.absent = text_of(&absent);
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
@@ -192,7 +193,7 @@ static void append_sentence(struct text *text, const char *words)
 }
 
 /* Appends the recovery steps for the problem at the end of the logs. */
-void remedy_text(const struct incident *incident, struct text *text)
+void append_recovery_steps(const struct incident *incident, struct text *text)
 {
     struct ladder ladder = {.count = 0};
     build_recovery_steps(incident, &ladder);
@@ -201,8 +202,8 @@ void remedy_text(const struct incident *incident, struct text *text)
     ladder_close(&ladder);
 }
 
-/* Adds the recovery steps to the JSON object `end`. */
-void remedies_json(cJSON *end, const struct incident *incident)
+/* Adds the recovery steps to `end`, the JSON object for the state at the end of the logs. */
+void json_add_recovery_steps(cJSON *end, const struct incident *incident)
 {
     static const char *const names[] = {"warning", "to_do", "last_resort"};
     struct text texts[countof(names)] = {{0}};

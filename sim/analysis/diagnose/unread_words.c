@@ -10,6 +10,8 @@ enum { SHOWN_MAX = 5 };
 
 /* ---- errors that contradict a cause ---- */
 
+/* Returns true if this group of similar lines recurs (4 warnings or 2 errors), is not routine, and
+ * comes from the cluster's own program. */
 static bool is_recurring_problem(const struct unread *group)
 {
     return !group->is_foreign && !group->is_routine &&
@@ -51,10 +53,11 @@ static bool mentions_network_error(const char *text)
     return false;
 }
 
-/* Returns true if these errors contradict the finding that the link's peer is unreachable. Only
- * recurring errors count. Certificate, authorisation and disk errors do if they last until the link
- * first failed, because an unreachable peer cannot cause them. Any other non-network error does
- * only if it names the peer and comes after the last failed connection. */
+/* Returns true if this group of errors contradicts the finding that the link's peer is unreachable.
+ * Only recurring errors count, in two cases:
+ * - They are about certificates, authorisation or a disk, and some occur at or after the link's
+ *   first failure. An unreachable peer cannot cause such errors.
+ * - They name the peer, are not network errors, and go on after the last failed connection. */
 static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
                                          const struct broken_link *link)
 {
@@ -67,13 +70,13 @@ static bool contradicts_unreachable_peer(const struct logs *logs, const struct u
            !mentions_network_error(group->text);
 }
 
-/* Returns a group of unrecognized errors that contradicts the diagnosed problem at the end of the
- * logs, or NULL. */
-const struct unread *unread_contradicting_end(const struct incident *incident)
+/* Returns a group of unrecognised errors that casts doubt on the cluster's diagnosed final state,
+ * or NULL. For example, certificate errors contradict the finding that a peer is unreachable. */
+const struct unread *find_errors_against_final_state(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     if ((obstacle.kind != OBSTACLE_LINKS && obstacle.kind != OBSTACLE_DOWN) ||
         reason_specificity(obstacle.reason) >= SPECIFICITY_CONFIG_ERROR)
         return NULL;
@@ -90,11 +93,12 @@ const struct unread *unread_contradicting_end(const struct incident *incident)
     return NULL;
 }
 
-/* Returns unrecognized errors that cast doubt on the outage's cause, or NULL. Some causes are
- * inferred from missing messages, which certificate or disk errors that begin with the outage can
- * also explain. */
-static const struct unread *unread_contradicting_outage(const struct incident *incident,
-                                                        const struct logged_outage *outage)
+/* Returns a group of unrecognised errors that casts doubt on the outage's cause, or NULL. Some
+ * causes, such as isolation, are inferred only from missing messages. A certificate, authorisation
+ * or disk error could also stop the messages, so such errors count if they begin near the start of
+ * the outage. */
+static const struct unread *find_errors_against_outage_cause(const struct incident *incident,
+                                                             const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const enum lost_cause cause = outage_cause(outage);
@@ -111,17 +115,18 @@ static const struct unread *unread_contradicting_outage(const struct incident *i
     return NULL;
 }
 
-/* Marks an outage's cause as unproven if unrecognized errors in the logs contradict it. */
+/* Marks an outage's cause as unproven if unrecognised errors in the logs contradict it. */
 void diagnose_downgrade_contradicted(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         incident->outages[i].is_proven &=
-            !unread_contradicting_outage(incident, &incident->outages[i]);
+            !find_errors_against_outage_cause(incident, &incident->outages[i]);
 }
 
+/* Returns true if an outage's cause is unproven or the cluster's final state is unexplained. */
 bool is_diagnosis_uncertain(const struct incident *incident)
 {
-    const struct obstacle obstacle = obstacle_of(incident);
+    const struct obstacle obstacle = find_election_obstacle(incident);
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before && !incident->outages[i].is_proven)
             return true;
@@ -132,8 +137,9 @@ bool is_diagnosis_uncertain(const struct incident *incident)
     return !is_explained;
 }
 
-/* ---- the answer ---- */
+/* ---- the opening summary ---- */
 
+/* Formats a number of log lines of one level, such as "3 errors" or "1 warning". */
 static struct short_text line_count_text(uint64_t count, enum log_level level)
 {
     return short_counted(count, level == LEVEL_FATAL    ? "fatal line"
@@ -141,12 +147,14 @@ static struct short_text line_count_text(uint64_t count, enum log_level level)
                                                         : level_name(level));
 }
 
+/* Formats the time of the earliest line in this group of similar log lines. */
 static struct short_text first_time_text(const struct logs *logs, const struct unread *group)
 {
     const struct stamp *first = &group->first;
-    return time_text(logs, (struct instant){first->at_ns, first->at_ns + first->grain_ns - 1});
+    return time_text(logs, (struct time_range){first->at_ns, first->at_ns + first->grain_ns - 1});
 }
 
+/* Appends a sentence saying that this group of unrecognised errors casts doubt on `cause`. */
 static void add_contradiction_note(const struct logs *logs, const struct unread *group,
                                    const char *cause, struct text *text)
 {
@@ -160,9 +168,9 @@ static void add_contradiction_note(const struct logs *logs, const struct unread 
              first_time_text(logs, group).text);
 }
 
-/* Appends the counts of unrecognized errors and warnings, but only if they are many or serious:
+/* Appends the counts of unrecognised errors and warnings, but only if they are many or serious:
  * every failover causes a few. */
-static void add_unrecognized_counts(const struct incident *incident, struct text *text)
+static void add_unrecognised_counts(const struct incident *incident, struct text *text)
 {
     enum { MANY_ERRORS = 3, MANY_WARNINGS = 20 };
     const struct logs *logs = incident->logs;
@@ -195,11 +203,11 @@ static void add_unrecognized_counts(const struct incident *incident, struct text
 static void add_failure_reason(const struct logs *logs, const struct unread *group,
                                struct text *text)
 {
-    /* If no line was recognized, the log format is unknown. Pass an empty format then, because
-     * reason_text dereferences it. */
+    /* If no line was recognised, the log format is unknown. Pass an empty format then, because
+     * append_logged_failure_reason dereferences it. */
     const struct logs unknown = {.format = &(struct log_format){0}};
-    reason_text(logs->format ? logs : &unknown, &(struct fact){.reason = (uint8_t)group->reason},
-                text);
+    append_logged_failure_reason(logs->format ? logs : &unknown,
+                                 &(struct fact){.reason = (uint8_t)group->reason}, text);
 }
 
 static void add_file_and_line(const struct unread *group, struct text *text)
@@ -210,9 +218,9 @@ static void add_file_and_line(const struct unread *group, struct text *text)
     text_add(text, ":%" PRIu64 ")", group->line);
 }
 
-/* Appends a sentence about the most important failure reason that the unrecognized lines mention,
- * if any. */
-void unread_reason_text(const struct logs *logs, bool has_leader, struct text *text)
+/* Appends a sentence about the most important error phrase, such as "no such host", that occurs in
+ * otherwise unrecognised lines, if any does. If there is a leader, INFO lines are ignored. */
+void report_unrecognised_failure(const struct logs *logs, bool has_leader, struct text *text)
 {
     for (size_t i = 0; i < logs->unread_count; i++) {
         const struct unread *group = &logs->unread[i];
@@ -267,8 +275,9 @@ static void add_short_stalls(const struct incident *incident, struct text *text)
     }
 }
 
-/* Appends a warning if lines with different prefixes were attributed to one member. */
-void mixed_members_text(const struct logs *logs, struct text *text)
+/* Appends a warning if lines with different prefixes were attributed to one member. The prefixes
+ * may be the names of different members. */
+void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
 {
     const struct merged *merged = &logs->merged;
     if (!merged->node)
@@ -281,33 +290,36 @@ void mixed_members_text(const struct logs *logs, struct text *text)
     text_add(text, "' and '");
     text_escape(text, merged->prefixes[1]);
     text_add(text, "' (");
-    file_and_line_text(logs, &(struct fact){.source = merged->source, .line = merged->line}, text);
+    append_file_and_line(logs, &(struct fact){.source = merged->source, .line = merged->line},
+                         text);
     text_add(text, "). If the prefixes are member names, use one file per member.");
 }
 
-void answer_with_caveats_text(const struct incident *incident, struct text *text)
+/* Appends the summary of the diagnosis, with warnings about anything that could make it wrong:
+ * unrecognised errors, or lines of several members that were taken for those of one. */
+void append_summary_with_caveats(const struct incident *incident, struct text *text)
 {
-    const struct unread *against = unread_contradicting_end(incident);
+    const struct unread *against = find_errors_against_final_state(incident);
     const char *cause = "the cause of the current problem";
-    mixed_members_text(incident->logs, text);
+    warn_if_members_are_mixed_up(incident->logs, text);
     text_add(text, "%s", incident->logs->merged.node ? " " : "");
-    answer_text(incident, text);
+    append_diagnosis_summary(incident, text);
     for (size_t i = 0; i < incident->outage_count && !against; i++) {
-        against = unread_contradicting_outage(incident, &incident->outages[i]);
+        against = find_errors_against_outage_cause(incident, &incident->outages[i]);
         cause = "the cause of an outage";
     }
     if (against)
         add_contradiction_note(incident->logs, against, cause, text);
     else
-        add_unrecognized_counts(incident, text);
-    if (!reason_is_specific(obstacle_of(incident).reason))
-        unread_reason_text(incident->logs, incident->end.leading == LEADING_YES, text);
+        add_unrecognised_counts(incident, text);
+    if (!reason_is_specific(find_election_obstacle(incident).reason))
+        report_unrecognised_failure(incident->logs, incident->end.leading == LEADING_YES, text);
     add_short_stalls(incident, text);
 }
 
 /* ---- quotes ---- */
 
-/* Fills `shown` with the most important groups of unrecognized lines, always including the most
+/* Fills `shown` with the most important groups of unrecognised lines, always including the most
  * frequent one. Returns their number. */
 static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
                                     const struct unread *shown[SHOWN_MAX])
@@ -342,6 +354,7 @@ static void add_other_affected_members(const struct logs *logs, const struct unr
     }
 }
 
+/* Appends how many similar lines the group has, and when and where the first was logged. */
 static void add_group_heading(const struct logs *logs, const struct unread *group,
                               struct text *text)
 {
@@ -362,7 +375,7 @@ static void add_group_heading(const struct logs *logs, const struct unread *grou
 static void add_sample_line(const struct unread *group, size_t width, struct text *text)
 {
     struct text quote = {0}, word = {0};
-    log_message_text(&(struct fact){.text = group->text}, &quote);
+    append_log_message(&(struct fact){.text = group->text}, &quote);
     for (const char *at = text_of(&quote); *at; at += strspn(at, " ")) {
         text_clear(&word);
         text_bytes(&word, at, strcspn(at, " "));
@@ -403,7 +416,7 @@ static bool is_warning_already_explained(const struct incident *incident,
                                          const struct unread *group)
 {
     bool found = (!group->subject && !group->reason) ||
-                 line_matches_warning_group(obstacle_of(incident).fact, group);
+                 line_matches_warning_group(find_election_obstacle(incident).fact, group);
     for (size_t i = 0; i < incident->end.link_count; i++)
         found |= line_matches_warning_group(incident->end.links[i].shown, group);
     for (size_t i = 0; i < incident->outage_count; i++) {
@@ -435,7 +448,9 @@ void print_known_warnings(struct doc *doc, const struct incident *incident)
     }
 }
 
-static bool is_serious(const struct unread *group)
+/* Returns true if this group of similar log lines is fatal, is about certificates, authorisation or
+ * a disk (its `topic`), or gives a specific failure reason, such as "no such host". */
+static bool is_fatal_or_names_a_cause(const struct unread *group)
 {
     return group->level == LEVEL_FATAL || group->topic || reason_is_specific(group->reason);
 }
@@ -445,7 +460,7 @@ static uint64_t count_error_lines(const struct unread *group)
     return group->level == LEVEL_ERROR || group->level == LEVEL_FATAL ? group->count : 0;
 }
 
-void print_unrecognized_lines(struct doc *doc, const struct logs *logs, enum quoting quoting)
+void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quoting quoting)
 {
     const struct unread *shown[SHOWN_MAX];
     size_t count = choose_groups_to_show(logs, quoting == QUOTE_ROUTINE, shown),
@@ -461,7 +476,7 @@ void print_unrecognized_lines(struct doc *doc, const struct logs *logs, enum quo
     const uint64_t all_errors = errors;
     for (size_t i = 0; i < count; i++) {
         bool is_first_error = errors == all_errors && count_error_lines(shown[i]);
-        if ((quoting == QUOTE_SERIOUS && i > 0 && !is_serious(shown[i])) ||
+        if ((quoting == QUOTE_SERIOUS && i > 0 && !is_fatal_or_names_a_cause(shown[i])) ||
             (quoting == QUOTE_CRITICAL && !is_first_error && shown[i]->level != LEVEL_FATAL &&
              shown[i]->topic != TOPIC_DISK))
             continue;
@@ -486,6 +501,7 @@ void print_unrecognized_lines(struct doc *doc, const struct logs *logs, enum quo
 static const char *const fate_names[] = {FATES(X)};
 #undef X
 
+/* Prints a table that counts the log lines by kind, unless all lines were recognised and used. */
 void print_line_counts(struct doc *doc, const struct logs *logs)
 {
     static const struct doc_column columns[] = {
@@ -503,7 +519,8 @@ void print_line_counts(struct doc *doc, const struct logs *logs)
     doc_cell(doc, "total");
 }
 
-void skipped_lines_text(const struct logs *logs, struct text *text)
+/* Appends a sentence that counts the skipped log lines by kind, if there are any. */
+void append_skipped_line_counts(const struct logs *logs, struct text *text)
 {
     size_t listed = 0;
     for (enum line_fate fate = FATE_ROUTINE; fate < FATE_COUNT; fate++) {

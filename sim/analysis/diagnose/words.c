@@ -15,12 +15,12 @@
 /* ---- times ---- */
 
 /* Returns the time range in which the log line was written. */
-struct instant instant_of(const struct fact *fact)
+struct time_range log_line_time_range(const struct fact *fact)
 {
-    return (struct instant){fact->low_ns, fact->high_ns};
+    return (struct time_range){fact->low_ns, fact->high_ns};
 }
 
-static uint64_t midpoint_ns(struct instant span)
+static uint64_t midpoint_ns(struct time_range span)
 {
     return span.low_ns + (span.high_ns - span.low_ns) / 2;
 }
@@ -40,7 +40,7 @@ static uint64_t round_to_decimals(uint64_t ns, int decimals, uint64_t *unit)
 }
 
 /* Formats a time of day as precisely as it is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
-struct short_text clock_text(struct instant at)
+struct short_text clock_text(struct time_range at)
 {
     struct short_text text;
     int decimals = meaningful_decimals(at.high_ns - at.low_ns);
@@ -55,12 +55,13 @@ struct short_text clock_text(struct instant at)
     return text;
 }
 
-uint64_t elapsed_ns(struct instant from, struct instant to)
+uint64_t elapsed_ns(struct time_range from, struct time_range to)
 {
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
-struct short_text elapsed_text(struct instant from, struct instant to)
+/* Formats the time between two events, such as "951 ms" or "about 1 s". */
+struct short_text elapsed_text(struct time_range from, struct time_range to)
 {
     struct short_text text;
     uint64_t ns = elapsed_ns(from, to), unit;
@@ -83,35 +84,39 @@ void lower_initial(struct text *text, size_t start)
 
 /* ---- outages ---- */
 
-struct instant leader_loss_instant(const struct logged_outage *outage)
+/* Returns the most likely time range in which the leader was lost. */
+struct time_range leader_loss_time(const struct logged_outage *outage)
 {
-    return (struct instant){outage->low_ns, outage->high_ns};
+    return (struct time_range){outage->low_ns, outage->high_ns};
 }
 
 /* Returns when the next leader was elected, or the end of the logs if none was. */
-struct instant elected_instant(const struct incident *incident, const struct logged_outage *outage)
+struct time_range next_leader_time(const struct incident *incident,
+                                   const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     if (outage->after)
-        return instant_of(&logs->facts[outage->after->at]);
-    return logs->count ? instant_of(&logs->facts[logs->count - 1]) : (struct instant){0, 0};
+        return log_line_time_range(&logs->facts[outage->after->at]);
+    return logs->count ? log_line_time_range(&logs->facts[logs->count - 1])
+                       : (struct time_range){0, 0};
 }
 
 /* Returns true if the estimated length of the outage may be off by more than a second. */
 bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage)
 {
-    struct instant elected = elected_instant(incident, outage);
-    uint64_t ns = elapsed_ns(leader_loss_instant(outage), elected);
+    struct time_range elected = next_leader_time(incident, outage);
+    uint64_t ns = elapsed_ns(leader_loss_time(outage), elected);
     uint64_t slack_ns = NS_PER_S + (elected.high_ns - elected.low_ns) / 2;
     return outage->before && outage->after &&
            (outage->least_ns + slack_ns < ns || ns + slack_ns < outage->most_ns);
 }
 
+/* Formats the outage's length, such as "951 ms", or "2 s to 7 s" if it is uncertain. */
 struct short_text outage_length_text(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
     if (!is_length_uncertain(incident, outage))
-        return elapsed_text(leader_loss_instant(outage), elected_instant(incident, outage));
+        return elapsed_text(leader_loss_time(outage), next_leader_time(incident, outage));
     struct short_text text;
     uint64_t least_s = outage->least_ns / NS_PER_S,
              most_s = (outage->most_ns + NS_PER_S - 1) / NS_PER_S;
@@ -128,13 +133,13 @@ struct short_text outage_length_text(const struct incident *incident,
 static void add_when_lost(const struct logs *logs, const struct logged_outage *outage,
                           struct text *text)
 {
-    const struct instant from = {outage->earliest_ns - NS_PER_S / 2,
-                                 outage->earliest_ns + NS_PER_S / 2};
-    const struct instant to = {outage->latest_ns, outage->latest_ns + 2 * NS_PER_S - 2};
+    const struct time_range from = {outage->earliest_ns - NS_PER_S / 2,
+                                    outage->earliest_ns + NS_PER_S / 2};
+    const struct time_range to = {outage->latest_ns, outage->latest_ns + 2 * NS_PER_S - 2};
     if (outage->latest_ns - outage->earliest_ns > 2 * NS_PER_S)
         text_add(text, "between %s and %s", time_text(logs, from).text, time_text(logs, to).text);
     else
-        text_add(text, "%s", time_text(logs, leader_loss_instant(outage)).text);
+        text_add(text, "%s", time_text(logs, leader_loss_time(outage)).text);
 }
 
 const struct logged_outage *longest_outage(const struct incident *incident)
@@ -143,7 +148,7 @@ const struct logged_outage *longest_outage(const struct incident *incident)
     uint64_t most_ns = 0;
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        uint64_t ns = elapsed_ns(leader_loss_instant(outage), elected_instant(incident, outage));
+        uint64_t ns = elapsed_ns(leader_loss_time(outage), next_leader_time(incident, outage));
         if (outage->before && (!longest || ns > most_ns)) {
             longest = outage;
             most_ns = ns;
@@ -157,6 +162,7 @@ static void add_member_name(const struct incident *incident, uint64_t id, struct
     text_add(text, "%s", name_text(incident->logs, id).text);
 }
 
+/* Appends what happened to the leader, such as "crashed or was killed". */
 static void add_cause_phrase(const struct incident *incident, const struct logged_outage *outage,
                              enum lost_cause cause, struct text *text)
 {
@@ -225,8 +231,8 @@ static void describe_forced_step_down(const struct incident *incident, const str
 
 /* Appends a summary of one outage: which leader was lost, when and why, and who was elected
  * next. */
-void outage_text(const struct incident *incident, const struct logged_outage *outage,
-                 struct text *text)
+void append_outage_summary(const struct incident *incident, const struct logged_outage *outage,
+                           struct text *text)
 {
     enum lost_cause cause = outage_cause(outage);
     bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
@@ -286,6 +292,7 @@ static void add_item_to_or_list(struct text *text, const char *item, uint32_t po
              item);
 }
 
+/* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage)
 {
     if (outage->unseen || outage_cause(outage) == LOST_COUNT)
@@ -294,7 +301,7 @@ const char *certainty_name(const struct logged_outage *outage)
 }
 
 /* Appends the outage's cause and how certain it is, or the possible causes if it is unknown. */
-void certainty_text(const struct logged_outage *outage, struct text *text)
+void append_cause_and_certainty(const struct logged_outage *outage, struct text *text)
 {
     enum { LISTED_MAX = 6 };
     uint32_t count = 0, position = 0;
@@ -366,6 +373,7 @@ static uint64_t kinds_with_distinct_phrases(const struct log_format *format, uin
     return kinds;
 }
 
+/* Appends the phrases by which a user can find log lines of the `wanted` kinds (a bit mask). */
 static void add_search_phrases(const struct incident *incident, uint64_t wanted, struct text *text)
 {
     uint64_t kinds = kinds_with_distinct_phrases(incident->logs->format, wanted);
@@ -423,15 +431,17 @@ static bool add_missing_logs_request(const struct incident *incident, uint64_t a
     return count || unnamed;
 }
 
-void logs_to_collect_text(const struct incident *incident, const struct logged_outage *outage,
-                          struct text *text)
+/* If the outage's cause is unknown, appends which logs the user should collect, and for which
+ * period. */
+void suggest_logs_for_outage(const struct incident *incident, const struct logged_outage *outage,
+                             struct text *text)
 {
     enum { AROUND_S = 10 };
     const struct logs *logs = incident->logs;
     uint64_t kinds = 0, leader = outage->before->leader;
     const struct member *member = logs_member(incident->logs, leader);
-    struct instant from = {outage->earliest_ns - AROUND_S * NS_PER_S, 0};
-    struct instant to = {elected_instant(incident, outage).high_ns + AROUND_S * NS_PER_S, 0};
+    struct time_range from = {outage->earliest_ns - AROUND_S * NS_PER_S, 0};
+    struct time_range to = {next_leader_time(incident, outage).high_ns + AROUND_S * NS_PER_S, 0};
     if (outage_cause(outage) != LOST_COUNT)
         return;
     from.high_ns = from.low_ns + NS_PER_S;
@@ -463,7 +473,7 @@ void logs_to_collect_text(const struct incident *incident, const struct logged_o
     text_add(text, ".");
 }
 
-/* ---- the answer ---- */
+/* ---- the opening summary ---- */
 
 /* Reports members that campaigned without winning, in logs that show no lost leader. */
 static void add_failed_campaigns(const struct incident *incident, struct text *text)
@@ -495,8 +505,9 @@ static void add_failed_campaigns(const struct incident *incident, struct text *t
         text_add(text, " in terms %" PRIu64 " to %" PRIu64, first->term, last->term);
     else if (has_terms)
         text_add(text, " in term %" PRIu64, first->term);
-    text_add(text, ", starting at %s",
-             time_text(incident->logs, instant_of(&incident->logs->facts[first->at])).text);
+    text_add(
+        text, ", starting at %s",
+        time_text(incident->logs, log_line_time_range(&incident->logs->facts[first->at])).text);
     text_add(text, logs_prove(incident, STATEMENT_CAMPAIGNS_HARMLESS)
                        ? ", without disrupting the leader."
                        : ".");
@@ -513,9 +524,10 @@ static bool logs_show_received_message(const struct incident *incident)
 }
 
 /* Appends which logs to collect, if nothing explains why no leader is known at the end. */
-void end_logs_to_collect_text(const struct incident *incident, struct text *text)
+void suggest_logs_for_final_state(const struct incident *incident, struct text *text)
 {
-    if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind != OBSTACLE_NONE ||
+    if (incident->end.leading == LEADING_YES ||
+        find_election_obstacle(incident).kind != OBSTACLE_NONE ||
         !add_missing_logs_request(incident, UINT64_MAX, text))
         return;
     if (!incident->campaign_count || logs_show_received_message(incident)) {
@@ -558,10 +570,12 @@ static void add_whether_leader_was_lost(const struct incident *incident, struct 
                        "this one is first mentioned.");
     else if (incident->end.leading == LEADING_UNKNOWN && !incident->campaign_count &&
              !count_voters(&incident->end, incident, ACTIVITY_LEADERLESS) &&
-             obstacle_of(incident).kind == OBSTACLE_NONE)
+             find_election_obstacle(incident).kind == OBSTACLE_NONE)
         text_add(text, " raftsim cannot tell from these lines whether a leader was lost.");
 }
 
+/* Appends how often the leader was lost and describes the longest outage. If the logs show no lost
+ * leader, it reports that and any failed campaigns. */
 static void add_outage_history(const struct incident *incident, struct text *text)
 {
     bool same;
@@ -575,7 +589,7 @@ static void add_outage_history(const struct incident *incident, struct text *tex
     if (outages) {
         text_add(text, " ");
         size_t start = text->count;
-        outage_text(incident, longest, text);
+        append_outage_summary(incident, longest, text);
         if (outages > 1 && !longest->before->leader)
             lower_initial(text, start);
         return;
@@ -586,12 +600,13 @@ static void add_outage_history(const struct incident *incident, struct text *tex
                        "tell the elections apart.");
     if (!brokers_have_trouble(incident->brokers))
         add_whether_leader_was_lost(incident, text);
-    if (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE)
+    if (incident->end.leading == LEADING_YES ||
+        find_election_obstacle(incident).kind == OBSTACLE_NONE)
         add_failed_campaigns(incident, text);
 }
 
 /* Appends the summary of the diagnosis: the state at the end of the logs, and the outages. */
-void answer_text(const struct incident *incident, struct text *text)
+void append_diagnosis_summary(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
     if (spans_days(logs) && (logs->since.grain_ns || logs->until.grain_ns)) {
@@ -601,18 +616,18 @@ void answer_text(const struct incident *incident, struct text *text)
     }
     /* Report partition problems first, unless the controller is missing: without one, no partition
      * can get a new leader. */
-    bool partitions_first =
-        brokers_have_trouble(incident->brokers) &&
-        (incident->end.leading == LEADING_YES || obstacle_of(incident).kind == OBSTACLE_NONE) &&
-        incident->end.leading != LEADING_NO;
+    bool partitions_first = brokers_have_trouble(incident->brokers) &&
+                            (incident->end.leading == LEADING_YES ||
+                             find_election_obstacle(incident).kind == OBSTACLE_NONE) &&
+                            incident->end.leading != LEADING_NO;
     if (partitions_first) {
-        brokers_summary_text(incident->brokers, text);
+        append_brokers_summary(incident->brokers, text);
         text_add(text, " ");
     }
-    end_state_text(incident, text);
+    describe_cluster_at_end(incident, text);
     add_outage_history(incident, text);
     if (!partitions_first)
-        brokers_summary_text(incident->brokers, text);
+        append_brokers_summary(incident->brokers, text);
 }
 
 bool diagnosis_is_inconclusive(const struct incident *incident)
@@ -631,7 +646,8 @@ static const char *file_name(const char *path)
     return slash && slash[1] ? slash + 1 : path;
 }
 
-void file_and_line_text(const struct logs *logs, const struct fact *fact, struct text *text)
+/* Appends the file and line number of a log line, such as "m1.log:72". */
+void append_file_and_line(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     const struct log_source *source = &logs->sources[fact->source];
     const char *name = file_name(source->path);
@@ -643,9 +659,11 @@ void file_and_line_text(const struct logs *logs, const struct fact *fact, struct
     text_add(text, ":%" PRIu64, fact->line);
 }
 
-void log_message_text(const struct fact *fact, struct text *text)
+/* Appends the message of a log line, with JSON punctuation removed. The start of the line, such as
+ * its timestamp, is left out. */
+void append_log_message(const struct fact *fact, struct text *text)
 {
-    /* The punctuation between JSON values, and what the page prints instead. */
+    /* The punctuation between JSON values, and what is printed instead. */
     static const struct {
         const char *json, *shown;
     } marks[] = {{"\",\"", ", "}, {"\":\"", "="},  {"\":", "="}, {",\"", ", "},
@@ -662,7 +680,9 @@ void log_message_text(const struct fact *fact, struct text *text)
         size_t i = structured ? 0 : countof(marks);
         while (i < countof(marks) && strncmp(at, marks[i].json, strlen(marks[i].json)) != 0)
             i++;
-        if (i == countof(marks) || strncmp(at, "\": ", 3) == 0) { /* part of an error's text */
+        /* Copy anything that is not JSON punctuation. A quote and colon followed by a space is not
+         * punctuation either: it occurs inside error messages, as in `Get "URL": EOF`. */
+        if (i == countof(marks) || strncmp(at, "\": ", 3) == 0) {
             text_bytes(&plain, at++, 1);
             continue;
         }
@@ -674,9 +694,9 @@ void log_message_text(const struct fact *fact, struct text *text)
 }
 
 /* Appends a log line with its file, line number and time. */
-void line_text(const struct logs *logs, const struct fact *fact, struct text *text)
+void append_quoted_log_line(const struct logs *logs, const struct fact *fact, struct text *text)
 {
-    file_and_line_text(logs, fact, text);
-    text_add(text, " at %s: ", time_text(logs, instant_of(fact)).text);
-    log_message_text(fact, text);
+    append_file_and_line(logs, fact, text);
+    text_add(text, " at %s: ", time_text(logs, log_line_time_range(fact)).text);
+    append_log_message(fact, text);
 }
