@@ -8,12 +8,15 @@
 
 enum { TRIALS_MAX = 101 };
 
-/* Which run the advice is about. */
+/* Which run the advice is about: the run that the user asked to explain (the original run), or a
+ * variant of that run. */
 enum subject {
-    SUBJECT_SHOWN,
-    SUBJECT_BEGINNING, /* the beginning of a long run, which shows the same harm */
-    SUBJECT_PROBED,    /* the run with a writing client added, which shows a more serious harm */
-    /* a long run without faults, in which slow disks, CPUs or links alone cause leader losses */
+    SUBJECT_ORIGINAL, /* the original run */
+    /* only the beginning of a long original run, if that is enough to reproduce the problem */
+    SUBJECT_BEGINNING,
+    /* the original run plus a client that waits for its writes, which reveals a worse problem */
+    SUBJECT_CLIENT_ADDED,
+    /* a long run without injected faults, in which slow disks, CPUs or links cause leader losses */
     SUBJECT_FAULT_FREE
 };
 
@@ -23,21 +26,24 @@ struct advice {
     struct trial_variant staging;
     struct scenario scenario; /* the scenario with those changes */
     struct trials trials;
-    struct trial_variant before;
+    struct trial_variant before; /* the baseline: the reruns without any fix */
     /* the name of the user's faulty code, such as "the elector", or NULL; if set, no fixes are
      * tried */
     const char *buggy;
     bool is_ordinary_failover; /* the impact was no worse than an ordinary failover */
-    /* The faults and conditions that were each necessary for the harm. */
+    /* The causes: each fault or permanent condition (such as slow disks) without which the harm
+     * disappears. */
     struct lines necessary;
-    bool partly_known; /* the budget was too small to test each fault */
+    /* some fault could not be tested, because the reruns hit their limit on simulated events */
+    bool partly_known;
     /* Set only if no single fault is necessary. `needs_faults`: the harm disappears when all faults
      * are removed. `needs_no_fault`: the harm occurs even then. Both are false if that is
      * unknown. */
     bool needs_faults, needs_no_fault;
     struct fixes fixes; /* all fixes that were run, best first */
-    uint32_t untried;   /* the number of fixes skipped for lack of budget */
-    struct text veto;   /* why shorter timeouts are not advised */
+    /* the number of fixes left untested, because the reruns hit their limit on simulated events */
+    uint32_t untried;
+    struct text why_not_shorter; /* why shorter timeouts are not advised */
 };
 
 /* Runs the search and fills in `advice`. The caller releases it with advice_close. */
@@ -46,8 +52,10 @@ void advice_close(struct advice *advice);
 
 /* ---- in words (words.c) ---- */
 
-/* Adds a sentence that names the necessary faults and conditions, if there is a harm to explain. */
+/* Appends sentences that name the causes of the run's problem: the faults and conditions without
+ * which the problem disappears. Appends nothing if there is no problem to explain. */
 void necessary_causes_text(const struct advice *advice, struct text *text);
+/* Appends the advice section to `lines`. */
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines);
 
 /* ---- internal to this folder ---- */

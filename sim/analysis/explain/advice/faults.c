@@ -9,6 +9,7 @@
 #define FAST_WRITE_NS (10 * NS_PER_MS)
 #define FAST_STEP_NS (NS_PER_MS / 10)
 
+/* The kinds of infrastructure that a fault can affect. */
 enum part {
     DISKS,
     DISK_SPACE,
@@ -53,35 +54,37 @@ static const struct fix_kind kinds[] = {
                   .price = "you need other sites or a faster network"},
 };
 
-static bool hits_only_clients(const struct item *item)
+/* Returns true if the timeline entry's fault affects only messages to and from clients. */
+static bool hits_only_clients(const struct item *entry)
 {
     const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
-    return !fault_applies_to_kinds(&(struct deed){.action = item->action, .params = item->params},
+    return !fault_applies_to_kinds(&(struct deed){.action = entry->action, .params = entry->params},
                                    ~of_clients);
 }
 
-static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *item)
+/* Returns the first fault that the timeline entry injected in the run, or NULL. */
+static const struct deed *first_firing_of(const struct fixes *fixes, const struct item *entry)
 {
-    const struct fault_query query = {.item = (uint32_t)(item - fixes->scenario->items) + 1};
+    const struct fault_query query = {.item = (uint32_t)(entry - fixes->scenario->items) + 1};
     return fault_next(fixes->run->cluster, &query, NULL);
 }
 
 /* Returns true if the timeline entry's fault ends at some point. Checks the actual end if the fault
  * fired, because a heal action can end a fault that has no duration. */
-static bool is_fault_temporary(const struct fixes *fixes, const struct item *item)
+static bool is_fault_temporary(const struct fixes *fixes, const struct item *entry)
 {
-    const struct deed *deed = first_firing_of(fixes, item);
-    return deed ? fault_end_ns(deed) < NS_MAX : item->for_given;
+    const struct deed *fault = first_firing_of(fixes, entry);
+    return fault ? fault_end_ns(fault) < NS_MAX : entry->for_given;
 }
 
 /* Returns the kind of infrastructure (disks, CPU, links, ...) that a timeline entry's fault
  * affects. A permanent delay counts as distance between servers, not as a network fault. */
-static enum part infrastructure_affected_by(const struct fixes *fixes, const struct item *item)
+static enum part infrastructure_affected_by(const struct fixes *fixes, const struct item *entry)
 {
-    const struct action *action = item->action;
-    if (hits_only_clients(item))
+    const struct action *action = entry->action;
+    if (hits_only_clients(entry))
         return CLIENT_LINKS;
-    if (action_does(action, EFFECT(DELAYS)) && !is_fault_temporary(fixes, item))
+    if (action_does(action, EFFECT(DELAYS)) && !is_fault_temporary(fixes, entry))
         return DISTANCE;
     if (action_does(action, EFFECT(STALLS_APPLY)))
         return STATE_MACHINES;
@@ -99,23 +102,24 @@ static enum part infrastructure_affected_by(const struct fixes *fixes, const str
     return links >> action->cause & 1 ? LINKS : NO_PART;
 }
 
-/* Adds a fix that removes all faults of one kind of infrastructure, such as disks. If these faults
- * are all temporary network partitions, the fix counts only as a mitigation, because a cluster
- * should tolerate them. Iterates backwards, so that removing a timeline entry does not shift the
- * indexes still to come. */
+/* Adds a candidate fix that removes every fault that affects one kind of infrastructure, such as
+ * disks. A cluster should tolerate temporary network partitions. So a fix that removes nothing else
+ * is marked as a mitigation, not a cure. */
 static struct fix *add_fault_removal(struct fixes *fixes, enum part part)
 {
     const struct scenario *scenario = fixes->scenario;
     struct fix *fix = fix_add(fixes, &kinds[part]);
     bool accidents = true;
+    /* Iterate backwards, so that removing a timeline entry does not shift the remaining indexes. */
     for (uint32_t i = scenario->item_count; i-- > 0;) {
-        const struct item *item = &scenario->items[i];
-        if (infrastructure_affected_by(fixes, item) != part)
+        const struct item *entry = &scenario->items[i];
+        if (infrastructure_affected_by(fixes, entry) != part)
             continue;
-        const struct deed *deed = first_firing_of(fixes, item);
-        accidents &= !deed || (splits_network(scenario, deed) && is_fault_temporary(fixes, item));
-        bool lasts = item->action->ends_by && part != ADDRESSES;
-        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, item).text);
+        const struct deed *fault = first_firing_of(fixes, entry);
+        accidents &=
+            !fault || (splits_network(scenario, fault) && is_fault_temporary(fixes, entry));
+        bool lasts = entry->action->ends_by && part != ADDRESSES;
+        fix_set(fix, lasts ? "%s.for=0s" : "%s=null", timeline_entry_path(scenario, entry).text);
     }
     fix->only_mitigates = accidents && fix->variant.count;
     return fix;
@@ -157,8 +161,9 @@ static void propose_faster_disks(struct fixes *fixes)
     if (fixes->goal->of_partitions)
         fix_format(fix, does,
                    "Use faster, healthy disks: a slow or stalled disk holds up its node");
-    /* If the leader applies entries between writes, many writes in a row can delay its replies.
-     * Then propose a faster disk even if no single write is slow. */
+    /* Some leaders (hashicorp/raft) cannot apply entries, and so cannot reply to clients, while
+     * they write their log. Back-to-back writes then add up to a long delay, so propose a faster
+     * disk even if no single write is slow. */
     bool adds_up = fixes->scenario->nodes[1].host.applies_between_writes &&
                    distribution_median(fsync) > FAST_COMMIT_NS / 2;
     if (!is_delay_slow(fixes, fsync) && !adds_up)
@@ -248,6 +253,8 @@ static void add_network_fixes(struct fixes *fixes)
                                  min_election_timeout_ns(fixes->options) / 100);
 }
 
+/* Proposes one fix per kind of infrastructure, such as disks, which removes the faults of that
+ * kind. */
 void propose_fault_removals(struct fixes *fixes)
 {
     propose_faster_disks(fixes);

@@ -13,8 +13,9 @@
 /* Fixes with the same effort are listed in the order of these functions. */
 typedef void fix_proposer(struct fixes *fixes);
 static fix_proposer *const makers[] = {
-    propose_switch_fixes, propose_timer_fixes,  propose_procedure_fixes, propose_membership_fixes,
-    propose_topic_fixes,  propose_client_fixes, propose_fault_removals,  propose_snapshot_fixes,
+    propose_raft_option_fixes, propose_timer_fixes,    propose_procedure_fixes,
+    propose_membership_fixes,  propose_topic_fixes,    propose_client_fixes,
+    propose_fault_removals,    propose_snapshot_fixes,
 };
 
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
@@ -116,63 +117,67 @@ struct short_text path_key(const char *name)
     return key;
 }
 
-static bool cuts_only_links_of(const struct cluster_state *cluster, const struct deed *deed,
-                               uint32_t id)
+/* Returns true if the fault cuts all links to and from node `id`, and no other links. */
+static bool isolates_only_this_node(const struct cluster_state *cluster, const struct deed *fault,
+                                    uint32_t id)
 {
     for (uint32_t from = 1; from <= cluster->node_count; from++)
         for (uint32_t to = 1; to <= cluster->node_count; to++) {
             const struct fault_query link = {.from = from, .to = to};
-            if (from != to && fault_matches(cluster, deed, &link) != (from == id || to == id))
+            if (from != to && fault_matches(cluster, fault, &link) != (from == id || to == id))
                 return false;
         }
     return true;
 }
 
-uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed)
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
 {
     const struct scenario *scenario = fixes->scenario;
     /* With two nodes, a cut link isolates both equally, so neither can be singled out. */
-    if (scenario->node_count < 3 || !item_does(&scenario->items[deed->item], EFFECT(CUTS_LINKS)))
+    if (scenario->node_count < 3 || !item_does(&scenario->items[fault->item], EFFECT(CUTS_LINKS)))
         return 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        if (cuts_only_links_of(fixes->run->cluster, deed, id))
+        if (isolates_only_this_node(fixes->run->cluster, fault, id))
             return id;
     return 0;
 }
 
-struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *deed)
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault)
 {
-    const struct fault_query now = {.during = timespan_at(deed->began_ns)};
-    struct raft_set nodes = deed->hit;
+    const struct fault_query now = {.during = timespan_at(fault->began_ns)};
+    struct raft_set nodes = fault->hit;
     for (const struct deed *other = NULL; (other = fault_next(fixes->run->cluster, &now, other));)
-        for (uint32_t id = 0; other->action == deed->action && other->began_ns == deed->began_ns &&
+        for (uint32_t id = 0; other->action == fault->action &&
+                              other->began_ns == fault->began_ns &&
                               (id = raft_set_next(&other->hit, id));)
             raft_set_add(&nodes, id);
     return nodes;
 }
 
-static uint32_t item_index(const struct scenario *scenario, const struct item *item)
+/* Returns the entry's index in its list in the scenario: "timeline" or "chaos". */
+static uint32_t entry_index(const struct scenario *scenario, const struct item *entry)
 {
-    return (uint32_t)(item - scenario->items) - (item->chaos ? timeline_count(scenario) : 0);
+    return (uint32_t)(entry - scenario->items) - (entry->chaos ? timeline_count(scenario) : 0);
 }
 
-struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *item)
+struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *entry)
 {
     struct short_text path;
-    snprintf(path.text, sizeof path.text, "%s[%u]", item->chaos ? "chaos" : "timeline",
-             item_index(scenario, item));
+    snprintf(path.text, sizeof path.text, "%s[%u]", entry->chaos ? "chaos" : "timeline",
+             entry_index(scenario, entry));
     return path;
 }
 
-const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *item)
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry)
 {
-    return cJSON_GetArrayItem(json_member(fixes->tree, item->chaos ? "chaos" : "timeline"),
-                              (int)item_index(fixes->scenario, item));
+    return cJSON_GetArrayItem(json_member(fixes->tree, entry->chaos ? "chaos" : "timeline"),
+                              (int)entry_index(fixes->scenario, entry));
 }
 
 /* ---- which fixes are possible ---- */
 
-/* Returns true if the real system allows the change on every node, and would still start. */
+/* Returns true if the real system, such as etcd, has settings for the fix's change to each node,
+ * and if its servers would still start with those settings. */
 static bool system_allows_fix(const struct scenario *before, const struct scenario *after,
                               const struct fix *fix)
 {
@@ -196,10 +201,11 @@ static bool is_configuration_change(const struct fix *fix)
     return settings >> fix->effort & 1 || (fix->effort == EFFORT_VERSION && *fix->own);
 }
 
-/* Fills in the fix's flags by comparing the scenario with and without the fix. If fix->own is
- * empty, also fills it with the change in the real system's setting names. */
-static void complete_description(const struct scenario *before, const struct scenario *after,
-                                 struct fix *fix)
+/* Sets the fix's flags, such as `shortens`, by comparing the scenario without the fix (`before`)
+ * and with it (`after`). If fix->own is empty, stores there the real system's settings that apply
+ * the fix, such as "pre-vote = true" for etcd. */
+static void fill_in_flags_and_real_settings(const struct scenario *before,
+                                            const struct scenario *after, struct fix *fix)
 {
     const struct node_options from = node_options_of(typical_node(before)),
                               to = node_options_of(typical_node(after));
@@ -214,6 +220,8 @@ static void complete_description(const struct scenario *before, const struct sce
     fix->only_mitigates |= fix->effort >= EFFORT_LONGER && fix->traits & TIMERS;
 }
 
+/* Returns false if this type of fix cannot cure the run's harm. For example, a change of timing
+ * cannot cure data loss. */
 static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 {
     const struct goal *goal = fixes->goal;
@@ -226,9 +234,9 @@ static bool can_address_harm(const struct fix *fix, const struct fixes *fixes)
 }
 
 /* Returns true if the fix is worth trying: it suits the harm, the real system allows it, it changes
- * the scenario, and it differs from the first `kept` fixes. If so, also completes its
- * description. */
-static bool is_fix_worth_trying(const struct fixes *fixes, size_t kept, struct fix *fix)
+ * the scenario, and it differs from the first `kept` fixes. If so, also fills in the fix's flags
+ * and real settings. */
+static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct fix *fix)
 {
     struct scenario changed = {0};
     bool ok = fix->variant.count > 0 && can_address_harm(fix, fixes);
@@ -238,11 +246,12 @@ static bool is_fix_worth_trying(const struct fixes *fixes, size_t kept, struct f
          changed.digest != fixes->scenario->digest &&
          system_allows_fix(fixes->scenario, &changed, fix);
     if (ok)
-        complete_description(fixes->scenario, &changed, fix);
+        fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
     scenario_close(&changed);
     return ok;
 }
 
+/* Drops the fixes that are not worth a rerun, and sorts the rest by effort, easiest first. */
 static void keep_fixes_worth_trying(struct fixes *fixes)
 {
     struct fix *all = fixes->items;
@@ -254,7 +263,7 @@ static void keep_fixes_worth_trying(struct fixes *fixes)
         for (size_t i = 0; i < count; i++) {
             if (all[i].effort != effort)
                 continue;
-            if (is_fix_worth_trying(fixes, fixes->count, &all[i]))
+            if (check_and_fill_in_fix(fixes, fixes->count, &all[i]))
                 fixes->items[fixes->count++] = all[i];
             else
                 variant_close(&all[i].variant);

@@ -1,6 +1,9 @@
 /* Lists candidate fixes: changes to a scenario that may reduce its harm. Reruns decide later
- * whether a fix works. Code that proposes a fix must decide from the cluster's state and from
- * tables, never from names or the order of timeline entries. */
+ * whether a fix works.
+ *
+ * Equivalent scenarios must get the same fixes. So code that proposes a fix looks at the cluster's
+ * state, the declared effects of actions, and the settings that the system offers. The code must
+ * not depend on what an action or node is called, or on the order of timeline entries. */
 #ifndef SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
 #define SIM_ANALYSIS_EXPLAIN_ADVICE_FIX_H
 
@@ -36,8 +39,8 @@ enum fix_trait {
     KEEPS_SAFE = 1 << 0,
     KEEPS_DATA = 1 << 1,
     MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
-    /* The fix shortens a wait, so it is tried only if the scenario gives real delays. Placeholder
-     * delays would make it look too good. */
+    /* The fix shortens a timeout, so it is tried only if the scenario's network and disk delays
+     * were measured. Default or invented delays would make the fix look too good. */
     NEEDS_DELAYS = 1 << 3,
     REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
@@ -61,15 +64,20 @@ enum { FIX_TEXT = 280 };
 /* How much of the targeted harm remains with a fix. */
 enum level { LEVEL_GONE, LEVEL_LOWER, LEVEL_SAME };
 
+/* The result of comparing reruns with and without a fix. */
 struct judgement {
     enum level level;
     enum harm_id left;  /* the most serious harm that most runs still have; HARM_COUNT: none */
     enum harm_id added; /* the most serious harm that more runs have than before */
     bool single_voter;  /* the fix leaves the cluster with one voter */
-    bool other_faults;  /* a fault did not fire on this seed, so the runs cannot be compared */
-    /* `seeds` counts the other seeds that showed the harm, with or without the fix. `better` counts
-     * those on which the fix helped. The medians below are taken over `seeds`. */
+    /* On the original seed, the runs with and without the fix cannot be compared: one of the
+     * scenario's faults no longer fired with the fix, or a run gave no result. */
+    bool other_faults;
+    /* `seeds` counts the reruns, apart from the original seed's, in which the problem occurred
+     * either before or after the fix was applied. `better` counts those reruns in which the fix
+     * reduced the problem. */
     uint32_t seeds, better;
+    /* the median over those reruns of the quantity to reduce, with the fix and without it */
     uint64_t median, median_before;
     uint64_t changes, changes_before; /* leader changes, summed over all trials */
 };
@@ -77,22 +85,27 @@ struct judgement {
 struct fix {
     const struct fix_kind *kind, *second; /* `second` is NULL unless this is a pair of fixes */
     struct trial_variant variant;
+    /* this fix's wording of kind->does (instruction and reason) and of kind->condition */
     char does[2 * FIX_TEXT], condition[FIX_TEXT];
-    char own[FIX_TEXT]; /* the change as a setting or command of the real system, or "" */
+    /* how to apply the fix in the real system's own terms: a setting or command, such as
+     * "pre-vote = true"; empty if unknown */
+    char own[FIX_TEXT];
     enum effort effort;
     uint32_t traits;
     bool names_version; /* `own` names another version, not a setting */
     bool by_command;    /* leadership is transferred by an operator's command, not by a setting */
-    /* True if the fix must never be rated as a complete cure. Such a fix assumes that an accident
-     * does not happen, or only changes a timer to hide or shorten the harm. */
+    /* True if the fix must never be rated as a complete cure. Such a fix relies on luck, for
+     * example that no network partition happens again. Or it only changes a timer to hide or
+     * shorten the harm. */
     bool only_mitigates;
-    bool shortens; /* the fix shortens a timeout after which a leader counts as lost */
-    bool lengthens;
+    bool shortens;   /* the fix shortens a timeout after which a leader counts as lost */
+    bool lengthens;  /* the fix lengthens the election timeout */
     bool is_setting; /* the fix changes the configuration and gives up no protection */
     /* the fix adds voters or replicas beyond three; a larger failure would take those down too */
     bool adds_extra_copies;
-    bool prevents_loss; /* the fix turns off the setting that allowed the data loss */
-    bool helps;         /* the fix is confirmed and will be advised */
+    /* the run lost data, and the fix turns off unclean leader elections */
+    bool prevents_loss;
+    bool helps; /* the fix is confirmed and will be advised */
     /* why the fix makes the scenario worse across seeds, or "" if it does not */
     char loss[FIX_TEXT];
     char misses[FIX_TEXT]; /* the objective that the fix misses, with value and limit, or "" */
@@ -102,9 +115,9 @@ struct fix {
 /* The candidate fixes for one scenario. */
 struct fixes {
     const struct scenario *scenario;
-    const struct raft_options *options; /* the options of most nodes */
-    const cJSON *tree;
-    const struct run *run; /* a run of that scenario */
+    const struct raft_options *options; /* the most common Raft options among the nodes */
+    const cJSON *tree;                  /* the scenario's JSON */
+    const struct run *run;              /* a run of that scenario */
     const struct goal *goal;
     struct fix *items;
     size_t count, room;
@@ -119,8 +132,8 @@ void fixes_close(struct fixes *fixes);
 /* Appends a fix and returns a pointer that is valid until the next call. A fix that is left without
  * changes is dropped later. */
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind);
-/* fix_set adds a PATH=VALUE scenario override to a fix. fix_format printf-formats one of the fix's
- * text fields. */
+/* fix_set adds a scenario override to a fix, written as for --set: "cluster.nodes=5". fix_format
+ * printf-formats one of the fix's text fields. */
 #define fix_set(fix, ...) variant_add_override(&(fix)->variant, __VA_ARGS__)
 #define fix_format(fix, member, ...) snprintf((fix)->member, sizeof(fix)->member, __VA_ARGS__)
 /* A fix's text has the form "instruction: reason". Given a pointer to the colon, adds the reason as
@@ -138,17 +151,18 @@ const struct node_plan *typical_node(const struct scenario *scenario);
 const char *system_of(const struct scenario *scenario);
 /* These return a timeline entry's path in the scenario, such as "timeline[2]", and the entry's
  * JSON. */
-struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *item);
-const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *item);
-/* Formats a name as one component of a PATH, such as .n1 or ["eu.a"]. */
+struct short_text timeline_entry_path(const struct scenario *scenario, const struct item *entry);
+const cJSON *timeline_entry_json(const struct fixes *fixes, const struct item *entry);
+/* Formats a name as one component of a --set key path, such as .n1 or ["eu.a"]. */
 struct short_text path_key(const char *name);
 /* Returns the nodes that this fault hit, plus those that other timeline entries hit with the same
  * action at the same instant. */
-struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *deed);
+struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault);
 /* Returns the node that the fault isolated, or 0. The fault must cut all of that node's links in
  * both directions, and no others. It may be written as a partition, a cut or 100 % loss. */
-uint32_t isolated_node(const struct fixes *fixes, const struct deed *deed);
-/* Sets PATH to a list of these nodes' names. */
+uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault);
+/* Adds an override to the fix that sets the scenario key `path`, such as "timeline[2].node", to a
+ * list of these nodes' names. */
 void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes);
 
@@ -166,7 +180,7 @@ static inline uint64_t settling_ns(const struct scenario *scenario)
 
 /* ---- functions that propose fixes ---- */
 
-void propose_switch_fixes(struct fixes *fixes);
+void propose_raft_option_fixes(struct fixes *fixes);
 void propose_timer_fixes(struct fixes *fixes);
 void propose_snapshot_fixes(struct fixes *fixes);
 void propose_topic_fixes(struct fixes *fixes);
@@ -179,8 +193,8 @@ void propose_fault_removals(struct fixes *fixes);
  * (timers.c). */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);
-/* Extends the fix with `count` non-voting brokers. Returns false if the test would be unfair: the
- * new brokers would escape a fault only because the scenario does not name them (members.c). */
+/* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
+ * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
 
 #endif

@@ -5,32 +5,36 @@
 #include "sim/analysis/change/harms.h"
 #include "sim/analysis/explain/advice/advice.h"
 
-/* Totals over the trials in which the same faults fired with and without the fix. */
+/* Totals over the reruns in which the same faults fired with and without the fix. In each array of
+ * two, index 0 is without the fix and index 1 is with the fix. */
 struct sums {
     uint32_t runs, better, worse;
-    /* The number of runs with each harm. Index 0 is without the fix and includes implied harms;
-     * index 1 is with the fix. */
+    /* The number of runs with each harm. Index 0 also counts the side effects of each harm, such as
+     * unserved clients when there is no leader. The fix is then not blamed for a side effect that
+     * remains. */
     uint32_t harmed[2][HARM_COUNT];
     uint32_t ordinary[2];
     uint64_t amount[2], leaderless_ns[2], wait_ns[2], failover_ns;
     uint64_t amounts[2][TRIALS_MAX];
 };
 
+/* Adds one seed's runs, without and with the fix, to the totals. The quantity to reduce
+ * (score->amount) is added only if `counts` is set. */
 static void add_run_pair_to_totals(struct sums *sums, const struct score *const scores[2],
                                    bool counts)
 {
-    for (size_t side = 0; side < 2; side++) {
-        uint32_t harms = scores[side]->harms;
+    for (size_t with_fix = 0; with_fix < 2; with_fix++) {
+        uint32_t harms = scores[with_fix]->harms;
         /* A safety violation stops the run early and hides later harms. So if the run without the
          * fix had a violation, count the harms of the fixed run as already present. */
-        if (side == 0)
+        if (with_fix == 0)
             harms |= broke_safety_rule(scores[0]) ? scores[1]->harms : harms_implied(harms);
         for (enum harm_id id = 0; id < HARM_COUNT; id++)
-            sums->harmed[side][id] += harms_have(harms, id);
-        sums->ordinary[side] += scores[side]->ordinary;
-        sums->amount[side] += counts ? scores[side]->amount : 0;
-        sums->leaderless_ns[side] += scores[side]->leaderless_ns;
-        sums->wait_ns[side] += scores[side]->wait_ns;
+            sums->harmed[with_fix][id] += harms_have(harms, id);
+        sums->ordinary[with_fix] += scores[with_fix]->ordinary;
+        sums->amount[with_fix] += counts ? scores[with_fix]->amount : 0;
+        sums->leaderless_ns[with_fix] += scores[with_fix]->leaderless_ns;
+        sums->wait_ns[with_fix] += scores[with_fix]->wait_ns;
     }
     sums->runs++;
     sums->failover_ns += scores[0]->failover_ns;
@@ -47,14 +51,16 @@ static bool increases_downtime(const struct sums *sums, const struct fix *fix)
            sums->wait_ns[1] > sums->wait_ns[0] / 4 * 5 + max_u64(allowed_ns, sums->failover_ns / 4);
 }
 
+/* Returns true if the total with the fix, sum[1], is at most `percent` % of the total without. */
 static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
 {
     return (double)sum[1] * 100 <= (double)sum[0] * (double)percent;
 }
 
-/* Rates a fix for a harm that is measured as a count. If the harm is an outage at the end of the
- * run, the leaderless time or the clients' wait must improve too. Otherwise the run may have ended
- * between two outages by luck. */
+/* Rates a fix by how much it lowers the harm's count, such as the number of lost records. For an
+ * outage at the end of the run, a lower count may be luck: the run may have ended between two
+ * outages. So the leaderless time or the clients' wait must then improve too, or most runs must
+ * become normal failovers. */
 static enum level rate_fix_by_harm_count(const struct sums *sums, enum harm_id harm)
 {
     bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
@@ -117,9 +123,10 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
             judgement.other_faults |= i == 0;
             continue;
         }
-        /* On some trials the first leader is left to chance. The harm's size then depends on
-         * whether the faults happen to hit that leader, so compare only which harms occur. */
-        bool counts = !trials->first_leader || !is_first_leader_left_random(i);
+        /* Most reruns force the same first leader, but some let any node win. In the latter, the
+         * amount of harm depends on whether the faults happen to hit that leader. So compare only
+         * which harms occur, not their amounts. */
+        bool counts = !trials->first_leader || !trial_has_random_first_leader(i);
         add_run_pair_to_totals(&sums, scores, counts);
         judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
         judgement.changes_before += scores[0]->changes;

@@ -5,7 +5,8 @@
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/summary.h"
 
-/* The members of a cluster. New nodes get the next free ids. */
+/* The members that a fix gives the cluster. The nodes have the ids 1 to `count`, with added nodes
+ * last. */
 struct shape {
     uint32_t count;
     struct raft_set voters, learners, brokers;
@@ -32,6 +33,7 @@ static void append_quoted_node_name(const struct scenario *scenario, uint32_t id
     text_close(&name);
 }
 
+/* Makes the fix set the scenario key cluster.`key` to a list of these nodes' names. */
 static void override_cluster_node_list(const struct fixes *fixes, struct fix *fix, const char *key,
                                        const struct raft_set *nodes)
 {
@@ -66,6 +68,7 @@ static void override_members(const struct fixes *fixes, struct fix *fix, const s
 
 /* ---- zones ---- */
 
+/* Returns the number of nodes that are in both sets. */
 static uint32_t count_common(const struct raft_set *set, const struct raft_set *other)
 {
     uint32_t count = 0;
@@ -136,13 +139,13 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
 {
     const struct scenario *scenario = fixes->scenario;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
-        const struct deed *deed =
+        const struct deed *fault =
             fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
         const cJSON *target = json_member(timeline_entry_json(fixes, &scenario->items[i]), "node");
-        if (!deed || !target || !count_common(&deed->hit, moved) ||
+        if (!fault || !target || !count_common(&fault->hit, moved) ||
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
-        struct raft_set hit = nodes_hit_together(fixes, deed), rest = deed->hit;
+        struct raft_set hit = nodes_hit_together(fixes, fault), rest = fault->hit;
         struct text path = {0};
         for (uint32_t id = 0; (id = raft_set_next(moved, id));)
             raft_set_remove(&rest, id);
@@ -189,11 +192,12 @@ static struct raft_set brokers_lost_together(const struct fixes *fixes)
 {
     const struct fault_query query = {.causes = CAUSE_BIT(CRASH) | CAUSE_BIT(ISOLATE)};
     struct raft_set most = {0};
-    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &query, deed));) {
-        const struct item *item = &fixes->scenario->items[deed->item];
-        if (item->planned || !targets_are_named(item->subject))
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(fixes->run->cluster, &query, fault));) {
+        const struct item *entry = &fixes->scenario->items[fault->item];
+        if (entry->planned || !targets_are_named(entry->subject))
             continue;
-        struct raft_set hit = nodes_hit_together(fixes, deed);
+        struct raft_set hit = nodes_hit_together(fixes, fault);
         for (uint32_t id = 0; (id = raft_set_next(&hit, id));)
             if (!raft_set_has(&fixes->scenario->brokers, id))
                 raft_set_remove(&hit, id);
@@ -232,51 +236,56 @@ static void propose_rack_awareness(struct fixes *fixes)
 /* ---- more voters and brokers ---- */
 
 /* Returns true if an added node would escape the faults only because the scenario does not name it.
- * The fix would then look too good. A new node is assumed to escape if one kind of fault hits all
- * `peers`, or if links between named nodes are cut. Always false with fewer than three peers. */
+ * The fix would then look too good. `peers` are the existing voters or brokers. There are two
+ * cases:
+ * - one kind of fault hit all `peers`, as in a rolling restart, which would really hit the new node
+ *   too;
+ * - a fault affects the links between named nodes.
+ * Always returns false with fewer than three peers. */
 static bool would_new_node_escape_faults(const struct fixes *fixes, const struct raft_set *peers)
 {
     const struct scenario *scenario = fixes->scenario;
     const struct fault_query any = {0};
     struct raft_set hit[CAUSE_COUNT] = {0};
-    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &any, deed));) {
-        uint32_t isolated = isolated_node(fixes, deed);
-        struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : deed->action->cause];
+    for (const struct deed *fault = NULL; (fault = fault_next(fixes->run->cluster, &any, fault));) {
+        uint32_t isolated = isolated_node(fixes, fault);
+        struct raft_set *all = &hit[isolated ? CAUSE_ISOLATE : fault->action->cause];
         if (isolated)
             raft_set_add(all, isolated);
-        else if (deed->action->cause == CAUSE_LINK || (deed->side_count && !scenario->zone_count))
+        else if (fault->action->cause == CAUSE_LINK || (fault->side_count && !scenario->zone_count))
             return raft_set_count(peers) > 2;
-        for (uint32_t id = 0; !isolated && (id = raft_set_next(&deed->hit, id));)
+        for (uint32_t id = 0; !isolated && (id = raft_set_next(&fault->hit, id));)
             raft_set_add(all, id);
-        if (deed->action->cause && !scenario->items[deed->item].chaos &&
+        if (fault->action->cause && !scenario->items[fault->item].chaos &&
             raft_set_count(peers) > 2 && count_common(peers, all) == raft_set_count(peers))
             return true;
     }
     return false;
 }
 
-/* Extends faults that isolate a node by listing all its peers, so that the node is also cut off
- * from the newly added nodes. */
+/* A scenario may isolate a node by listing all the peers that the node is cut off from. Makes the
+ * fix replace such a list with "all other nodes", so that the node is also cut off from the added
+ * nodes. */
 static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
 {
     const struct scenario *scenario = fixes->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct deed *deed =
+        const struct deed *fault =
             fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
-        uint32_t id = deed ? isolated_node(fixes, deed) : 0;
-        if (!id || (deed->side_count && scenario->zone_count))
+        uint32_t id = fault ? isolated_node(fixes, fault) : 0;
+        if (!id || (fault->side_count && scenario->zone_count))
             continue;
         const struct short_text path = timeline_entry_path(scenario, &scenario->items[i]);
-        const char *peers = raft_set_count(&deed->from) == 1 ? "to" : "from";
-        if (deed->side_count)
-            fix_set(fix, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(deed->sides, id));
+        const char *peers = raft_set_count(&fault->from) == 1 ? "to" : "from";
+        if (fault->side_count)
+            fix_set(fix, "%s.sides[%d]=[\"others\"]", path.text, raft_set_has(fault->sides, id));
         else if (json_member(timeline_entry_json(fixes, &scenario->items[i]), peers))
             fix_set(fix, "%s.%s=null", path.text, peers);
     }
 }
 
-/* Extends the fix with `count` non-voting brokers. Returns false if they would escape a fault only
- * because the scenario does not name them. */
+/* Makes the fix add `count` non-voting brokers. Returns false if the new brokers would escape a
+ * fault only because the scenario does not name them. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 {
     struct shape shape = initial_members_of(fixes->scenario);
@@ -292,11 +301,11 @@ bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 
 /* Returns true if some outage lacked a quorum or never ended. Only then are more voters worth
  * proposing; otherwise they would just make a fault less likely to hit the leader. */
-static bool lacked_quorum(const struct fixes *fixes)
+static bool outage_lacked_quorum_or_never_ended(const struct fixes *fixes)
 {
-    const struct episode *episodes;
-    for (uint32_t i = measures_episodes(fixes->run->measures, &episodes); i-- > 1;)
-        if (episodes[i].quorum_ns > episodes[i].begin_ns || episodes[i].outcome == OUTCOME_OPEN)
+    const struct episode *outages;
+    for (uint32_t i = measures_episodes(fixes->run->measures, &outages); i-- > 1;)
+        if (outages[i].quorum_ns > outages[i].begin_ns || outages[i].outcome == OUTCOME_OPEN)
             return true;
     return false;
 }
@@ -352,14 +361,14 @@ static void propose_promoting_learners(struct fixes *fixes)
     bool any = false;
     if (scenario->elector && !count_common(&shape.voters, &shape.brokers))
         return;
-    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &adds, deed));) {
-        const struct item *item = &scenario->items[deed->item];
-        const cJSON *as = json_member(timeline_entry_json(fixes, item), "as");
-        for (uint32_t id = 0; (id = raft_set_next(&deed->hit, id));)
+    for (const struct deed *join = NULL; (join = fault_next(fixes->run->cluster, &adds, join));) {
+        const struct item *entry = &scenario->items[join->item];
+        const cJSON *as = json_member(timeline_entry_json(fixes, entry), "as");
+        for (uint32_t id = 0; (id = raft_set_next(&join->hit, id));)
             raft_set_add(&added, id);
-        if (!item->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
-            count_common(&deed->hit, &fixes->run->cluster->members.learners))
-            fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, item).text);
+        if (!entry->chaos && as && strcmp(as->valuestring, "learner") == 0 &&
+            count_common(&join->hit, &fixes->run->cluster->members.learners))
+            fix_set(fix, "%s.as=voter", timeline_entry_path(scenario, entry).text);
     }
     for (uint32_t id = 1; id <= shape.count && raft_set_count(&shape.voters) < 7; id++) {
         if (raft_set_has(&shape.voters, id) || raft_set_has(&added, id) ||
@@ -377,7 +386,7 @@ void propose_membership_fixes(struct fixes *fixes)
 {
     propose_promoting_learners(fixes);
     propose_rack_awareness(fixes);
-    if (!lacked_quorum(fixes))
+    if (!outage_lacked_quorum_or_never_ended(fixes))
         return;
     propose_spreading_voters(fixes);
     propose_more_voters(fixes);

@@ -26,18 +26,18 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
 }
 
 /* Returns the nodes that the fault must hit for the harm to occur. */
-static struct raft_set necessary_nodes(struct advice *advice, const struct deed *deed,
+static struct raft_set necessary_nodes(struct advice *advice, const struct deed *fault,
                                        uint64_t budget)
 {
     const struct scenario *scenario = &advice->scenario;
-    const struct item *item = &scenario->items[deed->item];
+    const struct item *entry = &scenario->items[fault->item];
     struct raft_set necessary = {0};
-    uint32_t count = raft_set_count(&deed->hit);
+    uint32_t count = raft_set_count(&fault->hit);
     struct text path = {0};
-    text_add(&path, "%s.node", timeline_entry_path(scenario, item).text);
-    for (uint32_t id = 0;
-         !item->chaos && count > 1 && count <= NODES_MAX && (id = raft_set_next(&deed->hit, id));) {
-        struct raft_set others = deed->hit;
+    text_add(&path, "%s.node", timeline_entry_path(scenario, entry).text);
+    for (uint32_t id = 0; !entry->chaos && count > 1 && count <= NODES_MAX &&
+                          (id = raft_set_next(&fault->hit, id));) {
+        struct raft_set others = fault->hit;
         struct fix fewer = {0};
         raft_set_remove(&others, id);
         fix_set_nodes(&fewer, text_of(&path), scenario, &others);
@@ -48,24 +48,25 @@ static struct raft_set necessary_nodes(struct advice *advice, const struct deed 
     return necessary;
 }
 
+/* Lists the fault as a cause of the harm, and says which of its target nodes matter most. */
 static void add_necessary_fault(const struct explain *explain, struct advice *advice,
-                                const struct deed *deed, uint64_t budget)
+                                const struct deed *fault, uint64_t budget)
 {
-    const struct raft_set nodes = necessary_nodes(advice, deed, budget);
+    const struct raft_set nodes = necessary_nodes(advice, fault, budget);
     uint32_t count = raft_set_count(&nodes);
     struct text *text = lines_add(&advice->necessary, "fault");
-    const struct item *item = &advice->scenario.items[deed->item];
-    if (item->chaos || item->turns > 1) {
-        text_add(text, item->chaos ? "the recurring %s" : "the %s of one node after another",
-                 fault_noun(deed));
-        scenario_line_text(explain, deed->item + 1, text);
+    const struct item *entry = &advice->scenario.items[fault->item];
+    if (entry->chaos || entry->turns > 1) {
+        text_add(text, entry->chaos ? "the recurring %s" : "the %s of one node after another",
+                 fault_noun(fault));
+        scenario_line_text(explain, fault->item + 1, text);
     } else {
-        fault_phrase_text(explain, deed, text);
+        fault_phrase_text(explain, fault, text);
     }
-    /* Do not single out nodes for a safety violation: the run stops at the first one, so it cannot
-     * show that the fault was harmless on the other nodes. */
+    /* For a safety violation, do not say which nodes matter most. The run stops at the first
+     * violation, so it cannot show that the fault was harmless on the other nodes. */
     if (advice->trials.goal.harm == HARM_safety || advice->partly_known || count == 0 ||
-        count == raft_set_count(&deed->hit))
+        count == raft_set_count(&fault->hit))
         return;
     drop_trailing_char(text, ')');
     text_add(text, "; ");
@@ -73,26 +74,29 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
     text_add(text, count == 1 ? " matters most)" : " matter most)");
 }
 
+/* Finds the faults without which the harm disappears, by rerunning the scenario without each fault
+ * in turn. Adds them to advice->necessary. If there is no such fault, tests whether the harm
+ * disappears without any faults. `budget` is in simulated events. */
 void find_necessary_faults(const struct explain *explain, struct advice *advice,
                            const struct run *run, uint64_t budget)
 {
     const struct scenario *scenario = &advice->scenario;
     const struct fault_query any = {0};
     bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;
-    const struct episode *episodes;
-    measures_episodes(run->measures, &episodes);
-    for (const struct deed *deed = NULL; (deed = fault_next(run->cluster, &any, deed));) {
-        const struct item *item = &scenario->items[deed->item];
-        /* Skip setup actions that ran before the first leader worked: they only choose that leader
-         * and are not a cause. */
-        bool stages = is_setup_entry(item) && (deed->began_ns <= episodes[0].end_ns ||
-                                               action_does(item->action, EFFECT(HEALS)));
-        if (seen[deed->item] || stages)
+    const struct episode *outages; /* outages[0] is the startup election */
+    measures_episodes(run->measures, &outages);
+    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &any, fault));) {
+        const struct item *entry = &scenario->items[fault->item];
+        /* Skip actions that are not causes. A heal only ends other faults. A forced campaign, a set
+         * timeout or a proposal before the first leader works only sets up the scenario. */
+        bool stages = is_setup_entry(entry) && (fault->began_ns <= outages[0].end_ns ||
+                                                action_does(entry->action, EFFECT(HEALS)));
+        if (seen[fault->item] || stages)
             continue;
-        seen[deed->item] = any_fault = true;
-        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = deed->item + 1},
+        seen[fault->item] = any_fault = true;
+        if (is_harm_gone_in_variant(advice, (struct trial_variant){.without = fault->item + 1},
                                     budget))
-            add_necessary_fault(explain, advice, deed, budget);
+            add_necessary_fault(explain, advice, fault, budget);
     }
     free(seen);
     if (advice->necessary.count)

@@ -26,84 +26,94 @@ enum { BROKEN_LEAST = 5 };
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run; /* the run of trial 0 */
-    uint64_t budget;
+    struct run *run; /* a rerun on the original seed; its memory is reused */
+    uint64_t budget; /* the number of events that all reruns together may simulate */
 };
 
 /* ---- which run the advice is about ---- */
 
-/* Runs the user's scenario with the changes in `staging`. If `is_better` is NULL or accepts that
- * run, bases the advice on the changed scenario and returns true. */
-static bool try_basing_advice_on(struct search *search, struct trial_variant staging,
-                                 bool (*is_better)(const struct run *run, const struct goal *shown))
+/* Tests whether the advice should be about a variant of the user's scenario, such as a shorter one.
+ * Applies `changes`, and runs the result once. If `accepts` is NULL or returns true for that run,
+ * keeps the variant as advice->scenario and returns true. */
+static bool try_basing_advice_on(struct search *search, struct trial_variant changes,
+                                 bool (*accepts)(const struct run *run,
+                                                 const struct goal *original))
 {
     struct advice *advice = search->advice;
-    const struct run *shown = search->explain->run;
-    const struct goal goal = choose_quantity_to_reduce(shown);
-    if (!shown->scenario->duration_given && !staging.count)
-        variant_add_override(&staging, "duration=%s",
-                             duration_write(round_up(2 * shown->simulated_ns + NS_PER_S, 2)).text);
-    bool ok = apply_variant(&staging, shown->scenario, &advice->scenario);
+    const struct run *original = search->explain->run;
+    const struct goal goal = choose_quantity_to_reduce(original);
+    if (!original->scenario->duration_given && !changes.count)
+        variant_add_override(
+            &changes, "duration=%s",
+            duration_write(round_up(2 * original->simulated_ns + NS_PER_S, 2)).text);
+    bool ok = apply_variant(&changes, original->scenario, &advice->scenario);
     if (ok)
-        run_execute(search->run, &advice->scenario, shown->seed,
-                    &(struct run_options){.event_limit = search->budget / 4 + 2 * shown->events});
-    if (ok && (!is_better || is_better(search->run, &goal))) {
-        advice->staging = staging;
+        run_execute(
+            search->run, &advice->scenario, original->seed,
+            &(struct run_options){.event_limit = search->budget / 4 + 2 * original->events});
+    if (ok && (!accepts || accepts(search->run, &goal))) {
+        advice->staging = changes;
         return true;
     }
     scenario_close(&advice->scenario);
-    variant_close(&staging);
+    variant_close(&changes);
     return false;
 }
 
-/* Returns true if `run` has a more serious problem than the user's original run. Lost Raft entries
- * do not count, because they are expected once no quorum is left. */
-static bool shows_worse_problem(const struct run *run, const struct goal *shown)
+/* Returns true if `run`, which has an added client, has a more serious problem than the user's
+ * original run. Lost Kafka records count, but lost Raft entries do not. Entries are normally lost
+ * only when a quorum fails for good, and then the loss is no surprise. */
+static bool shows_worse_problem(const struct run *run, const struct goal *original)
 {
     struct goal goal = choose_quantity_to_reduce(run);
     if (goal.harm == HARM_data_lost && !goal.of_partitions)
         return false;
-    return goal.harm < shown->harm ||
-           (goal.gauge != GAUGE_NOTHING && shown->gauge == GAUGE_NOTHING &&
+    return goal.harm < original->harm ||
+           (goal.gauge != GAUGE_NOTHING && original->gauge == GAUGE_NOTHING &&
             !score_of(run, &goal).ordinary);
 }
 
-static bool changes_leader_repeatedly(const struct run *run, const struct goal *shown)
+static bool changes_leader_repeatedly(const struct run *run, const struct goal *original)
 {
-    return score_of(run, shown).changes >= 2;
+    return score_of(run, original).changes >= 2;
 }
 
-/* Builds a long variant of the scenario without faults, which uses about 1/40 of search->budget.
- * Returns false if the scenario has no slow disk, CPU or network to fix. Also returns false if the
- * variant would be less than twice as long as the original run. */
+/* Builds a long variant of the scenario without injected faults, to see whether permanent
+ * conditions such as a slow disk, CPU or network cause leader losses. The variant uses about 1/40
+ * of the search's budget of simulated events. Returns false if the scenario has no such condition,
+ * or if the variant would be less than twice as long as the original run. */
 static bool make_fault_free_variant(const struct search *search, struct trial_variant *fault_free)
 {
     static const char *const keys[] = {"timeline", "chaos",   "until",
                                        "expect",   "windows", OBJECTIVES_KEY};
     enum { SHARE = 40 };
-    const struct run *shown = search->explain->run;
+    const struct run *original = search->explain->run;
     const struct goal any = {.harm = HARM_COUNT};
     struct fixes fixes;
     bool fixable = false;
-    list_candidate_fixes(&fixes, shown, &any);
+    list_candidate_fixes(&fixes, original, &any);
     for (size_t i = 0; i < fixes.count; i++)
         fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
     fixes_close(&fixes);
-    uint64_t length_ns = min_u64(
-        shown->simulated_ns / (shown->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
-    if (!fixable || length_ns < 2 * shown->simulated_ns)
+    uint64_t length_ns =
+        min_u64(original->simulated_ns / (original->events + 1) * (search->budget / SHARE),
+                3600 * NS_PER_S);
+    if (!fixable || length_ns < 2 * original->simulated_ns)
         return false;
     for (size_t i = 0; i < countof(keys); i++)
-        if (strstr(shown->scenario->text, keys[i]))
+        if (strstr(original->scenario->text, keys[i]))
             variant_add_override(fault_free, "%s=null", keys[i]);
     variant_add_override(fault_free, "duration=%s", duration_write(round_down(length_ns, 1)).text);
     return true;
 }
 
-static bool shows_same_problem(const struct run *run, const struct goal *shown)
+/* Returns true if `run` has the same most serious harm and the same quantity to reduce as the
+ * user's original run, and is worse than a normal failover. */
+static bool reproduces_original_problem(const struct run *run, const struct goal *original)
 {
     struct goal goal = choose_quantity_to_reduce(run);
-    return goal.harm == shown->harm && goal.gauge == shown->gauge && !score_of(run, &goal).ordinary;
+    return goal.harm == original->harm && goal.gauge == original->gauge &&
+           !score_of(run, &goal).ordinary;
 }
 
 /* Builds a shorter variant of a long scenario, so that reruns are cheaper. It ends 60 election
@@ -112,60 +122,67 @@ static bool shows_same_problem(const struct run *run, const struct goal *shown)
 static bool make_shortened_variant(const struct search *search, struct trial_variant *shorter)
 {
     enum { LOSSES = 3, TIMEOUTS = 60, SHARE = 200 };
-    const struct run *shown = search->explain->run;
+    const struct run *original = search->explain->run;
     const struct page *page = &search->explain->page;
     uint64_t end_ns = page->episodes[min_u64(LOSSES, page->episode_count - 1)].begin_ns;
-    for (const struct deed *deed = NULL;
-         (deed = fault_next(shown->cluster, &(struct fault_query){0}, deed));)
-        if (!shown->scenario->items[deed->item].chaos)
-            end_ns =
-                max_u64(end_ns, fault_end_ns(deed) < NS_MAX ? fault_end_ns(deed) : deed->began_ns);
-    end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(shown->scenario), 2);
-    if (shown->events < search->budget / SHARE || end_ns * 2 > shown->simulated_ns)
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(original->cluster, &(struct fault_query){0}, fault));)
+        if (!original->scenario->items[fault->item].chaos)
+            end_ns = max_u64(end_ns,
+                             fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
+    end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(original->scenario), 2);
+    if (original->events < search->budget / SHARE || end_ns * 2 > original->simulated_ns)
         return false;
     variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
     return true;
 }
 
+/* Returns true if this one run has a value beyond the limit of one of the scenario's objectives. */
 static bool exceeds_objective_limit(const struct run *run)
 {
     const struct objective_answers answers = run_objectives(run);
     return objectives_find_beyond_limit(&answers) != NULL;
 }
 
-/* Chooses the run that the advice is about. Returns false if the scenario cannot be run again. */
+/* Chooses the run that the advice is about. Takes the first of these that applies:
+ * - the beginning of a long run, if that reproduces the problem;
+ * - the run with a waiting client added, if that reveals a worse problem;
+ * - a long run without faults, if that changes leaders repeatedly while the original was normal;
+ * - the user's original run.
+ * Returns false if the scenario cannot be run again. */
 static bool choose_run_to_advise_on(struct search *search)
 {
-    const struct run *shown = search->explain->run;
-    const struct goal goal = choose_quantity_to_reduce(shown);
+    const struct run *original = search->explain->run;
+    const struct goal goal = choose_quantity_to_reduce(original);
     struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
     if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
-        try_basing_advice_on(search, shorter, shows_same_problem))
+        try_basing_advice_on(search, shorter, reproduces_original_problem))
         *subject = SUBJECT_BEGINNING;
-    else if (goal.harm > HARM_data_lost && shown->scenario->duration_given &&
-             shown->events < search->budget / RUNS_LEAST &&
-             add_waiting_client(shown->scenario, &probe) &&
+    else if (goal.harm > HARM_data_lost && original->scenario->duration_given &&
+             original->events < search->budget / RUNS_LEAST &&
+             add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
-        *subject = SUBJECT_PROBED;
-    else if (score_of(shown, &goal).ordinary && !exceeds_objective_limit(shown) &&
+        *subject = SUBJECT_CLIENT_ADDED;
+    else if (score_of(original, &goal).ordinary && !exceeds_objective_limit(original) &&
              make_fault_free_variant(search, &fault_free) &&
              try_basing_advice_on(search, fault_free, changes_leader_repeatedly))
         *subject = SUBJECT_FAULT_FREE;
-    return *subject != SUBJECT_SHOWN ||
+    return *subject != SUBJECT_ORIGINAL ||
            try_basing_advice_on(search, (struct trial_variant){0}, NULL);
 }
 
-/* Decides how many reruns to make, and runs the first few without any fix as a baseline. A long run
- * gets fewer reruns. A safety violation gets twice as many, with the faults shifted in time. */
+/* Decides on how many seeds a fix is rerun before it is advised: fewer for a long scenario, and
+ * twice as many for a safety violation, where the faults are also shifted in time. Then runs the
+ * first few seeds without any fix, as the baseline for comparisons. */
 static void plan_reruns_and_run_baseline(struct search *search)
 {
     enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
     struct advice *advice = search->advice;
     const struct run *run = search->run;
-    const struct episode *episodes;
+    const struct episode *outages; /* outages[0] is the startup election */
     struct trials *trials = &advice->trials;
-    measures_episodes(run->measures, &episodes);
+    measures_episodes(run->measures, &outages);
     *trials =
         (struct trials){&advice->scenario, choose_quantity_to_reduce(run), run->seed,
                         .jobs = (uint32_t)search->explain->options->jobs,
@@ -183,7 +200,7 @@ static void plan_reruns_and_run_baseline(struct search *search)
         staged |= action_does(advice->scenario.items[i].action,
                               EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT));
     if (!broken && !staged && !trials->goal.with_start && advice->scenario.item_count)
-        trials->first_leader = episodes[0].leader;
+        trials->first_leader = outages[0].leader;
     affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
     trials_run(trials, &advice->before,
                (uint32_t)min_u64(min_u64(trials->count, SCREENING_TRIALS), max_u64(affordable, 1)));
@@ -212,12 +229,12 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
         placeholders_text(&advice->scenario, &why);
     else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
         (cheaply ? shorter_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed, &why);
-    bool vetoed = why.count > 0;
-    if (!advice->veto.count)
-        text_add(&advice->veto, "%s", text_of(&why));
+    bool rejected = why.count > 0;
+    if (!advice->why_not_shorter.count)
+        text_add(&advice->why_not_shorter, "%s", text_of(&why));
     text_close(&why);
     scenario_close(&changed);
-    return vetoed;
+    return rejected;
 }
 
 /* Returns true if the fix is not worth a rerun. Costly fixes are skipped after an ordinary
@@ -230,8 +247,8 @@ static bool should_skip_fix(struct advice *advice, const struct fix *fix)
            (fix->shortens && advice->before.scores[0].deposed);
 }
 
-/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Frees
- * the `fixes` list. */
+/* Reruns each fix on a few seeds, and moves the fixes that had any effect into the advice. Stops
+ * once `share` percent of the event budget is spent. Frees the `fixes` list. */
 static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, uint64_t share)
 {
     struct advice *advice = search->advice;
@@ -258,6 +275,8 @@ static void try_fixes_on_few_seeds(struct search *search, struct fixes *fixes, u
     sort_by_rank(&advice->fixes);
 }
 
+/* Returns true if the fix reduces the problem in comparable runs, adds no harm, and does not shrink
+ * the cluster to one voter. */
 static bool is_safe_improvement(const struct judgement *judgement)
 {
     return judgement->level != LEVEL_SAME && judgement->added == HARM_COUNT &&
@@ -271,9 +290,11 @@ static bool is_complete_and_easy_fix(const struct fix *fix)
            fix->judgement.left == HARM_COUNT && fix->effort <= EFFORT_SHAPE;
 }
 
-/* Returns true if `fix` may be combined with `first`. A fix that removes faults requires that
- * `first` also removes faults and helps on its own. Any other fix must be easy to apply and must
- * not shorten a timeout. */
+/* Returns true if `fix` may be combined with `first`. There are two cases:
+ * - `fix` removes faults. It must be more than a mitigation, and `first` must be another removal of
+ *   faults that helps on its own. Such a pair covers a problem with two sources, such as slow disks
+ *   and packet loss.
+ * - Any other fix must be easy to apply and must not shorten a timeout. */
 static bool may_be_paired(const struct fix *fix, const struct fix *first)
 {
     if (fix->traits & REMOVES_FAULTS)
@@ -304,8 +325,8 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     scenario_close(&changed);
 }
 
-/* Tries pairs of fixes, unless one easy fix already ends every harm or the failover was
- * ordinary. */
+/* Tries pairs of fixes. Does nothing if one easy fix already solves the problem completely, or if
+ * the run was no worse than a normal failover. */
 static void try_fix_combinations(struct search *search)
 {
     struct advice *advice = search->advice;
@@ -330,8 +351,10 @@ static void try_fix_combinations(struct search *search)
 
 /* ---- confirming ---- */
 
-/* Returns true if the fix adds nothing: a fix of the same kind is already advised, or it combines
- * two fixes and does no better than one of them alone. */
+/* Returns true if the fix is not worth advising beside the others, for one of these reasons:
+ * - a fix of the same kind is already advised;
+ * - the fix combines two fixes, and does no better than one of them alone;
+ * - the fix lengthens the election timeout, and so does a fix that is already advised. */
 static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
 {
     for (size_t i = 0; i < fixes->count; i++) {
@@ -350,16 +373,17 @@ static bool is_fix_redundant(const struct fixes *fixes, const struct fix *fix)
 }
 
 /* Returns true if the fix adds a harm that is more serious than every harm of the run without the
- * fix. Both runs' harms are ranked in the same order, so that an existing harm cannot count as
- * new. */
+ * fix. The rank of the long-outage harm varies from run to run. So use the ranking of `before` for
+ * both runs, or a mere change of rank would look like a new harm. */
 static bool adds_more_serious_harm(const struct score *after, const struct score *before)
 {
     return harms_most_serious(before->harms | after->harms, before->outweighed) !=
            harms_most_serious(before->harms, before->outweighed);
 }
 
-/* Returns true if the reruns show that the fix helps. If only the original seed shows the harm, the
- * fix must end the harm completely, and must not be a timer change, which could succeed by luck. */
+/* Returns true if the reruns show that the fix helps. If the run's problem occurs only on the
+ * original seed, the fix must end that problem completely. The fix must then also not be a timer
+ * change, which could succeed by luck. */
 static bool is_fix_confirmed(struct advice *advice, const struct fix *fix)
 {
     const struct judgement *judgement = &fix->judgement;
@@ -400,8 +424,8 @@ static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
 }
 
 /* Returns true if the scenario, with the fix applied, misses one of its objectives. Stores that
- * objective in fix->misses. Tests the user's own scenario, unless the fix changes a client that
- * raftsim added. */
+ * objective in fix->misses. Applies the fix to the user's original scenario. That fails if the fix
+ * changes a client that exists only in advice->scenario, which is then used instead. */
 static bool misses_objective(const struct search *search, struct fix *fix)
 {
     const struct scenario *own = search->explain->run->scenario;
@@ -425,9 +449,10 @@ static bool misses_objective(const struct search *search, struct fix *fix)
     return *fix->misses;
 }
 
-/* Reruns the best fixes on all seeds, and sets fix->helps for those that are confirmed. Includes
- * fixes that added a harm in the first few runs, because that may have been chance. If no confirmed
- * fix is a configuration change, also tries the next few configuration changes. */
+/* Reruns the best fixes on all seeds, in order of rank, and sets fix->helps for those that are
+ * confirmed. A fix is rerun even if it added a harm on the first few seeds, because that may have
+ * been chance. Stops when enough fixes are confirmed. If none of them is a configuration change,
+ * also tries the EXTRA_SETTINGS_MAX best remaining configuration changes. */
 static void confirm_best_fixes(struct search *search)
 {
     struct advice *advice = search->advice;
@@ -517,5 +542,5 @@ void advice_close(struct advice *advice)
     scenario_close(&advice->scenario);
     lines_close(&advice->necessary);
     fixes_close(&advice->fixes);
-    text_close(&advice->veto);
+    text_close(&advice->why_not_shorter);
 }

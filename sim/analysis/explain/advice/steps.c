@@ -1,5 +1,5 @@
-/* Proposes fixes that change an operator's procedure, and names the real system's commands for
- * them. */
+/* Proposes fixes that change an operator's procedure. Where possible, a fix also gives the real
+ * system's command to run. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,37 +9,41 @@
 #include "sim/scenario/system_tools.h"
 #include "sim/show/ending.h"
 
+/* The effects of an operator's steps, as opposed to accidents. */
 #define EFFECTS_OF_STEPS                                                                           \
     (EFFECT(SHUTS_DOWN) | EFFECTS_ON_MEMBERS | EFFECT(TRANSFERS) | EFFECT(REASSIGNS))
 
-static const struct item *timeline_entry_of(const struct fixes *fixes, const struct deed *deed)
+static const struct item *timeline_entry_of(const struct fixes *fixes, const struct deed *fault)
 {
-    return &fixes->scenario->items[deed->item];
+    return &fixes->scenario->items[fault->item];
 }
 
-static struct short_text entry_path_of(const struct fixes *fixes, const struct deed *deed)
+/* Returns the path of the fault's timeline entry in the scenario, such as "timeline[2]". */
+static struct short_text entry_path_of(const struct fixes *fixes, const struct deed *fault)
 {
-    return timeline_entry_path(fixes->scenario, timeline_entry_of(fixes, deed));
+    return timeline_entry_path(fixes->scenario, timeline_entry_of(fixes, fault));
 }
 
-/* Returns the next fault or operator action after `deed` that has one of these effects (0 matches
- * any). Skips random (chaos) faults and setup actions. */
+/* Returns the next fault or operator action after `fault` that has one of these effects (0 matches
+ * any). Skips random (chaos) faults, and actions that only set up the scenario or heal faults. */
 static const struct deed *next_timeline_action(const struct fixes *fixes, uint64_t effects,
-                                               const struct deed *deed)
+                                               const struct deed *fault)
 {
     do
-        deed = fault_next(fixes->run->cluster, &(struct fault_query){.effects = effects}, deed);
-    while (deed && (timeline_entry_of(fixes, deed)->chaos ||
-                    is_setup_entry(timeline_entry_of(fixes, deed))));
-    return deed;
+        fault = fault_next(fixes->run->cluster, &(struct fault_query){.effects = effects}, fault);
+    while (fault && (timeline_entry_of(fixes, fault)->chaos ||
+                     is_setup_entry(timeline_entry_of(fixes, fault))));
+    return fault;
 }
 
-static bool is_permanent_stop(const struct deed *deed)
+static bool is_permanent_stop(const struct deed *fault)
 {
-    return action_does(deed->action, EFFECT(KEEPS_DOWN)) && fault_end_ns(deed) == NS_MAX;
+    return action_does(fault->action, EFFECT(KEEPS_DOWN)) && fault_end_ns(fault) == NS_MAX;
 }
 
-static struct system_commands commands_of(const struct fixes *fixes)
+/* Returns the command lines with which an operator of the real system, such as etcd, transfers
+ * leadership or removes a server. */
+static struct system_commands real_system_commands(const struct fixes *fixes)
 {
     return system_commands(system_of(fixes->scenario));
 }
@@ -75,14 +79,14 @@ static void append_node_action_to_timeline(const struct fixes *fixes, struct fix
  * this run. The fix adds a step for one of these nodes by name, so the fault must hit that node on
  * every seed. */
 static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
-                                   const struct deed *deed)
+                                   const struct deed *fault)
 {
-    const struct targets *targets = timeline_entry_of(fixes, deed)->subject;
+    const struct targets *targets = timeline_entry_of(fixes, fault)->subject;
     struct text path = {0};
-    text_add(&path, "%s.node", entry_path_of(fixes, deed).text);
-    if (raft_set_count(&deed->hit) && targets && targets->count &&
+    text_add(&path, "%s.node", entry_path_of(fixes, fault).text);
+    if (raft_set_count(&fault->hit) && targets && targets->count &&
         targets->items[0].kind != TARGET_NODES)
-        fix_set_nodes(fix, text_of(&path), fixes->scenario, &deed->hit);
+        fix_set_nodes(fix, text_of(&path), fixes->scenario, &fault->hit);
     text_close(&path);
 }
 
@@ -90,39 +94,39 @@ static void pin_fault_to_nodes_hit(const struct fixes *fixes, struct fix *fix,
 
 /* Returns the fault's duration. For a random duration, returns the distribution's minimum, so that
  * faults with the same distribution compare as equal. */
-static uint64_t fault_duration_ns(const struct fixes *fixes, const struct deed *deed)
+static uint64_t fault_duration_ns(const struct fixes *fixes, const struct deed *fault)
 {
-    const struct distribution *length = &timeline_entry_of(fixes, deed)->length;
-    return length->kind == DISTRIBUTION_CONSTANT ? fault_end_ns(deed) - deed->began_ns
+    const struct distribution *length = &timeline_entry_of(fixes, fault)->length;
+    return length->kind == DISTRIBUTION_CONSTANT ? fault_end_ns(fault) - fault->began_ns
                                                  : distribution_min(length);
 }
 
 /* Returns true if the fault looks like part of a rolling restart: several servers are killed one by
  * one, each for the same time. */
-static bool is_rolling_restart(const struct fixes *fixes, const struct deed *deed)
+static bool is_rolling_restart(const struct fixes *fixes, const struct deed *fault)
 {
     struct raft_set killed = {0};
     for (const struct deed *other = NULL;
          (other = next_timeline_action(fixes, EFFECT(KILLS), other));) {
         const struct raft_set hit = nodes_hit_together(fixes, other);
         if (raft_set_count(&hit) == 1 && !is_permanent_stop(other) &&
-            fault_duration_ns(fixes, other) == fault_duration_ns(fixes, deed) &&
+            fault_duration_ns(fixes, other) == fault_duration_ns(fixes, fault) &&
             process_ending_of_fault(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
-    return raft_set_count(&deed->hit) == 1 && raft_set_has(&killed, raft_set_next(&deed->hit, 0)) &&
-           raft_set_count(&killed) > 1 &&
+    return raft_set_count(&fault->hit) == 1 &&
+           raft_set_has(&killed, raft_set_next(&fault->hit, 0)) && raft_set_count(&killed) > 1 &&
            raft_set_count(&killed) * 2 > raft_set_count(&fixes->scenario->members.voters);
 }
 
 /* Guesses whether a permanent crash was a planned retirement. Returns true if new servers joined
  * before the crash. Also returns true if the crashed nodes are an unlikely group for an accident:
  * all voters while spare servers exist, or some nodes of every zone. */
-static bool looks_like_retirement(const struct fixes *fixes, const struct deed *deed)
+static bool looks_like_retirement(const struct fixes *fixes, const struct deed *fault)
 {
     const struct scenario *scenario = fixes->scenario;
     const struct deed *joined = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), NULL);
-    const struct raft_set hit = nodes_hit_together(fixes, deed);
+    const struct raft_set hit = nodes_hit_together(fixes, fault);
     struct raft_set zones = {0};
     uint32_t voters = 0;
     for (uint32_t id = 0; (id = raft_set_next(&hit, id));) {
@@ -130,38 +134,38 @@ static bool looks_like_retirement(const struct fixes *fixes, const struct deed *
         if (scenario->nodes[id].zone)
             raft_set_add(&zones, scenario->nodes[id].zone);
     }
-    return (joined && joined->began_ns < deed->began_ns) ||
+    return (joined && joined->began_ns < fault->began_ns) ||
            (scenario->node_count >= 2 * raft_set_count(&hit) && raft_set_count(&hit) > 1 &&
             (voters == raft_set_count(&scenario->members.voters) ||
              (scenario->zone_count > 1 && raft_set_count(&zones) == scenario->zone_count)));
 }
 
 /* Returns true for a crash that the scenario marks as neither planned nor unplanned. */
-static bool may_be_accident(const struct fixes *fixes, const struct deed *deed)
+static bool may_be_accident(const struct fixes *fixes, const struct deed *fault)
 {
-    return !timeline_entry_of(fixes, deed)->planned_given && action_crashes(deed->action);
+    return !timeline_entry_of(fixes, fault)->planned_given && action_crashes(fault->action);
 }
 
-/* Returns true if the action is an operator's step and not an accident. Guesses if the scenario
- * does not say. */
-static bool is_planned_operation(const struct fixes *fixes, const struct deed *deed)
+/* Returns true if an operator did this on purpose, and false for an accident. The timeline entry's
+ * "planned" key decides. Without that key, the answer is guessed from the action. */
+static bool is_planned_operation(const struct fixes *fixes, const struct deed *operation)
 {
-    const struct item *item = timeline_entry_of(fixes, deed);
-    if (may_be_accident(fixes, deed))
-        return is_permanent_stop(deed) ? looks_like_retirement(fixes, deed)
-                                       : is_rolling_restart(fixes, deed);
-    if (item->planned_given)
-        return item->planned;
-    return action_does(deed->action, EFFECTS_OF_STEPS) || action_restarts(deed->action);
+    const struct item *entry = timeline_entry_of(fixes, operation);
+    if (may_be_accident(fixes, operation))
+        return is_permanent_stop(operation) ? looks_like_retirement(fixes, operation)
+                                            : is_rolling_restart(fixes, operation);
+    if (entry->planned_given)
+        return entry->planned;
+    return action_does(operation->action, EFFECTS_OF_STEPS) || action_restarts(operation->action);
 }
 
-/* Prefixes the advice with "If the downtime was planned" when the crash may have been an
- * accident. */
-static void add_if_planned_caveat(const struct fixes *fixes, struct fix *fix,
-                                  const struct deed *deed)
+/* If the crash may have been an accident, prefixes the advice with "If the downtime was planned".
+ * Also clears fix->condition, so that the operator's procedure is not listed as a cause. */
+static void add_caveat_for_possible_accident(const struct fixes *fixes, struct fix *fix,
+                                             const struct deed *operation)
 {
     const char *does = fix->kind->does;
-    if (!may_be_accident(fixes, deed))
+    if (!may_be_accident(fixes, operation))
         return;
     fix_format(fix, does, "If the downtime was planned, %c%s", *does - 'A' + 'a', does + 1);
     *fix->condition = '\0';
@@ -184,216 +188,230 @@ static void propose_graceful_shutdown(struct fixes *fixes, bool transfers)
                  "wait for a timeout"}};
     struct fix *fix = fix_add(fixes, &kinds[transfers]);
     bool any = false;
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, deed));) {
-        bool kills = action_crashes(deed->action) || action_restarts(deed->action);
-        const struct short_text path = entry_path_of(fixes, deed);
-        if (!is_planned_operation(fixes, deed) ||
-            !(kills || action_does(deed->action, EFFECT(SHUTS_DOWN))))
+    for (const struct deed *operation = NULL;
+         (operation = next_timeline_action(fixes, EFFECTS_ENDING_PROCESS, operation));) {
+        bool kills = action_crashes(operation->action) || action_restarts(operation->action);
+        const struct short_text path = entry_path_of(fixes, operation);
+        if (!is_planned_operation(fixes, operation) ||
+            !(kills || action_does(operation->action, EFFECT(SHUTS_DOWN))))
             continue;
         any = true;
-        add_if_planned_caveat(fixes, fix, deed);
+        add_caveat_for_possible_accident(fixes, fix, operation);
         if (kills)
             fix_set(fix, "%s.do=stop", path.text);
-        if (json_member(timeline_entry_json(fixes, timeline_entry_of(fixes, deed)), "power"))
+        if (json_member(timeline_entry_json(fixes, timeline_entry_of(fixes, operation)), "power"))
             fix_set(fix, "%s.power=null", path.text);
-        if (action_restarts(deed->action)) /* allow enough downtime for the transfer */
+        if (action_restarts(operation->action)) /* allow enough downtime for the transfer */
             fix_set(fix, "%s.for=%s", path.text,
                     duration_write(round_up(min_election_timeout_ns(fixes->options) / 2, 1)).text);
     }
     if (any && transfers)
         fix_set(fix, "cluster.raft.stop_hands_over=true");
-    fix->by_command = transfers && commands_of(fixes).hand_over;
-    set_operator_command(fix, transfers ? commands_of(fixes).hand_over : NULL);
+    fix->by_command = transfers && real_system_commands(fixes).hand_over;
+    set_operator_command(fix, transfers ? real_system_commands(fixes).hand_over : NULL);
 }
 
 /* ---- one step at a time ---- */
 
-struct turns {
+/* Tracks the new timeline while an operator's steps, such as restarts, are spread out so that they
+ * run one after another. */
+struct step_schedule {
     struct fix *fix;
     uint64_t wait_ns; /* the pause after each step */
     bool retires;     /* remove a server from the cluster before stopping it permanently */
     bool moved;       /* the replicas of those retiring servers have been moved away */
+    /* `free_ns`: the earliest time for the next step. `late_ns`: the longest postponement of any
+     * step, by which the run is extended. */
     uint64_t free_ns, late_ns;
 };
 
 /* Adds timeline entries that move every topic to the brokers that stay in the cluster. */
-static void reassign_from_retiring_brokers(const struct fixes *fixes, struct turns *turns)
+static void reassign_from_retiring_brokers(const struct fixes *fixes,
+                                           struct step_schedule *schedule)
 {
     const struct scenario *scenario = fixes->scenario;
     struct raft_set staying = scenario->brokers;
     struct text list = {0}, more = {0};
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), deed));)
-        for (uint32_t id = 0; is_permanent_stop(deed) && (id = raft_set_next(&deed->hit, id));)
+    for (const struct deed *operation = NULL;
+         (operation = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), operation));)
+        for (uint32_t id = 0;
+             is_permanent_stop(operation) && (id = raft_set_next(&operation->hit, id));)
             raft_set_remove(&staying, id);
     for (uint32_t id = 0; (id = raft_set_next(&staying, id));)
         text_add(&list, "%s\"%s\"", list.count ? ", " : "", scenario->nodes[id].name);
     for (uint32_t i = 0; i < scenario->layout.topic_count; i++, text_clear(&more)) {
         text_add(&more, "\"do\": \"reassign\", \"topic\": \"%s\", \"to\": [%s]",
                  scenario->topic_names[i], text_of(&list));
-        append_timeline_entry(fixes, turns->fix, turns->free_ns, text_of(&more));
+        append_timeline_entry(fixes, schedule->fix, schedule->free_ns, text_of(&more));
     }
     text_close(&list);
     text_close(&more);
-    turns->moved = true;
-    turns->free_ns += 2 * turns->wait_ns;
-    fix_format(turns->fix, own, "kafka-reassign-partitions.sh");
+    schedule->moved = true;
+    schedule->free_ns += 2 * schedule->wait_ns;
+    fix_format(schedule->fix, own, "kafka-reassign-partitions.sh");
 }
 
-/* Adds the steps that come before retiring node `id`: moving its replicas away, and removing it as
- * a voter. */
-static void remove_before_stop(const struct fixes *fixes, struct turns *turns, uint32_t id)
+/* Adds the timeline entries that must come before node `id` is stopped for good: moving its
+ * replicas away, and removing it as a voter. */
+static void add_steps_before_retirement(const struct fixes *fixes, struct step_schedule *schedule,
+                                        uint32_t id)
 {
     const struct scenario *scenario = fixes->scenario;
-    if (scenario->elector && raft_set_has(&scenario->brokers, id) && !turns->moved)
-        reassign_from_retiring_brokers(fixes, turns);
+    if (scenario->elector && raft_set_has(&scenario->brokers, id) && !schedule->moved)
+        reassign_from_retiring_brokers(fixes, schedule);
     if (!is_voter(fixes->run->cluster, id))
         return;
-    append_node_action_to_timeline(fixes, turns->fix, turns->free_ns, "remove-node", id);
-    turns->free_ns += turns->wait_ns;
+    append_node_action_to_timeline(fixes, schedule->fix, schedule->free_ns, "remove-node", id);
+    schedule->free_ns += schedule->wait_ns;
 }
 
 /* Moves the fault's timeline entry to `at_ns`. If a separate heal action ended the fault, gives the
  * entry an explicit duration, because the heal keeps its old time. */
 static void postpone_timeline_entry(const struct fixes *fixes, struct fix *fix,
-                                    const struct deed *deed, uint64_t at_ns)
+                                    const struct deed *fault, uint64_t at_ns)
 {
-    const struct short_text path = entry_path_of(fixes, deed);
+    const struct short_text path = entry_path_of(fixes, fault);
     fix_set(fix, "%s.at=%s", path.text, duration_write(round_up(at_ns, 4)).text);
-    if (action_is_lasting_fault(deed->action) && !timeline_entry_of(fixes, deed)->for_given &&
-        fault_end_ns(deed) < NS_MAX)
-        fix_set(fix, "%s.for=%s", path.text, duration_write(fault_duration_ns(fixes, deed)).text);
+    if (action_is_lasting_fault(fault->action) && !timeline_entry_of(fixes, fault)->for_given &&
+        fault_end_ns(fault) < NS_MAX)
+        fix_set(fix, "%s.for=%s", path.text, duration_write(fault_duration_ns(fixes, fault)).text);
 }
 
-/* Schedules an operator's step on node `id` at turns->free_ns, when the previous step is over. A
- * step on several nodes is split: the first node keeps the original timeline entry, and each other
- * node gets a copy. */
-static void schedule_step(const struct fixes *fixes, struct turns *turns, const struct deed *deed,
-                          uint32_t id)
+/* Schedules an operator's action on node `id`, such as a restart, for schedule->free_ns, when the
+ * previous action is over. If the action has several target nodes, the first node keeps the
+ * original timeline entry. Each other node gets its own copy of that entry. */
+static void schedule_step(const struct fixes *fixes, struct step_schedule *schedule,
+                          const struct deed *operation, uint32_t id)
 {
-    const struct short_text path = entry_path_of(fixes, deed);
-    if (id == 0 || id == raft_set_next(&deed->hit, 0)) {
-        if (turns->free_ns > deed->began_ns)
-            postpone_timeline_entry(fixes, turns->fix, deed, turns->free_ns);
-        if (id && (raft_set_count(&deed->hit) > 1 || turns->retires))
-            fix_set(turns->fix, "%s.node=%s", path.text, fixes->scenario->nodes[id].name);
+    const struct short_text path = entry_path_of(fixes, operation);
+    if (id == 0 || id == raft_set_next(&operation->hit, 0)) {
+        if (schedule->free_ns > operation->began_ns)
+            postpone_timeline_entry(fixes, schedule->fix, operation, schedule->free_ns);
+        if (id && (raft_set_count(&operation->hit) > 1 || schedule->retires))
+            fix_set(schedule->fix, "%s.node=%s", path.text, fixes->scenario->nodes[id].name);
         return;
     }
-    cJSON *copy = cJSON_Duplicate(timeline_entry_json(fixes, timeline_entry_of(fixes, deed)), true);
+    cJSON *copy =
+        cJSON_Duplicate(timeline_entry_json(fixes, timeline_entry_of(fixes, operation)), true);
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "at");
     cJSON_DeleteItemFromObjectCaseSensitive(copy, "id");
     cJSON_ReplaceItemInObjectCaseSensitive(copy, "node",
                                            cJSON_CreateString(fixes->scenario->nodes[id].name));
     char *text = json_text(copy);
     text[strlen(text) - 1] = '\0';
-    append_timeline_entry(fixes, turns->fix, turns->free_ns, text + 1);
+    append_timeline_entry(fixes, schedule->fix, schedule->free_ns, text + 1);
     free(text);
     cJSON_Delete(copy);
 }
 
 /* Returns the one node that the fault singles out: its only target, or the only node at one end of
  * the affected links. Returns 0 if there is no such node. */
-static uint32_t faulty_node(const struct deed *deed)
+static uint32_t faulty_node(const struct deed *fault)
 {
-    for (uint32_t side = 0; deed->side_count == 2 && side < 2; side++)
-        if (raft_set_count(&deed->sides[side]) == 1)
-            return raft_set_next(&deed->sides[side], 0);
-    const struct raft_set *nodes = raft_set_count(&deed->hit) == 1    ? &deed->hit
-                                   : raft_set_count(&deed->from) == 1 ? &deed->from
-                                                                      : &deed->to;
+    for (uint32_t side = 0; fault->side_count == 2 && side < 2; side++)
+        if (raft_set_count(&fault->sides[side]) == 1)
+            return raft_set_next(&fault->sides[side], 0);
+    const struct raft_set *nodes = raft_set_count(&fault->hit) == 1    ? &fault->hit
+                                   : raft_set_count(&fault->from) == 1 ? &fault->from
+                                                                       : &fault->to;
     return raft_set_count(nodes) == 1 ? raft_set_next(nodes, 0) : 0;
 }
 
 /* When a restart is postponed, also postpones the node's temporary faults that began during or just
  * after the restart, because the restart caused them. Returns the restart's duration including
  * these faults. */
-static uint64_t postpone_faults_of_restart(const struct fixes *fixes, const struct turns *turns,
+static uint64_t postpone_faults_of_restart(const struct fixes *fixes,
+                                           const struct step_schedule *schedule,
                                            const struct deed *step, uint32_t id)
 {
     uint64_t back_ns = fault_end_ns(step), end_ns = back_ns,
-             delay_ns = turns->free_ns - step->began_ns;
-    for (const struct deed *deed = NULL; (deed = next_timeline_action(fixes, 0, deed));) {
-        bool hits = faulty_node(deed) == id ||
-                    (raft_set_count(&deed->to) == 1 && raft_set_has(&deed->to, id));
-        if (!hits || deed->began_ns < step->began_ns ||
-            deed->began_ns > back_ns + settling_ns(fixes->scenario) ||
-            fault_end_ns(deed) == NS_MAX || !action_is_lasting_fault(deed->action) ||
-            is_planned_operation(fixes, deed))
+             delay_ns = schedule->free_ns - step->began_ns;
+    for (const struct deed *fault = NULL; (fault = next_timeline_action(fixes, 0, fault));) {
+        bool hits = faulty_node(fault) == id ||
+                    (raft_set_count(&fault->to) == 1 && raft_set_has(&fault->to, id));
+        if (!hits || fault->began_ns < step->began_ns ||
+            fault->began_ns > back_ns + settling_ns(fixes->scenario) ||
+            fault_end_ns(fault) == NS_MAX || !action_is_lasting_fault(fault->action) ||
+            is_planned_operation(fixes, fault))
             continue;
-        if (delay_ns && timeline_entry_of(fixes, deed)->at_given)
-            postpone_timeline_entry(fixes, turns->fix, deed, deed->began_ns + delay_ns);
-        end_ns = max_u64(end_ns, fault_end_ns(deed));
+        if (delay_ns && timeline_entry_of(fixes, fault)->at_given)
+            postpone_timeline_entry(fixes, schedule->fix, fault, fault->began_ns + delay_ns);
+        end_ns = max_u64(end_ns, fault_end_ns(fault));
     }
     return end_ns - step->began_ns;
 }
 
-/* Lengthens the pause between nodes for a timeline entry that hits them in turn (an "each:"
- * target). One interval applies to all of the entry's firings, so this acts only on the first. */
-static void lengthen_rolling_interval(const struct fixes *fixes, struct turns *turns,
-                                      const struct deed *deed)
+/* Slows down a rolling operation: a timeline entry with an "each:" target, which acts on one node
+ * after another. Lengthens the entry's "every" interval. This function is called once per node, but
+ * changes the entry only in the first call. */
+static void lengthen_rolling_interval(const struct fixes *fixes, struct step_schedule *schedule,
+                                      const struct deed *operation)
 {
-    const struct item *item = timeline_entry_of(fixes, deed);
-    const struct fault_query query = {.item = deed->item + 1};
-    if (fault_previous(fixes->run->cluster, &query, deed) || fault_end_ns(deed) == NS_MAX)
+    const struct item *entry = timeline_entry_of(fixes, operation);
+    const struct fault_query query = {.item = operation->item + 1};
+    if (fault_previous(fixes->run->cluster, &query, operation) || fault_end_ns(operation) == NS_MAX)
         return;
     uint64_t step_ns =
-        fault_duration_ns(fixes, deed) + distribution_high(&fixes->scenario->startup);
-    uint64_t old_ns = distribution_min(&item->every);
-    uint64_t every_ns = max_u64(old_ns, round_up(step_ns + turns->wait_ns, 2));
-    uint64_t first_ns = max_u64(item->at_given ? turns->free_ns : 0, deed->began_ns);
-    add_if_planned_caveat(fixes, turns->fix, deed);
-    if (first_ns > deed->began_ns)
-        postpone_timeline_entry(fixes, turns->fix, deed, first_ns);
+        fault_duration_ns(fixes, operation) + distribution_high(&fixes->scenario->startup);
+    uint64_t old_ns = distribution_min(&entry->every);
+    uint64_t every_ns = max_u64(old_ns, round_up(step_ns + schedule->wait_ns, 2));
+    uint64_t first_ns = max_u64(entry->at_given ? schedule->free_ns : 0, operation->began_ns);
+    add_caveat_for_possible_accident(fixes, schedule->fix, operation);
+    if (first_ns > operation->began_ns)
+        postpone_timeline_entry(fixes, schedule->fix, operation, first_ns);
     if (every_ns > old_ns)
-        fix_set(turns->fix, "%s.every=%s", entry_path_of(fixes, deed).text,
+        fix_set(schedule->fix, "%s.every=%s", entry_path_of(fixes, operation).text,
                 duration_write(every_ns).text);
-    turns->free_ns = first_ns + item->turns * every_ns;
-    turns->late_ns =
-        max_u64(turns->late_ns, turns->free_ns - deed->began_ns - item->turns * old_ns);
+    schedule->free_ns = first_ns + entry->turns * every_ns;
+    schedule->late_ns =
+        max_u64(schedule->late_ns, schedule->free_ns - operation->began_ns - entry->turns * old_ns);
 }
 
-/* Proposes to run the planned operations one node at a time, with a pause of turns.wait_ns after
+/* Proposes to run the planned operations one node at a time, with a pause of schedule.wait_ns after
  * each. */
 static void propose_spaced_out_steps(struct fixes *fixes, const struct fix_kind *kind,
-                                     struct turns turns)
+                                     struct step_schedule schedule)
 {
     const struct scenario *scenario = fixes->scenario;
     bool any_retired = false;
-    turns.fix = fix_add(fixes, kind);
-    if (turns.retires)
-        set_operator_command(turns.fix, commands_of(fixes).leave);
-    for (const struct deed *deed = NULL; (deed = next_timeline_action(fixes, 0, deed));) {
-        const struct item *item = timeline_entry_of(fixes, deed);
-        if (!is_planned_operation(fixes, deed))
+    schedule.fix = fix_add(fixes, kind);
+    if (schedule.retires)
+        set_operator_command(schedule.fix, real_system_commands(fixes).leave);
+    for (const struct deed *operation = NULL;
+         (operation = next_timeline_action(fixes, 0, operation));) {
+        const struct item *entry = timeline_entry_of(fixes, operation);
+        if (!is_planned_operation(fixes, operation))
             continue;
-        if (item->turns)
-            lengthen_rolling_interval(fixes, &turns, deed);
-        if (item->turns || !item->at_given)
+        if (entry->turns)
+            lengthen_rolling_interval(fixes, &schedule, operation);
+        if (entry->turns || !entry->at_given)
             continue;
-        bool each = action_does(deed->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
-        uint32_t id = each ? raft_set_next(&deed->hit, 0) : 0;
-        add_if_planned_caveat(fixes, turns.fix, deed);
+        bool each = action_does(operation->action, EFFECTS_ENDING_PROCESS | EFFECT(PAUSES));
+        uint32_t id = each ? raft_set_next(&operation->hit, 0) : 0;
+        add_caveat_for_possible_accident(fixes, schedule.fix, operation);
         do {
-            turns.free_ns = max_u64(turns.free_ns, deed->began_ns);
-            if (turns.retires && is_permanent_stop(deed))
-                remove_before_stop(fixes, &turns, id);
-            schedule_step(fixes, &turns, deed, id);
-            turns.late_ns = max_u64(turns.late_ns, turns.free_ns - deed->began_ns);
-            if (id && fault_end_ns(deed) < NS_MAX)
-                turns.free_ns += postpone_faults_of_restart(fixes, &turns, deed, id);
-            turns.free_ns += distribution_high(&scenario->startup) + turns.wait_ns;
-        } while (id && (id = raft_set_next(&deed->hit, id)));
-        any_retired |= is_permanent_stop(deed);
+            schedule.free_ns = max_u64(schedule.free_ns, operation->began_ns);
+            if (schedule.retires && is_permanent_stop(operation))
+                add_steps_before_retirement(fixes, &schedule, id);
+            schedule_step(fixes, &schedule, operation, id);
+            schedule.late_ns = max_u64(schedule.late_ns, schedule.free_ns - operation->began_ns);
+            if (id && fault_end_ns(operation) < NS_MAX)
+                schedule.free_ns += postpone_faults_of_restart(fixes, &schedule, operation, id);
+            schedule.free_ns += distribution_high(&scenario->startup) + schedule.wait_ns;
+        } while (id && (id = raft_set_next(&operation->hit, id)));
+        any_retired |= is_permanent_stop(operation);
     }
-    if (!turns.late_ns || (turns.retires && !any_retired))
-        variant_close(&turns.fix->variant);
+    if (!schedule.late_ns || (schedule.retires && !any_retired))
+        variant_close(&schedule.fix->variant);
     else
-        fix_set(turns.fix, "duration=%s",
-                duration_write(round_up(scenario->duration_ns + turns.late_ns, 2)).text);
+        fix_set(schedule.fix, "duration=%s",
+                duration_write(round_up(scenario->duration_ns + schedule.late_ns, 2)).text);
 }
 
-static void propose_one_step_at_a_time(struct fixes *fixes)
+/* Proposes two slower procedures, each with a short and a long pause between servers: doing the
+ * planned operations on one server at a time, and removing each server (or moving each broker's
+ * replicas) before retiring it. */
+static void propose_one_server_at_a_time(struct fixes *fixes)
 {
     static const struct fix_kind in_turn = {EFFORT_STEP, KEEPS_SAFE | KEEPS_DATA | MOVES_LEADER,
                                             "Take one step at a time: wait until each server is "
@@ -415,8 +433,8 @@ static void propose_one_step_at_a_time(struct fixes *fixes)
         uint64_t wait_ns = times * settling_ns(scenario);
 
         propose_spaced_out_steps(fixes, scenario->elector ? &emptied : &retired,
-                                 (struct turns){.wait_ns = wait_ns, .retires = true});
-        propose_spaced_out_steps(fixes, &in_turn, (struct turns){.wait_ns = wait_ns});
+                                 (struct step_schedule){.wait_ns = wait_ns, .retires = true});
+        propose_spaced_out_steps(fixes, &in_turn, (struct step_schedule){.wait_ns = wait_ns});
     }
 }
 
@@ -432,11 +450,11 @@ static void propose_joining_as_learner(struct fixes *fixes)
         "count towards the quorum",
         .condition = "a new server that joins directly as a voter"};
     struct fix *fix = fix_add(fixes, &learner);
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), deed));)
-        if (field_find(deed->action->fields, "as") &&
-            is_voter(fixes->run->cluster, raft_set_next(&deed->hit, 0)))
-            fix_set(fix, "%s.as=learner", entry_path_of(fixes, deed).text);
+    for (const struct deed *operation = NULL;
+         (operation = next_timeline_action(fixes, EFFECT(ADDS_MEMBER), operation));)
+        if (field_find(operation->action->fields, "as") &&
+            is_voter(fixes->run->cluster, raft_set_next(&operation->hit, 0)))
+            fix_set(fix, "%s.as=learner", entry_path_of(fixes, operation).text);
 }
 
 /* Returns the fault that keeps the voter down or cut off at the end of the run, or NULL. */
@@ -444,14 +462,14 @@ static const struct deed *fault_keeping_voter_absent(const struct fixes *fixes, 
 {
     const struct fault_query running = {.running = true},
                              of_voter = {.running = true, .node = voter};
-    for (const struct deed *deed = NULL;
-         (deed = fault_next(fixes->run->cluster, &running, deed));) {
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(fixes->run->cluster, &running, fault));) {
         bool removes =
-            action_does(deed->action, EFFECT(KEEPS_DOWN)) || deed->action->cause == CAUSE_ISOLATE;
-        if (!timeline_entry_of(fixes, deed)->chaos &&
-            (removes ? fault_matches(fixes->run->cluster, deed, &of_voter)
-                     : isolated_node(fixes, deed) == voter))
-            return deed;
+            action_does(fault->action, EFFECT(KEEPS_DOWN)) || fault->action->cause == CAUSE_ISOLATE;
+        if (!timeline_entry_of(fixes, fault)->chaos &&
+            (removes ? fault_matches(fixes->run->cluster, fault, &of_voter)
+                     : isolated_node(fixes, fault) == voter))
+            return fault;
     }
     return NULL;
 }
@@ -481,14 +499,14 @@ static void propose_removing_dead_voters(struct fixes *fixes)
     fix_add(fixes, &instead);
     struct fix *fix = fix_add(fixes, &removed);
     const struct deed *removal = NULL;
-    set_operator_command(fix, commands_of(fixes).remove);
+    set_operator_command(fix, real_system_commands(fixes).remove);
     for (uint32_t id = 0; (id = raft_set_next(&cluster->members.voters, id));) {
-        const struct deed *deed = fault_keeping_voter_absent(fixes, id);
-        uint64_t at_ns = reaction_time_ns(fixes, deed ? deed->began_ns : 0);
-        if (!at_ns || (!deed && cluster->nodes[id]->incarnation > 0))
+        const struct deed *fault = fault_keeping_voter_absent(fixes, id);
+        uint64_t at_ns = reaction_time_ns(fixes, fault ? fault->began_ns : 0);
+        if (!at_ns || (!fault && cluster->nodes[id]->incarnation > 0))
             continue;
-        if (deed)
-            pin_fault_to_nodes_hit(fixes, fix, deed);
+        if (fault)
+            pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
         while ((removal = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), removal)) &&
                (removal->began_ns < at_ns ||
@@ -509,17 +527,17 @@ static void propose_rejoin_as_new_member(struct fixes *fixes)
         "Remove a member before it starts with an empty disk, then add it back as a new member",
         .condition = "a member that votes again after it has lost its disk"};
     struct fix *fix = fix_add(fixes, &anew);
-    set_operator_command(fix, commands_of(fixes).remove);
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
-        uint32_t id = raft_set_next(&deed->hit, 0);
-        uint64_t lead_ns = min_u64(settling_ns(fixes->scenario), deed->began_ns / 4);
-        if (raft_set_count(&deed->hit) != 1 || !raft_set_has(&fixes->scenario->members.voters, id))
+    set_operator_command(fix, real_system_commands(fixes).remove);
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, EFFECT(ERASES_DISK), fault));) {
+        uint32_t id = raft_set_next(&fault->hit, 0);
+        uint64_t lead_ns = min_u64(settling_ns(fixes->scenario), fault->began_ns / 4);
+        if (raft_set_count(&fault->hit) != 1 || !raft_set_has(&fixes->scenario->members.voters, id))
             continue;
-        uint64_t back_ns = fault_end_ns(deed); /* a lost machine may be replaced much later */
+        uint64_t back_ns = fault_end_ns(fault); /* a lost machine may be replaced much later */
         if (back_ns == NS_MAX)
             continue;
-        pin_fault_to_nodes_hit(fixes, fix, deed);
+        pin_fault_to_nodes_hit(fixes, fix, fault);
         append_node_action_to_timeline(fixes, fix, back_ns - lead_ns, "remove-node", id);
         append_node_action_to_timeline(fixes, fix, back_ns + lead_ns, "add-node", id);
     }
@@ -564,22 +582,24 @@ static void propose_transfer_before_removal(struct fixes *fixes)
 {
     static const struct fix_kind first = {
         EFFORT_STEP, MOVES_LEADER, .does = "Transfer leadership before you remove the leader"};
-    const struct episode *episodes;
+    const struct episode *outages;
     uint64_t lead_ns = min_election_timeout_ns(fixes->options);
-    uint32_t count = measures_episodes(fixes->run->measures, &episodes);
-    if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
+    uint32_t count = measures_episodes(fixes->run->measures, &outages);
+    if (!real_system_commands(fixes).hand_over &&
+        !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &first);
-    set_operator_command(fix, commands_of(fixes).hand_over);
+    set_operator_command(fix, real_system_commands(fixes).hand_over);
     for (uint32_t i = 1; i < count; i++) {
-        const struct deed *deed = NULL;
-        while ((deed = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), deed)) &&
-               deed->item + 1 != episodes[i].item)
+        const struct deed *operation = NULL;
+        while ((operation = next_timeline_action(fixes, EFFECT(REMOVES_MEMBER), operation)) &&
+               operation->item + 1 != outages[i].item)
             continue;
-        if (!deed || deed->began_ns < lead_ns || !raft_set_has(&deed->hit, episodes[i].lost))
+        if (!operation || operation->began_ns < lead_ns ||
+            !raft_set_has(&operation->hit, outages[i].lost))
             continue;
-        pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_timeline_entry(fixes, fix, deed->began_ns - lead_ns,
+        pin_fault_to_nodes_hit(fixes, fix, operation);
+        append_timeline_entry(fixes, fix, operation->began_ns - lead_ns,
                               "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
@@ -591,23 +611,24 @@ static void propose_transfer_before_stall(struct fixes *fixes)
         EFFORT_STEP, MOVES_LEADER | AVOIDS_STALLS,
         .does = "Transfer leadership before maintenance that stalls the leader: a follower can "
                 "safely stall while it serves no clients"};
-    const struct episode *episodes;
+    const struct episode *outages;
     uint64_t lead_ns = min_u64(min_election_timeout_ns(fixes->options), NS_PER_S);
-    uint32_t count = measures_episodes(fixes->run->measures, &episodes), at = 0;
-    if (!commands_of(fixes).hand_over && !system_allows_any_option(fixes->scenario->preset))
+    uint32_t count = measures_episodes(fixes->run->measures, &outages), at = 0;
+    if (!real_system_commands(fixes).hand_over &&
+        !system_allows_any_option(fixes->scenario->preset))
         return;
     struct fix *fix = fix_add(fixes, &before);
-    set_operator_command(fix, commands_of(fixes).hand_over);
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(STALLS_APPLY), deed));) {
-        const struct item *item = timeline_entry_of(fixes, deed);
-        while (at + 1 < count && episodes[at + 1].begin_ns <= deed->began_ns)
+    set_operator_command(fix, real_system_commands(fixes).hand_over);
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, EFFECT(STALLS_APPLY), fault));) {
+        const struct item *entry = timeline_entry_of(fixes, fault);
+        while (at + 1 < count && outages[at + 1].begin_ns <= fault->began_ns)
             at++;
-        if (deed->began_ns < lead_ns || (item->planned_given && !item->planned) ||
-            raft_set_count(&deed->hit) != 1 || !raft_set_has(&deed->hit, episodes[at].leader))
+        if (fault->began_ns < lead_ns || (entry->planned_given && !entry->planned) ||
+            raft_set_count(&fault->hit) != 1 || !raft_set_has(&fault->hit, outages[at].leader))
             continue;
-        pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_timeline_entry(fixes, fix, deed->began_ns - lead_ns,
+        pin_fault_to_nodes_hit(fixes, fix, fault);
+        append_timeline_entry(fixes, fix, fault->began_ns - lead_ns,
                               "\"do\": \"transfer\", \"to\": \"follower\"");
     }
 }
@@ -619,22 +640,22 @@ static void propose_other_transfer_target(struct fixes *fixes)
     enum { TRIED_MAX = 5 };
     static const struct fix_kind other = {EFFORT_STEP, MOVES_LEADER, .does = ""};
     const struct scenario *scenario = fixes->scenario;
-    const struct episode *episodes;
-    uint32_t item = 0, leader = 0;
-    for (uint32_t i = measures_episodes(fixes->run->measures, &episodes); i-- > 1;)
-        if (episodes[i].cause == CAUSE_TRANSFER &&
-            (episodes[i].outcome != OUTCOME_ELECTED || fixes->goal->gauge == GAUGE_LATENCY)) {
-            item = episodes[i].item;
-            leader = episodes[i].lost;
+    const struct episode *outages;
+    uint32_t entry = 0, leader = 0;
+    for (uint32_t i = measures_episodes(fixes->run->measures, &outages); i-- > 1;)
+        if (outages[i].cause == CAUSE_TRANSFER &&
+            (outages[i].outcome != OUTCOME_ELECTED || fixes->goal->gauge == GAUGE_LATENCY)) {
+            entry = outages[i].item;
+            leader = outages[i].lost;
         }
-    if (!item || !action_does(scenario->items[item - 1].action, EFFECT(TRANSFERS)))
+    if (!entry || !action_does(scenario->items[entry - 1].action, EFFECT(TRANSFERS)))
         return;
     for (uint32_t id = 0, tried = 0;
          (id = raft_set_next(&scenario->members.voters, id)) && tried++ < TRIED_MAX;) {
         if (id == leader)
             continue;
         struct fix *fix = fix_add(fixes, &other);
-        fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[item - 1]).text,
+        fix_set(fix, "%s.to=%s", timeline_entry_path(scenario, &scenario->items[entry - 1]).text,
                 scenario->nodes[id].name);
         fix_format(fix, does, "Transfer leadership to %s instead", scenario->nodes[id].name);
     }
@@ -642,8 +663,9 @@ static void propose_other_transfer_target(struct fixes *fixes)
 
 /* ---- during the incident ---- */
 
-/* Proposes to restart failed servers before the next fault. Removing them may not be enough: a
- * cluster that shrinks from three voters to two still needs two votes. */
+/* Proposes to restart failed servers before the next fault. The alternative of removing a failed
+ * server (propose_removing_dead_voters) may not be enough: a cluster that shrinks from three voters
+ * to two still needs two votes. */
 static void propose_early_restarts(struct fixes *fixes)
 {
     static const struct fix_kind restored = {
@@ -654,12 +676,12 @@ static void propose_early_restarts(struct fixes *fixes)
     for (uint32_t id = 0; (id = raft_set_next(&scenario->members.voters, id));)
         if (!fixes->run->cluster->nodes[id]->incarnation)
             fix_set(fix, "cluster.overrides%s.start=0s", path_key(scenario->nodes[id].name).text);
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), deed));) {
-        uint64_t at_ns = reaction_time_ns(fixes, deed->began_ns);
-        if (at_ns && at_ns < fault_end_ns(deed) && !action_destroys(deed->action))
-            fix_set(fix, "%s.for=%s", entry_path_of(fixes, deed).text,
-                    duration_write(round_up(at_ns - deed->began_ns, 2)).text);
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, EFFECT(KEEPS_DOWN), fault));) {
+        uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
+        if (at_ns && at_ns < fault_end_ns(fault) && !action_destroys(fault->action))
+            fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault).text,
+                    duration_write(round_up(at_ns - fault->began_ns, 2)).text);
     }
 }
 
@@ -673,16 +695,16 @@ static void propose_replacing_lost_machines(struct fixes *fixes)
                 "the empty machine as a new member"};
     uint64_t step_ns = min_election_timeout_ns(fixes->options);
     struct fix *fix = fix_add(fixes, &replaced);
-    set_operator_command(fix, commands_of(fixes).remove);
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, EFFECT(ERASES_DISK), deed));) {
-        uint64_t at_ns = reaction_time_ns(fixes, deed->began_ns);
-        uint32_t id = raft_set_next(&deed->hit, 0);
-        if (!at_ns || at_ns >= fault_end_ns(deed) || raft_set_count(&deed->hit) != 1)
+    set_operator_command(fix, real_system_commands(fixes).remove);
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, EFFECT(ERASES_DISK), fault));) {
+        uint64_t at_ns = reaction_time_ns(fixes, fault->began_ns);
+        uint32_t id = raft_set_next(&fault->hit, 0);
+        if (!at_ns || at_ns >= fault_end_ns(fault) || raft_set_count(&fault->hit) != 1)
             continue;
-        pin_fault_to_nodes_hit(fixes, fix, deed);
-        fix_set(fix, "%s.for=%s", entry_path_of(fixes, deed).text,
-                duration_write(round_up(at_ns + step_ns - deed->began_ns, 3)).text);
+        pin_fault_to_nodes_hit(fixes, fix, fault);
+        fix_set(fix, "%s.for=%s", entry_path_of(fixes, fault).text,
+                duration_write(round_up(at_ns + step_ns - fault->began_ns, 3)).text);
         if (!raft_set_has(&fixes->scenario->members.voters, id))
             continue;
         append_node_action_to_timeline(fixes, fix, at_ns, "remove-node", id);
@@ -698,16 +720,16 @@ static void propose_stopping_faulty_node(struct fixes *fixes)
     static const struct fix_kind stopped = {EFFORT_RESCUE, MOVES_LEADER, .does = ""};
     uint64_t alert_ns = fixes->scenario->elector ? 10 * NS_PER_S : settling_ns(fixes->scenario);
     uint32_t tried = 0;
-    for (const struct deed *deed = NULL;
-         (deed = next_timeline_action(fixes, 0, deed)) && tried < TRIED_MAX;) {
-        uint32_t id = faulty_node(deed);
-        if (!id || !action_is_lasting_fault(deed->action) ||
-            action_does(deed->action, EFFECTS_ENDING_PROCESS) ||
-            fault_end_ns(deed) - deed->began_ns < 2 * alert_ns)
+    for (const struct deed *fault = NULL;
+         (fault = next_timeline_action(fixes, 0, fault)) && tried < TRIED_MAX;) {
+        uint32_t id = faulty_node(fault);
+        if (!id || !action_is_lasting_fault(fault->action) ||
+            action_does(fault->action, EFFECTS_ENDING_PROCESS) ||
+            fault_end_ns(fault) - fault->began_ns < 2 * alert_ns)
             continue;
         struct fix *fix = fix_add(fixes, &stopped);
-        pin_fault_to_nodes_hit(fixes, fix, deed);
-        append_node_action_to_timeline(fixes, fix, deed->began_ns + alert_ns, "crash", id);
+        pin_fault_to_nodes_hit(fixes, fix, fault);
+        append_node_action_to_timeline(fixes, fix, fault->began_ns + alert_ns, "crash", id);
         fix_format(fix, does, "Stop the faulty node, %s: the rest of the cluster then carries on",
                    fixes->scenario->nodes[id].name);
         tried++;
@@ -725,7 +747,7 @@ void propose_procedure_fixes(struct fixes *fixes)
         propose_graceful_shutdown(fixes, false);
     if (!typical_node(fixes->scenario)->host.hands_over)
         propose_graceful_shutdown(fixes, true);
-    propose_one_step_at_a_time(fixes);
+    propose_one_server_at_a_time(fixes);
     propose_transfer_before_removal(fixes);
     propose_transfer_before_stall(fixes);
     propose_other_transfer_target(fixes);

@@ -10,14 +10,15 @@
 #define RAFT(member) offsetof(struct node_plan, options.member)
 #define HOST(member) offsetof(struct node_plan, host.member)
 
-static const struct switch_row {
+/* The boolean options that a fix may set to `wanted`. */
+static const struct option_toggle {
     const char *key;
     size_t offset; /* offset of the option's bool in struct node_plan */
     bool wanted;
     /* propose the change only if the run had an action with one of these effects; 0 means always */
     uint64_t effects;
     struct fix_kind kind;
-} switches[] = {
+} toggles[] = {
     {"step_down_on_removal", RAFT(step_down_on_removal), true, EFFECT(REMOVES_MEMBER),
      .kind = {EFFORT_REPAIR, KEEPS_SAFE | MOVES_LEADER,
               "Make a leader step down when it is removed",
@@ -78,10 +79,10 @@ static void set_option_on_all_nodes(const struct fixes *fixes, struct fix *fix, 
             fix_set(fix, "cluster.overrides%s.%s=%s", path_key(one->string).text, key, value);
 }
 
-/* Proposes to flip one option from the `switches` table, if that is relevant to the run. For
- * pre-vote on an old version, proposes an upgrade instead, because the option may exist there but
- * not work well. */
-static void propose_option_toggle(struct fixes *fixes, const struct switch_row *row)
+/* Proposes to flip one option from the `toggles` table, if that is relevant to the run. Pre-vote is
+ * special: if the simulated version lacks working pre-vote, as Nomad 1.8 does, proposes an upgrade
+ * instead. */
+static void propose_option_toggle(struct fixes *fixes, const struct option_toggle *toggle)
 {
     static const struct fix_kind upgrade = {
         EFFORT_VERSION, 0,
@@ -92,18 +93,18 @@ static void propose_option_toggle(struct fixes *fixes, const struct switch_row *
     const struct preset *preset = system_of(scenario) ? preset_find(scenario->preset) : NULL;
     bool differs = false;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
-        differs |= *((const bool *)&scenario->nodes[id] + row->offset) != row->wanted;
-    if (!differs || (row->effects && !any_action_had_effect(fixes, row->effects)))
+        differs |= *((const bool *)&scenario->nodes[id] + toggle->offset) != toggle->wanted;
+    if (!differs || (toggle->effects && !any_action_had_effect(fixes, toggle->effects)))
         return;
-    if (row->offset != RAFT(pre_vote) || !preset || !preset->pre_vote_since) {
-        set_option_on_all_nodes(fixes, fix_add(fixes, &row->kind), row->key,
-                                row->wanted ? "true" : "false");
+    if (toggle->offset != RAFT(pre_vote) || !preset || !preset->pre_vote_since) {
+        set_option_on_all_nodes(fixes, fix_add(fixes, &toggle->kind), toggle->key,
+                                toggle->wanted ? "true" : "false");
         return;
     }
     struct fix *fix = fix_add(fixes, &upgrade);
     fix_set(fix, "cluster.raft.preset=%s", preset->pre_vote_preset);
-    if (json_member(json_member(json_member(fixes->tree, "cluster"), "raft"), row->key))
-        set_option_on_all_nodes(fixes, fix, row->key, "true");
+    if (json_member(json_member(json_member(fixes->tree, "cluster"), "raft"), toggle->key))
+        set_option_on_all_nodes(fixes, fix, toggle->key, "true");
     fix_format(fix, own, "%s or later", preset->pre_vote_since);
     fix->names_version = true;
 }
@@ -157,16 +158,17 @@ static void propose_nonblocking_writes(struct fixes *fixes)
     if (sync_blocks_of(scenario, &typical_node(scenario)->host) != SYNC_BLOCKS_WRITES)
         fix_set(fix, "disk.blocks=writes");
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *item = &scenario->items[i];
-        if (action_does(item->action, EFFECT(HANGS_WRITES)))
-            fix_set(fix, "%s.blocks=writes", timeline_entry_path(scenario, item).text);
+        const struct item *entry = &scenario->items[i];
+        if (action_does(entry->action, EFFECT(HANGS_WRITES)))
+            fix_set(fix, "%s.blocks=writes", timeline_entry_path(scenario, entry).text);
     }
 }
 
 /* ---- dead servers ---- */
 
-/* Returns the delay after which the system removes dead servers when that feature is on, or 0 if it
- * lacks the feature. */
+/* Some systems have a setting that makes the leader remove dead servers. Turns on each boolean
+ * setting of the system `preset` to find that one. Returns how long the leader then waits before a
+ * removal, or 0 if there is no such setting. */
 static uint64_t dead_server_removal_delay_ns(const char *preset)
 {
     for (size_t i = 0; !system_allows_any_option(preset) && i < system_setting_count(); i++) {
@@ -232,13 +234,13 @@ static void propose_safer_reads(struct fixes *fixes)
     fix_set(fix, "cluster.raft.read_lease=%s", duration_write(lease_ns).text);
 }
 
-/* Proposes fixes that turn Raft options on or off. */
-void propose_switch_fixes(struct fixes *fixes)
+/* Proposes fixes that change Raft options other than timers, such as turning pre-vote on. */
+void propose_raft_option_fixes(struct fixes *fixes)
 {
     propose_application_fixes(fixes);
     propose_safer_reads(fixes);
     propose_dead_server_settings(fixes);
-    for (size_t i = 0; i < countof(switches); i++)
-        propose_option_toggle(fixes, &switches[i]);
+    for (size_t i = 0; i < countof(toggles); i++)
+        propose_option_toggle(fixes, &toggles[i]);
     propose_nonblocking_writes(fixes);
 }

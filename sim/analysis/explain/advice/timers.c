@@ -68,20 +68,20 @@ static void propose_default_timeouts(struct fixes *fixes)
 /* Returns the longest processing step, disk write or added message delay that this fault causes.
  * Samples the action's callbacks instead of reading its parameters, so that it works however the
  * fault is written. */
-static uint64_t longest_delay_caused_by(const struct scenario *scenario, const struct deed *deed)
+static uint64_t longest_delay_caused_by(const struct scenario *scenario, const struct deed *fault)
 {
     enum { SAMPLES = 200 };
-    const struct action *action = deed->action;
+    const struct action *action = fault->action;
     const struct distribution *delay =
-        action->link_effect ? action->link_effect(deed->params).delay : NULL;
+        action->link_effect ? action->link_effect(fault->params).delay : NULL;
     uint64_t longest_ns = delay ? distribution_high(delay) : 0;
     uint64_t step_ns = distribution_high(&scenario->step_time),
              fsync_ns = distribution_high(&scenario->fsync);
-    uint32_t node = raft_set_next(&deed->hit, 0);
+    uint32_t node = raft_set_next(&fault->hit, 0);
     for (uint64_t i = 0; action->on_step && i < SAMPLES; i++)
-        longest_ns = max_u64(longest_ns, action->on_step(deed, node, i, step_ns));
+        longest_ns = max_u64(longest_ns, action->on_step(fault, node, i, step_ns));
     for (uint64_t i = 0; action->on_write && i < SAMPLES; i++)
-        longest_ns = max_u64(longest_ns, action->on_write(deed, node, i, fsync_ns));
+        longest_ns = max_u64(longest_ns, action->on_write(fault, node, i, fsync_ns));
     return longest_ns;
 }
 
@@ -92,15 +92,16 @@ static uint64_t longest_silence_ns(const struct fixes *fixes)
     const uint64_t silent = EFFECT(PAUSES) | EFFECT(HOLDS_MESSAGES) | EFFECT(HANGS_WRITES);
     const struct fault_query lasting = {.lasting = true};
     uint64_t longest_ns = distribution_high(&fixes->scenario->fsync);
-    for (const struct deed *deed = NULL;
-         (deed = fault_next(fixes->run->cluster, &lasting, deed));) {
-        if (action_does(deed->action, silent) && fault_end_ns(deed) < NS_MAX)
-            longest_ns = max_u64(longest_ns, fault_end_ns(deed) - deed->began_ns);
-        uint64_t length_ns = min_u64(fault_end_ns(deed), fixes->run->simulated_ns) - deed->began_ns;
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(fixes->run->cluster, &lasting, fault));) {
+        if (action_does(fault->action, silent) && fault_end_ns(fault) < NS_MAX)
+            longest_ns = max_u64(longest_ns, fault_end_ns(fault) - fault->began_ns);
+        uint64_t length_ns =
+            min_u64(fault_end_ns(fault), fixes->run->simulated_ns) - fault->began_ns;
         /* for a flapping link, count one up/down cycle as the longest silence */
-        if (deed->turns > 2)
-            longest_ns = max_u64(longest_ns, length_ns / (deed->turns / 2));
-        longest_ns = max_u64(longest_ns, longest_delay_caused_by(fixes->scenario, deed));
+        if (fault->turns > 2)
+            longest_ns = max_u64(longest_ns, length_ns / (fault->turns / 2));
+        longest_ns = max_u64(longest_ns, longest_delay_caused_by(fixes->scenario, fault));
     }
     return longest_ns;
 }
@@ -113,8 +114,9 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
     uint64_t link_ns = 0, added_ns = 0;
     for (uint32_t i = 0; i < fixes->scenario->class_count; i++)
         link_ns = max_u64(link_ns, distribution_high(&fixes->scenario->classes[i].latency));
-    for (const struct deed *deed = NULL; (deed = fault_next(fixes->run->cluster, &delays, deed));)
-        added_ns = max_u64(added_ns, longest_delay_caused_by(fixes->scenario, deed));
+    for (const struct deed *fault = NULL;
+         (fault = fault_next(fixes->run->cluster, &delays, fault));)
+        added_ns = max_u64(added_ns, longest_delay_caused_by(fixes->scenario, fault));
     uint64_t syncs = syncs_of_votes(&typical_node(fixes->scenario)->host);
     return 2 * (link_ns + added_ns) +
            syncs * min_u64(distribution_high(&fixes->scenario->fsync), NS_MAX / syncs);
@@ -123,7 +125,8 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
 /* Proposes up to four longer election timeouts, shortest first:
  * - 2 times the current timeout;
  * - 5 times the current timeout;
- * - twice the broadcast time, which must be far below the timeout (Raft paper, section 5.6);
+ * - twice the broadcast time (a vote's round trip), as a bare minimum: the Raft paper, section 5.6,
+ *   asks for a timeout far above the broadcast time;
  * - a timeout that outlasts the longest silence of any node.
  * The last two are scaled so that the check-quorum timeout is long enough too. */
 static void propose_longer_timeouts(struct fixes *fixes)
@@ -198,6 +201,7 @@ static void propose_faster_heartbeats(struct fixes *fixes)
 
 /* ---- the same timers on all nodes ---- */
 
+/* Makes the fix delete the timer and "preset" keys of `options`, the JSON object at `path`. */
 static void remove_timer_overrides(struct fix *fix, const cJSON *options, const char *path)
 {
     for (const cJSON *option = options ? options->child : NULL; option; option = option->next)

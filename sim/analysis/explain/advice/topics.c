@@ -1,5 +1,5 @@
-/* Proposes fixes that change topics, the controller and clients, and names Kafka's settings for
- * them. */
+/* Proposes fixes that change topics, the controller and clients. If the scenario simulates Kafka,
+ * each fix also gives the Kafka setting to change. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -16,6 +16,8 @@ static bool is_kafka(const struct scenario *scenario)
 
 #define ELECTOR(member) offsetof(struct elector_options, member)
 
+/* The broker timers that a fix may multiply by the fraction by/of. `key` is the timer's name in a
+ * scenario, and `name` is its name in Kafka. */
 static const struct time_row {
     const char *key, *name;
     size_t offset;
@@ -117,6 +119,7 @@ static void propose_partition_election_rules(struct fixes *fixes)
 
 enum topic_key { REPLICAS, IN_SYNC, UNCLEAN, FLUSHES };
 
+/* The changes to a topic setting that a fix may make. */
 static const struct topic_row {
     enum topic_key key;
     /* the amount to add to the topic's setting; for a boolean, 1 turns it on and -1 off */
@@ -170,8 +173,9 @@ static int adjusted_setting(const struct metadata_topic *topic, enum topic_key k
 }
 
 /* Returns true if this topic change should also be made to the consumer offsets topic. Only
- * availability matters for that topic, so changes that protect data are skipped. A replication
- * factor of three or less is skipped too, because a separate fix raises that topic's to three. */
+ * availability matters for that topic, so changes that protect data are skipped. A new replication
+ * factor is applied only if it exceeds three, because propose_more_offsets_replicas already
+ * proposes three replicas. */
 static bool applies_to_offsets(const struct topic_row *row, int value)
 {
     return row->key == REPLICAS ? value > 3 : !(row->kind.traits & KEEPS_DATA);
@@ -255,7 +259,8 @@ void propose_topic_fixes(struct fixes *fixes)
     propose_partition_election_rules(fixes);
     propose_more_offsets_replicas(fixes);
     for (const struct topic_row *row = topic_rows; row < topic_rows + countof(topic_rows); row++) {
-        /* try two more replicas first, so that one replica becomes three */
+        /* For topics with a single replica, first propose two more, which gives the usual three.
+         * Other topics get only one more replica, below. */
         if (row->key == REPLICAS)
             propose_topic_setting_change(fixes, row, 2);
         propose_topic_setting_change(fixes, row, row->step);

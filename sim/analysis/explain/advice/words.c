@@ -11,12 +11,16 @@
 
 /* ---- the cause ---- */
 
+/* Appends how often the leader changed in the long run without faults. */
 static void fault_free_run_text(const struct advice *advice, struct text *text)
 {
     text_add(text, "Even without faults, this cluster changes its leader %u times in %s",
              advice->before.scores[0].changes, short_duration(advice->scenario.duration_ns).text);
 }
 
+/* Appends sentences that name the causes of the run's problem: the faults and conditions without
+ * which the problem disappears. If raftsim added a client or removed all faults to find the
+ * problem, says so first. Appends nothing if there is no problem to explain. */
 void necessary_causes_text(const struct advice *advice, struct text *text)
 {
     const struct lines *parts = &advice->necessary;
@@ -24,7 +28,7 @@ void necessary_causes_text(const struct advice *advice, struct text *text)
         (!parts->count && advice->subject <= SUBJECT_BEGINNING &&
          (advice->is_ordinary_failover || !advice->scenario.item_count)))
         return;
-    if (advice->subject == SUBJECT_PROBED)
+    if (advice->subject == SUBJECT_CLIENT_ADDED)
         text_add(text, "raftsim added a client that waits for its writes, and found a problem that "
                        "this run does not show. ");
     if (advice->subject == SUBJECT_FAULT_FREE) {
@@ -63,7 +67,8 @@ void necessary_causes_text(const struct advice *advice, struct text *text)
 
 /* ---- the advice ---- */
 
-static struct short_text format_problem_size(const struct goal *goal, uint64_t amount)
+/* Formats a value of the quantity that advice tries to reduce, as a duration or a count. */
+static struct short_text format_quantity_to_reduce(const struct goal *goal, uint64_t amount)
 {
     return amount_is_time(goal) ? short_span(amount) : short_count(amount);
 }
@@ -90,17 +95,21 @@ static const char *measured_quantity_name(const struct goal *goal)
                                                         : "the longest client outage";
 }
 
+/* Returns the words that refer to the fix in a sentence. */
 static const char *changes_phrase(const struct fix *fix)
 {
     return fix->second ? "both changes" : "this change";
 }
 
-static void problem_size_text(const struct goal *goal, const struct score *score, struct text *text)
+/* Appends the run's value of the quantity that advice tries to reduce: a duration or a count. Puts
+ * "at least" before the duration of an outage that had not ended. */
+static void append_quantity_to_reduce(const struct goal *goal, const struct score *score,
+                                      struct text *text)
 {
     bool open = goal->harm != HARM_COUNT && harm_at(goal->harm)->kind == HARM_STATE &&
                 harms_have(score->harms, goal->harm);
     text_add(text, "%s%s", open && amount_is_time(goal) ? "at least " : "",
-             format_problem_size(goal, problem_size_to_show(goal, score)).text);
+             format_quantity_to_reduce(goal, problem_size_to_show(goal, score)).text);
 }
 
 /* Returns true if the fix helps but the reported time would not show it: the run no longer ends in
@@ -133,9 +142,9 @@ static void fix_effect_text(const struct advice *advice, const struct fix *fix, 
     }
     text_add(text, " In this run, %s goes from ",
              translate_raft_terms(&advice->scenario, measured_quantity_name(goal)).text);
-    problem_size_text(goal, before, text);
+    append_quantity_to_reduce(goal, before, text);
     text_add(text, " to ");
-    problem_size_text(goal, after, text);
+    append_quantity_to_reduce(goal, after, text);
     if (after->terms != before->terms && goal->gauge != GAUGE_TERMS)
         text_add(
             text, ", with %s instead of %u",
@@ -144,13 +153,16 @@ static void fix_effect_text(const struct advice *advice, const struct fix *fix, 
     text_add(text, ".");
 }
 
-static void other_seeds_result_text(const struct advice *advice, const struct fix *fix,
-                                    struct text *text)
+/* Appends a sentence on how the fix did in the other reruns. These use other seeds, or, for a
+ * safety violation, faults that are shifted in time. */
+static void append_result_of_other_reruns(const struct advice *advice, const struct fix *fix,
+                                          struct text *text)
 {
     const struct judgement *judgement = &fix->judgement;
     const struct trials *trials = &advice->trials;
-    const struct short_text before = format_problem_size(&trials->goal, judgement->median_before),
-                            after = format_problem_size(&trials->goal, judgement->median);
+    const struct short_text before =
+                                format_quantity_to_reduce(&trials->goal, judgement->median_before),
+                            after = format_quantity_to_reduce(&trials->goal, judgement->median);
     if (trials->goal.harm == HARM_safety)
         text_add(text,
                  " raftsim tried %u more runs with the faults shifted by up to %s. The problem "
@@ -176,7 +188,8 @@ static void other_seeds_result_text(const struct advice *advice, const struct fi
                  judgement->better, judgement->seeds, before.text, after.text);
 }
 
-static void drawbacks_text(const struct fix *fix, struct text *text)
+/* Appends sentences on the harm that remains with the fix, and on what the fix costs. */
+static void append_drawbacks(const struct fix *fix, struct text *text)
 {
     const char *first = fix->kind->price, *second = fix->second ? fix->second->price : NULL;
     if (fix->judgement.left != HARM_COUNT)
@@ -187,9 +200,10 @@ static void drawbacks_text(const struct fix *fix, struct text *text)
                  second ? second : "");
 }
 
-/* Adds the fix's settings in parentheses: in the real system's terms if known, or else as
- * PATH=VALUE if that is short. */
-static void setting_text(const struct advice *advice, const struct fix *fix, struct text *text)
+/* Appends the fix's settings in parentheses: in the real system's terms if known, or else as a
+ * --set override if that is short. */
+static void append_fix_settings(const struct advice *advice, const struct fix *fix,
+                                struct text *text)
 {
     enum { SHORT = 60 };
     if (fix->names_version)
@@ -202,21 +216,22 @@ static void setting_text(const struct advice *advice, const struct fix *fix, str
         text_add(text, " (%s)", fix->variant.sets[0]);
 }
 
-/* Adds the instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)", and returns the
- * rest of fix->does: the colon and the reason. */
-static const char *instruction_text(const struct advice *advice, const struct fix *fix,
-                                    struct text *text)
+/* Appends the fix's instruction, such as "Turn pre-vote on (etcd-3.4: pre-vote = true)". fix->does
+ * has the form "instruction: reason". Returns the part that was not appended, from the colon on, or
+ * "" if there is none. */
+static const char *append_instruction(const struct advice *advice, const struct fix *fix,
+                                      struct text *text)
 {
     const char *why = fix->does + (fix->second ? strlen(fix->does) : strcspn(fix->does, ":"));
     text_bytes(text, fix->does, (size_t)(why - fix->does));
-    setting_text(advice, fix, text);
+    append_fix_settings(advice, fix, text);
     return why;
 }
 
 /* Adds the fix's instruction, why it works, and its effect on this run. */
 static void describe_fix(const struct advice *advice, const struct fix *fix, struct text *text)
 {
-    fix_reason_text(instruction_text(advice, fix, text), text);
+    fix_reason_text(append_instruction(advice, fix, text), text);
     text_add(text, ".");
     fix_effect_text(advice, fix, text);
 }
@@ -228,8 +243,8 @@ static void add_advised_fix_lines(const struct explain *explain, const struct ad
     snprintf(label, sizeof label, "%u", (uint32_t)(fix - advice->fixes.items) + 1);
     struct text *text = lines_add(lines, label);
     describe_fix(advice, fix, text);
-    other_seeds_result_text(advice, fix, text);
-    drawbacks_text(fix, text);
+    append_result_of_other_reruns(advice, fix, text);
+    append_drawbacks(fix, text);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
@@ -244,17 +259,19 @@ static void add_best_setting_lines(const struct explain *explain, const struct a
     if (fix == best || fix == end)
         return;
     struct text *text = lines_add(lines, "setting");
-    instruction_text(advice, fix, text);
+    append_instruction(advice, fix, text);
     text_add(text, ".");
     fix_effect_text(advice, fix, text);
     if (!fix->judgement.seeds)
-        other_seeds_result_text(advice, fix, text);
-    drawbacks_text(fix, text);
+        append_result_of_other_reruns(advice, fix, text);
+    append_drawbacks(fix, text);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
-/* Describes a change that operators might try, and why it is not advised. For example, longer
- * timeouts can stop elections without helping clients. Returns the kind of the fix, or NULL. */
+/* Appends a line about a tempting fix, and why it is not advised. For example, longer timeouts can
+ * stop elections without helping clients. Returns that fix's kind, so that the caller does not list
+ * the fix again, or NULL if there is no such fix. Settings that would have saved lost data each get
+ * a line, and are not returned. */
 static const struct fix_kind *add_trade_off_line(const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
@@ -297,8 +314,8 @@ static const struct fix_kind *add_trade_off_line(const struct advice *advice, st
     return NULL;
 }
 
-/* Describes the best fix that is rejected only because it misses an objective. Returns false if
- * there is none. */
+/* Appends a line about the best fix that is rejected only because it misses an objective. Returns
+ * false if there is none. */
 static bool add_objective_conflict_line(const struct explain *explain, const struct advice *advice,
                                         struct lines *lines)
 {
@@ -339,9 +356,10 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
     return NULL;
 }
 
-/* Returns true if the fix may help, and so must not be listed under "no help". Every operator
- * intervention may help. Fixes are rated by the longest wait, and an intervention that comes too
- * late for that wait can still prevent later ones. */
+/* Returns true if the fix may help, and so must not be listed among the changes that did not help.
+ * An operator's intervention during the incident always counts, whatever its rating. The rating
+ * reflects only the longest wait, and an intervention that is too late for that wait can still
+ * prevent later waits. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {
     return fix->judgement.level != LEVEL_SAME || fix->judgement.other_faults ||
@@ -350,6 +368,8 @@ static bool may_help(const struct advice *advice, const struct fix *fix)
             !fix->variant.scores[0].missed);
 }
 
+/* Appends a line that lists the fixes that did not help. Leaves out fixes of the kind `traded`,
+ * which already have their own line. */
 static void list_unhelpful_fixes(const struct advice *advice, const struct fix_kind *traded,
                                  struct lines *lines)
 {
@@ -376,8 +396,9 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
     text_close(&tried);
 }
 
-/* Adds a warning, and returns true, if rare delays would depose healthy leaders too often. Even a
- * long run can miss a delay that occurs once per week. */
+/* If rare delays would depose healthy leaders too often, appends a warning and returns true. The
+ * rate is estimated separately from the explained run, because even a long run can miss a delay
+ * that occurs once per week. */
 static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
@@ -454,7 +475,8 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
     return true;
 }
 
-/* Adds the advice section: the fixes that help, their trade-offs, and what did not help. */
+/* Appends the advice section to `lines`: the fixes that help, their trade-offs, and what did not
+ * help. */
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines)
 {
     const struct fix *fixes = advice->fixes.items;
@@ -507,9 +529,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         list_unhelpful_fixes(advice, safer ? safer : add_trade_off_line(advice, lines), lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
         add_trade_off_line(advice, lines);
-    if (advice->veto.count)
+    if (advice->why_not_shorter.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
-                 brief ? "Use -v to see why." : text_of(&advice->veto));
+                 brief ? "Use -v to see why." : text_of(&advice->why_not_shorter));
     if (advice->untried && advice->before.scores[0].decided)
         text_add(lines_add(lines, "not tried"),
                  "raftsim skipped %s because the run is long. Raise --runs to try more.",

@@ -1,4 +1,5 @@
-/* Checks whether links that reorder messages hide leader losses that would occur over TCP. */
+/* Warns if a scenario is too optimistic because its messages can overtake each other. Over TCP, one
+ * delayed message also holds up later heartbeats, so the cluster may lose its leader more often. */
 #include "sim/analysis/batch/runs.h"
 #include "sim/analysis/explain/trials/trial.h"
 
@@ -17,15 +18,17 @@ static bool reorders_long_delays(const struct scenario *scenario)
     return false;
 }
 
+/* Reruns the scenario with in-order links, as in TCP. Adds a warning if the cluster then loses its
+ * leader more than twice as often. */
 void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines)
 {
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
-    const struct run *shown = explain->run;
-    struct trials trials = {shown->scenario, .goal.harm = HARM_COUNT, .seed = shown->seed,
-                            .event_limit = shown->events * EVENTS_TIMES + EVENTS_MORE};
-    const struct score before = score_of(shown, &trials.goal);
+    const struct run *original = explain->run;
+    struct trials trials = {original->scenario, .goal.harm = HARM_COUNT, .seed = original->seed,
+                            .event_limit = original->events * EVENTS_TIMES + EVENTS_MORE};
+    const struct score before = score_of(original, &trials.goal);
     struct trial_variant fifo = {0};
-    if (shown->scenario->tcp || !reorders_long_delays(shown->scenario) ||
+    if (original->scenario->tcp || !reorders_long_delays(original->scenario) ||
         broke_safety_rule(&before))
         return;
     variant_add_override(&fifo, "network.order=fifo");

@@ -1,4 +1,5 @@
-/* Scores a run by the quantities that advice is judged by: harms, outages, waits and terms. */
+/* This file scores runs, so that fixes can be compared. A score covers harms, outages, client waits
+ * and terms. */
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/long_wait.h"
@@ -8,12 +9,15 @@
 #include "sim/cluster/faults.h"
 #include "sim/observe/measure/partition_episode.h"
 
+/* Returns the run's metric `name`, converted from ms to ns. */
 static uint64_t metric_ns(const struct run *run, const char *name)
 {
     return (uint64_t)(run_metric(run, name) * (double)NS_PER_MS);
 }
 
-static uint32_t harms_of(const struct run *run)
+/* Returns the run's harms, without those that blame the scenario instead of the cluster, such as a
+ * fault that never fired. */
+static uint32_t harms_caused_by_cluster(const struct run *run)
 {
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
@@ -28,8 +32,9 @@ static uint64_t consumer_wait_ns(const struct run *run)
         max_u64(signs[HARM_clients_unserved].length_ns, ended->count == 1 ? ended->length_ns : 0));
 }
 
-/* Returns the longest wait of a client or partition, excluding an ordinary cold start and a
- * client's pause between commands. */
+/* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
+ * Without topics, leaves out the client's own pause between commands. Also leaves out the wait for
+ * the first leader, if that election took no longer than a normal failover. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
@@ -42,97 +47,105 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
         start->outcome != OUTCOME_OPEN && start->end_ns <= harm_failover_ns(view, false);
     const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
     uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
-    /* cap the wait at client.wait_ms, which also excludes the retry that ends the cold start */
+    /* The metric client.wait_ms leaves out the whole wait for the first leader, including the
+     * client's retry after the election. So use that metric if it is smaller. */
     if (ordinary)
         wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
     for (uint32_t i = 0; i < run->scenario->client_count; i++)
         pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
-    /* the longest wait may be for a read, so include reads too */
+    /* wait_ns covers only writes. To cover reads too, also take the longest wait, for any kind of
+     * request, that a missing leader does not explain. */
     const struct service_wait *other = longest_unexplained_wait(run);
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
-/* Counts the unnecessary terms. A term is unnecessary if it began while a leader was working, if it
- * belongs to an unplanned election, or if it is not the first term of its outage. */
+/* Counts the unnecessary terms. A term is unnecessary in any of these cases:
+ * - it began while a leader was working;
+ * - no injected fault or operator action caused its election, as when a heartbeat is merely late;
+ * - it is not the first term of its outage, as after a split vote. */
 static uint32_t count_unnecessary_terms(const struct run *run)
 {
     const struct term_begun *terms;
-    const struct episode *episodes;
-    uint32_t count = measures_terms(run->measures, &terms), needless = 0;
-    measures_episodes(run->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_terms(run->measures, &terms), unnecessary = 0;
+    measures_episodes(run->measures, &outages);
     for (uint32_t i = 0; i < count; i++)
-        needless += terms[i].episode == UINT32_MAX || is_unplanned(&episodes[terms[i].episode]) ||
-                    (i > 0 && terms[i - 1].episode == terms[i].episode);
-    return needless;
+        unnecessary += terms[i].episode == UINT32_MAX || is_unplanned(&outages[terms[i].episode]) ||
+                       (i > 0 && terms[i - 1].episode == terms[i].episode);
+    return unnecessary;
 }
 
 /* Returns true if the fault partitions the network, whichever action it uses. */
-bool splits_network(const struct scenario *scenario, const struct deed *deed)
+bool splits_network(const struct scenario *scenario, const struct deed *fault)
 {
-    const struct action *action = deed->action;
+    const struct action *action = fault->action;
     const struct link_effect effect =
-        action->link_effect ? action->link_effect(deed->params) : (struct link_effect){0};
-    bool splits = deed->both && !effect.choosy &&
+        action->link_effect ? action->link_effect(fault->params) : (struct link_effect){0};
+    bool splits = fault->both && !effect.choosy &&
                   (action_does(action, EFFECT(CUTS_LINKS)) || effect.loss == UINT64_MAX);
     for (uint32_t id = 1; splits && id <= scenario->node_count; id++)
-        splits = raft_set_has(&deed->from, id) || raft_set_has(&deed->to, id);
+        splits = raft_set_has(&fault->from, id) || raft_set_has(&fault->to, id);
     return splits || action_does(action, EFFECT(PARTITIONS));
 }
 
-static bool began_with_network_split(const struct run *run, const struct episode *episode)
+static bool began_with_network_split(const struct run *run, const struct episode *outage)
 {
-    if (episode->cause != CAUSE_LINK || !episode->item)
+    if (outage->cause != CAUSE_LINK || !outage->item)
         return false;
-    const struct deed *deed =
-        fault_find(run->cluster,
-                   (struct fault_query){timespan_until(episode->begin_ns), .item = episode->item});
-    return deed && splits_network(run->scenario, deed);
+    const struct deed *fault = fault_find(
+        run->cluster, (struct fault_query){timespan_until(outage->begin_ns), .item = outage->item});
+    return fault && splits_network(run->scenario, fault);
 }
 
-/* Counts the leader losses, and clears score->ordinary unless all were normal failovers. Losing a
- * crashed or removed leader is normal, even if a split vote adds a term. Losing an isolated or
- * stalled leader is normal, but only once. Losing the quorum is not normal, nor is deposing a
- * healthy leader. A successful transfer is normal. */
-static void count_leader_losses(const struct run *run, const struct goal *goal, struct score *score)
+/* Adds the Raft leader losses, the leader changes and the leaderless time to the score. Sets
+ * score->ordinary to false unless every loss was an ordinary failover:
+ * - losing a crashed or removed leader is ordinary, even if a split vote adds a term;
+ * - losing an isolated or stalled leader is ordinary, but only once;
+ * - a successful transfer is ordinary;
+ * - losing the quorum or deposing a healthy leader is not. */
+static void score_raft_leader_losses(const struct run *run, const struct goal *goal,
+                                     struct score *score)
 {
     const uint32_t gone = CAUSE_BIT(CRASH) | CAUSE_BIT(REMOVAL);
     const uint32_t own = CAUSE_BIT(ISOLATE) | CAUSE_BIT(PARTITION) | CAUSE_BIT(QUORUM) |
                          CAUSE_BIT(PAUSE) | CAUSE_BIT(DISK);
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes), tolerated = 0;
+    const struct episode *outages; /* outages[0] is the startup election */
+    uint32_t count = measures_episodes(run->measures, &outages), tolerated = 0;
     score->losses = count - 1;
-    bool never_led = goal->harm == HARM_no_leader && episodes[0].outcome == OUTCOME_OPEN;
-    score->leaderless_ns =
-        goal->with_start || never_led ? outage_duration_ns(run, &episodes[0]) : 0;
+    bool never_led = goal->harm == HARM_no_leader && outages[0].outcome == OUTCOME_OPEN;
+    score->leaderless_ns = goal->with_start || never_led ? outage_duration_ns(run, &outages[0]) : 0;
     for (uint32_t i = 1; i < count; i++) {
-        const struct episode *episode = &episodes[i];
-        score->leaderless_ns += outage_duration_ns(run, episode);
-        score->changes += episode->outcome == OUTCOME_ELECTED;
-        if (episode->cause == CAUSE_TRANSFER && episode->outcome == OUTCOME_ELECTED)
+        const struct episode *outage = &outages[i];
+        score->leaderless_ns += outage_duration_ns(run, outage);
+        score->changes += outage->outcome == OUTCOME_ELECTED;
+        if (outage->cause == CAUSE_TRANSFER && outage->outcome == OUTCOME_ELECTED)
             continue;
-        score->deposed += is_deposed(episode->cause, episode->outcome);
-        score->ordinary &=
-            episode->quorum_ns == episode->begin_ns && episode->terms <= 3 &&
-            (gone >> episode->cause & 1 ||
-             ((own >> episode->cause & 1 || began_with_network_split(run, episode)) &&
-              episode->outcome == OUTCOME_ELECTED && episode->leader != episode->lost &&
-              !tolerated++));
+        score->deposed += is_deposed(outage->cause, outage->outcome);
+        score->ordinary &= outage->quorum_ns == outage->begin_ns && outage->terms <= 3 &&
+                           (gone >> outage->cause & 1 ||
+                            ((own >> outage->cause & 1 || began_with_network_split(run, outage)) &&
+                             outage->outcome == OUTCOME_ELECTED && outage->leader != outage->lost &&
+                             !tolerated++));
     }
 }
 
-static void count_deposed_partition_leaders(const struct run *run, struct score *score)
+/* Adds to score->deposed the partition leaders that were replaced while running. Sets
+ * score->ordinary to false if a partition lost a leader that was healthy, was paused, or let its
+ * session expire. */
+static void score_partition_leader_losses(const struct run *run, struct score *score)
 {
-    const uint32_t needless =
+    const uint32_t abnormal =
         1U << PARTITION_LOST_PAUSE | 1U << PARTITION_LOST_SESSION | 1U << PARTITION_LOST_SPURIOUS;
-    const struct partition_episode *episodes;
-    for (uint32_t i = measures_partitions(run->measures, &episodes); i-- > 0;) {
-        score->deposed += is_deposed_in_partition(episodes[i].cause);
-        score->ordinary &= !(needless >> episodes[i].cause & 1);
+    const struct partition_episode *outages;
+    for (uint32_t i = measures_partitions(run->measures, &outages); i-- > 0;) {
+        score->deposed += is_deposed_in_partition(outages[i].cause);
+        score->ordinary &= !(abnormal >> outages[i].cause & 1);
     }
 }
 
-static uint64_t measure_problem_size(const struct run *run, const struct goal *goal,
-                                     const struct score *score)
+/* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
+static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
+                                           const struct score *score)
 {
     switch (goal->gauge) {
     case GAUGE_COUNT:
@@ -161,7 +174,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct term_begun *terms;
     struct score score = {
-        .harms = harms_of(run),
+        .harms = harms_caused_by_cluster(run),
         .outweighed = run->account.outweighed,
         .wait_ns = longest_wait_ns(run, &view),
         .failover_ns = harm_failover_ns(&view, measures_of_topics(run->measures)),
@@ -173,12 +186,12 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .events = run->events + (run->account.ran_on_ns ? run->sequel->events : 0),
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
-    count_leader_losses(run, goal, &score);
-    count_deposed_partition_leaders(run, &score);
+    score_raft_leader_losses(run, goal, &score);
+    score_partition_leader_losses(run, &score);
     score.ordinary &= score.losses || !longest_unexplained_wait(run);
     if (goal->gauge == GAUGE_LATENCY)
         score.decided &= run->findings[goal->finding].got.known;
-    score.amount = score.decided ? measure_problem_size(run, goal, &score) : 0;
+    score.amount = score.decided ? measure_quantity_to_reduce(run, goal, &score) : 0;
     score.ordinary &= goal->gauge < GAUGE_TERMS || score.amount == 0;
     return score;
 }
@@ -186,7 +199,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
 /* Chooses what advice should reduce: the clients' wait, the leaderless time or the number of terms.
  * Time without a Kafka controller is ignored, because partitions keep their leaders and clients are
  * unaffected. */
-static enum gauge choose_delay_to_reduce(const struct run *run, const struct score *score)
+static enum gauge choose_wait_outage_or_terms(const struct run *run, const struct score *score)
 {
     enum { CLIMBED_LEAST = 3 };
     uint64_t leaderless_ns = has_controller(run) ? 0 : score->leaderless_ns;
@@ -205,18 +218,20 @@ static enum gauge choose_delay_to_reduce(const struct run *run, const struct sco
     return score->terms > 1 || score->harms ? GAUGE_LEADERLESS : GAUGE_NOTHING;
 }
 
+/* Decides what advice should try to reduce in this run, such as lost records or leaderless time. */
 struct goal choose_quantity_to_reduce(const struct run *run)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
     const struct catch_up *catch_up = worst_failing_catch_up(run);
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
-    struct goal goal = {.harm = harms_most_serious(harms_of(run), run->account.outweighed),
-                        .finding = find_failed_latency_check(run)};
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
+    struct goal goal = {
+        .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
+        .finding = find_failed_latency_check(run)};
     goal.with_start = count == 1
-                          ? episodes[0].terms > 1 || episodes[0].outcome == OUTCOME_OPEN ||
+                          ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
                                 goal.harm == HARM_long_outage
-                          : outage_duration_ns(run, &episodes[0]) > harm_failover_ns(&view, false);
+                          : outage_duration_ns(run, &outages[0]) > harm_failover_ns(&view, false);
     goal.with_consumers = run->scenario->consumer_count > 0;
     goal.of_partitions = measures_of_topics(run->measures);
     const struct score score = score_of(run, &goal);
@@ -232,14 +247,15 @@ struct goal choose_quantity_to_reduce(const struct run *run)
     else if (goal.harm == HARM_COUNT && goal.finding != UINT32_MAX)
         goal.gauge = GAUGE_LATENCY;
     else
-        goal.gauge = choose_delay_to_reduce(run, &score);
+        goal.gauge = choose_wait_outage_or_terms(run, &score);
     if (goal.harm == HARM_backlog && goal.gauge == GAUGE_LEADERLESS && !score.losses)
         goal.gauge = GAUGE_WAIT;
     goal.with_start &= goal.gauge != GAUGE_TERMS;
     return goal;
 }
 
-/* Returns true if the problem's size is shown as a duration, and false if it is a count. */
+/* Returns true if the quantity that advice tries to reduce is shown as a duration, and false if it
+ * is shown as a count. */
 bool amount_is_time(const struct goal *goal)
 {
     return goal->gauge != GAUGE_TERMS &&
@@ -248,6 +264,8 @@ bool amount_is_time(const struct goal *goal)
              goal->harm != HARM_step_unfinished));
 }
 
+/* Returns the quantity that advice tries to reduce, as users see it. For an outage that lasts to
+ * the end of the run, this is the leaderless time or the longest wait, instead of a count. */
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score)
 {
     if (goal->harm == HARM_no_leader)

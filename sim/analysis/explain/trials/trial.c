@@ -44,6 +44,7 @@ bool apply_variant(const struct trial_variant *variant, const struct scenario *s
     return variant_read(changed, scenario->file, scenario->text, &settings, &error);
 }
 
+/* Frees the variant's overrides and scores, and leaves the variant empty. */
 void variant_close(struct trial_variant *variant)
 {
     for (size_t i = 0; i < variant->count; i++)
@@ -75,10 +76,12 @@ uint32_t timeline_count(const struct scenario *scenario)
     return count;
 }
 
-bool is_setup_entry(const struct item *item)
+/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
+ * sets a timeout, proposes commands or heals other faults. */
+bool is_setup_entry(const struct item *entry)
 {
-    return action_does(item->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
-                                         EFFECT(PROPOSES) | EFFECT(HEALS));
+    return action_does(entry->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
+                                          EFFECT(PROPOSES) | EFFECT(HEALS));
 }
 
 /* ---- the scenario of a trial ---- */
@@ -104,9 +107,9 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Ensures that some client writes and waits for replies, by giving clients a timeout. A leader
- * whose disk hangs may keep committing, and only a waiting client reveals the problem. Returns
- * false if no change is needed. */
+/* Ensures that some client writes and waits for replies. Giving a Raft client a timeout makes
+ * it wait. A leader whose disk hangs may keep committing entries without answering
+ * clients, which only a waiting client reveals. Returns false if no change is needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
@@ -139,16 +142,16 @@ static void seed_entries_by_action_and_time(struct scenario *scenario,
                                             const struct scenario *original)
 {
     for (uint32_t i = 0; i < original->item_count; i++) {
-        const struct item *item = &original->items[i];
-        uint64_t at_ns = distribution_min(item->chaos ? &item->every : &item->at), rank = 0;
+        const struct item *entry = &original->items[i];
+        uint64_t at_ns = distribution_min(entry->chaos ? &entry->every : &entry->at), rank = 0;
         for (uint32_t k = 0; k < i; k++) {
             const struct item *other = &original->items[k];
-            rank += other->action == item->action &&
+            rank += other->action == entry->action &&
                     distribution_min(other->chaos ? &other->every : &other->at) == at_ns;
         }
         for (uint32_t k = 0; k < scenario->item_count; k++)
-            if (strcmp(scenario->items[k].id, item->id) == 0)
-                scenario->items[k].key = chance_draw(name_hash(item->action->name) + rank, at_ns);
+            if (strcmp(scenario->items[k].id, entry->id) == 0)
+                scenario->items[k].key = chance_draw(name_hash(entry->action->name) + rank, at_ns);
     }
 }
 
@@ -161,12 +164,12 @@ static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, ui
     uint64_t together_ns = chance_between(chance_draw(key, TOGETHER), 0, most_ns);
     uint64_t apart_ns = chance_draw(key, APART) % 2 ? most_ns / APART_SHARE : 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct item *item = &scenario->items[i];
-        uint64_t own_ns = chance_between(chance_draw(key, item->key), 0, apart_ns);
-        if (!item->chaos && item->after.kind == DISTRIBUTION_CONSTANT)
-            item->after.a += together_ns + own_ns;
-        if (!item->chaos && item->length.kind == DISTRIBUTION_CONSTANT)
-            item->length.a += own_ns;
+        struct item *entry = &scenario->items[i];
+        uint64_t own_ns = chance_between(chance_draw(key, entry->key), 0, apart_ns);
+        if (!entry->chaos && entry->after.kind == DISTRIBUTION_CONSTANT)
+            entry->after.a += together_ns + own_ns;
+        if (!entry->chaos && entry->length.kind == DISTRIBUTION_CONSTANT)
+            entry->length.a += own_ns;
     }
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         struct client_plan *client = &scenario->clients[i];
@@ -182,29 +185,32 @@ static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, ui
         scenario->duration_ns += 2 * most_ns;
 }
 
-/* Disables the timeline entry that `without` selects, by moving it past the end of the run. Also
- * marks the entries as optional, so that an entry that finds no target does not end the run. */
+/* Disables timeline entries by moving them past the end of the run. `without` is 1 + the index of
+ * one entry, or WITHOUT_ANY_FAULT for all faults, or 0 for none. Also marks all entries as
+ * optional, so that an entry that finds no target does not end the run. */
 static void disable_timeline_entries(struct scenario *scenario, const struct trials *trials,
                                      uint32_t without)
 {
     const struct scenario *original = trials->scenario;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
-        struct item *item = &scenario->items[i];
-        /* Make the entry optional, unless the harm under study is an unfinished operator step. An
-         * optional step never counts as unfinished, so that harm would vanish. */
-        item->optional |= trials->goal.harm != HARM_step_unfinished;
+        struct item *entry = &scenario->items[i];
+        /* Make the entry optional, unless the run's problem is an operator action that never
+         * finished, such as a membership change. An optional action never counts as unfinished, so
+         * that problem would vanish. */
+        entry->optional |= trials->goal.harm != HARM_step_unfinished;
         if (without == WITHOUT_ANY_FAULT
-                ? is_setup_entry(item)
-                : !without || strcmp(item->id, original->items[without - 1].id) != 0)
+                ? is_setup_entry(entry)
+                : !without || strcmp(entry->id, original->items[without - 1].id) != 0)
             continue;
-        distribution_close(&item->after);
-        item->after = (struct distribution){.a = NS_MAX / 2};
-        item->from_ns = item->chaos ? NS_MAX / 2 : item->from_ns;
+        distribution_close(&entry->after);
+        entry->after = (struct distribution){.a = NS_MAX / 2};
+        entry->from_ns = entry->chaos ? NS_MAX / 2 : entry->from_ns;
     }
 }
 
-/* Adapts the scenario for trial `number`, and returns the trial's seed. If faults are shifted,
- * every other trial uses the explained run's seed. */
+/* Adapts the scenario for rerun `number`, and returns the rerun's seed. If trials->moved_ns is set,
+ * most reruns start the faults later by a random time. The odd-numbered reruns then keep the
+ * explained run's seed, so that only the timing differs. */
 static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
                               struct scenario *scenario)
 {
@@ -217,7 +223,7 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
     if (!trials->moved_ns) {
         add_writing_client(scenario, &more);
         apply_changes_if_valid(scenario, &more);
-        if (trials->first_leader && !is_first_leader_left_random(number))
+        if (trials->first_leader && !trial_has_random_first_leader(number))
             variant_add_override(
                 &more, "timeline[%u]={\"at\": \"1ms\", \"do\": \"campaign\", \"node\": \"%s\"}",
                 timeline_count(scenario), scenario->nodes[trials->first_leader].name);
@@ -232,6 +238,7 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
 
 /* ---- one trial ---- */
 
+/* The fields of struct score that are counted while the run is in progress. */
 struct observed {
     uint32_t fired, skipped, fewest_voters;
 };
@@ -241,9 +248,9 @@ static void track_actions_and_voter_count(void *state, const struct cluster_stat
 {
     struct observed *seen = state;
     if (record->kind != RECORD_MEMBERS) {
-        const struct item *item = &cluster->scenario->items[record->index];
+        const struct item *entry = &cluster->scenario->items[record->index];
         *(record->kind == RECORD_ACTION_BEGIN ? &seen->fired : &seen->skipped) +=
-            item->at_given && !is_setup_entry(item);
+            entry->at_given && !is_setup_entry(entry);
     } else if (record->value > 0 && record->value < seen->fewest_voters) {
         seen->fewest_voters = (uint32_t)record->value;
     }
@@ -256,9 +263,11 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
         (struct subscription){.observe = track_actions_and_voter_count, .state = context});
 }
 
-/* Repeats the run, detecting outages with the original scenario's timeouts. A fix then cannot hide
- * an outage by lengthening the timeouts. Leaves score->harms unchanged, because the harms must
- * match those of `raftsim run`. */
+/* Repeats the run of a variant that has longer timeouts than the unchanged scenario. This time, the
+ * unchanged scenario's timeouts decide which delays count as outages, so that longer timeouts
+ * cannot hide an outage. Updates the score's leaderless time, and clears score->ordinary if more
+ * leader losses show up. Leaves score->harms unchanged, because the harms must match those of
+ * `raftsim run`. */
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
 {
@@ -301,31 +310,31 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
 
 /* ---- many trials ---- */
 
-/* A batch of parallel jobs. If the baseline `same` is set, each job runs one variant on the
- * baseline's seeds. Otherwise there is only one variant, and each job runs it on one seed. */
+/* A batch of parallel reruns. If `baseline` is set, each job runs one of `variants` on all seeds
+ * that the baseline has run. If `baseline` is NULL, each job runs variants[0] on one seed. */
 struct round {
     struct trials *trials;
     struct trial_variant *const *variants;
-    const struct trial_variant *same;
-    uint32_t first;
-    uint64_t budget;
+    const struct trial_variant *baseline;
+    uint32_t first;  /* without a baseline: the trial number of job 0 */
+    uint64_t budget; /* in simulated events */
 };
 
 static void run_variant_in_worker(void *context, struct run **worlds, uint64_t job,
                                   struct bytes *result)
 {
     const struct round *round = context;
-    const struct trial_variant *variant = round->variants[round->same ? job : 0];
-    uint32_t first = round->same ? 0 : round->first + (uint32_t)job;
-    for (uint32_t number = first; number < (round->same ? round->same->tried : first + 1);
+    const struct trial_variant *variant = round->variants[round->baseline ? job : 0];
+    uint32_t first = round->baseline ? 0 : round->first + (uint32_t)job;
+    for (uint32_t number = first; number < (round->baseline ? round->baseline->tried : first + 1);
          number++) {
         struct score score = run_and_score_variant(round->trials, worlds[0], variant, number);
         bytes_add(result, &score, sizeof score);
-        /* Skip the other seeds if the variant's first run equals the baseline's. Compare the harm's
-         * size as well as the run's hash: the hash does not cover partition logs, and so misses
-         * lost records. */
-        if (round->same && number == 0 && score.hash == round->same->scores[0].hash &&
-            score.amount == round->same->scores[0].amount)
+        /* Skip the other seeds if the variant's first run equals the baseline's. Compare
+         * score.amount, such as the number of lost records, as well as the run's hash: the hash
+         * does not cover partition logs. */
+        if (round->baseline && number == 0 && score.hash == round->baseline->scores[0].hash &&
+            score.amount == round->baseline->scores[0].amount)
             return;
     }
 }
@@ -334,7 +343,7 @@ static void run_variant_in_worker(void *context, struct run **worlds, uint64_t j
 static bool collect_scores(void *context, uint64_t job, const struct bytes *result)
 {
     const struct round *round = context;
-    struct trial_variant *variant = round->variants[round->same ? job : 0];
+    struct trial_variant *variant = round->variants[round->baseline ? job : 0];
     size_t count = result->size / sizeof *variant->scores;
     variant->scores = make_room(variant->scores, &variant->score_room, variant->tried + count,
                                 sizeof *variant->scores);
@@ -356,10 +365,10 @@ void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t c
 }
 
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
-                                   size_t variant_count, const struct trial_variant *same,
+                                   size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget)
 {
-    struct round round = {trials, variants, same, .budget = budget};
+    struct round round = {trials, variants, baseline, .budget = budget};
     if (variant_count && trials->spent < budget)
         batch_run_in_order(&(struct job_batch){"changes", variant_count, trials->jobs, &round,
                                                .work = run_variant_in_worker,

@@ -8,42 +8,49 @@
 
 /* ---- what is measured (score.c) ---- */
 
+/* The quantities that advice may try to reduce. */
 enum gauge {
     GAUGE_NOTHING,
-    /* the size of the harm: a number of broken rules, Kafka records, partitions or clients */
+    /* the count of the run's most serious harm, such as the number of broken rules, lost Kafka
+     * records, offline partitions or unserved clients */
     GAUGE_COUNT,
     GAUGE_LEADERLESS, /* time without a working leader */
     GAUGE_WAIT,       /* the longest wait of a client or a partition */
     GAUGE_TERMS,      /* unnecessary terms: those not needed to replace a lost leader */
     GAUGE_CATCH_UP,   /* the longest time in which a follower needed snapshots */
-    GAUGE_LATENCY     /* the latency in a missed expectation */
+    GAUGE_LATENCY     /* a latency that failed one of the scenario's "expect" checks */
 };
 
-/* The quantity that advice tries to reduce: the most serious harm, or else the run's most notable
- * problem. */
+/* What the fixes that `raftsim explain` advises should reduce. This is the run's most serious harm.
+ * A run without any harm may still have something to reduce, such as its failover time. */
 struct goal {
-    enum harm_id harm; /* HARM_COUNT if the run has no harm */
+    enum harm_id harm; /* the most serious harm, or the sentinel HARM_COUNT for none */
     enum gauge gauge;
-    bool with_start; /* the startup election counts as time without a leader */
-    bool of_partitions;
+    bool with_start;    /* the startup election counts as time without a leader */
+    bool of_partitions; /* the scenario has topics */
     bool with_consumers;
     uint32_t finding; /* GAUGE_LATENCY: position in the run's findings */
 };
 
 /* The result of one run. */
 struct score {
-    /* a bit per harm; fault-not-fired is left out, because a fix may prevent a fault's trigger */
+    /* a bit per harm; wrong-model is left out, and so is fault-not-fired, because a fix may prevent
+     * a fault's trigger */
     uint32_t harms;
-    uint32_t outweighed; /* see harms_ranked_below_long_outage */
+    /* a bit per harm that ranks below long-outage in this run, although it normally ranks above
+     * (see harms_ranked_below_long_outage) */
+    uint32_t outweighed;
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
     uint64_t leaderless_ns, wait_ns;
     uint64_t failover_ns; /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
-    uint32_t changes;       /* leaders elected after the first */
-    uint32_t deposed;       /* Raft and partition leaders that were replaced while running */
-    uint32_t fired;         /* timeline entries that began at their time */
-    uint32_t skipped;       /* timeline entries that had no target */
+    uint32_t changes; /* leaders elected after the first */
+    uint32_t deposed; /* Raft and partition leaders that were replaced while running */
+    /* Of the timeline's faults that have an "at" time: how many began (`fired`), and how many found
+     * no target (`skipped`). */
+    uint32_t fired;
+    uint32_t skipped;
     uint32_t fewest_voters; /* the lowest number of voters at any time */
     bool ordinary;          /* no fault cost more than an ordinary failover */
     /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
@@ -60,15 +67,16 @@ static inline bool broke_safety_rule(const struct score *score)
 }
 
 /* Returns true if the fault splits the network into groups, whichever action it uses. */
-bool splits_network(const struct scenario *scenario, const struct deed *deed);
+bool splits_network(const struct scenario *scenario, const struct deed *fault);
 
 struct goal choose_quantity_to_reduce(const struct run *run);
 struct score score_of(const struct run *run, const struct goal *goal);
-/* Returns the size of the problem to show to users. For an outage that lasts to the end of the run,
- * score->amount is only a count, so the outage's duration is returned instead. */
+/* Returns the quantity that advice tries to reduce, as users see it. This is normally
+ * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,
+ * such as of offline partitions, so the outage's duration is returned instead. */
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score);
-/* Returns true if the problem's size is shown as a time in ns, and false if it is a count of Kafka
- * records, followers or terms. */
+/* Returns true if the quantity that advice tries to reduce is shown as a time in ns, and false if
+ * it is shown as a count, such as of Kafka records, followers or terms. */
 bool amount_is_time(const struct goal *goal);
 
 /* ---- variants of a scenario (trial.c) ---- */
@@ -102,16 +110,16 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
 
 /* Returns the number of timeline entries, which is also the index for appending one. */
 uint32_t timeline_count(const struct scenario *scenario);
-/* Returns true if the timeline entry is setup and not a fault: it forces a campaign, sets a
- * timeout, proposes commands or heals other faults. */
-bool is_setup_entry(const struct item *item);
+/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
+ * sets a timeout, proposes commands or heals other faults. */
+bool is_setup_entry(const struct item *entry);
 
 /* ---- trials (trial.c) ---- */
 
 /* The settings of a series of reruns (trials). Trial 0 repeats the explained run exactly as
  * `raftsim run` would. The other trials use other seeds and add a writing client. Most of them also
  * force the same first leader; otherwise a fault that names a node would hit the leader only by
- * luck. */
+ * luck. If `moved_ns` is set, the trials vary the seed and the faults' timing instead. */
 struct trials {
     /* the original scenario; its timeouts decide how long a delay must be to count as an outage */
     const struct scenario *scenario;
@@ -131,21 +139,25 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
 /* Ensures that a writing client exists and waits for replies. Returns false if no change is
  * needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant);
-static inline bool is_first_leader_left_random(uint32_t number)
+/* Returns true if rerun `number` lets any node become the first leader, instead of forcing
+ * trials->first_leader. Every fourth rerun does, so that a fix is also tested under other
+ * leaders. */
+static inline bool trial_has_random_first_leader(uint32_t number)
 {
     return number > 0 && number % 4 == 0;
 }
-/* Runs those of the variant's first `count` trials that have not been run yet. */
+/* Reruns the changed scenario on further seeds, until variant->scores has `count` scores. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count);
-/* Runs each variant on the seeds that the baseline (`same`) has run. Stops when trials->spent
- * exceeds `budget`, in simulated events. Skips a variant's other seeds if its first run is
- * identical to the baseline's. */
+/* Reruns each changed scenario in `variants` on the same seeds as `baseline`, the unchanged
+ * scenario. A variant whose first run is identical to the baseline's gets no further runs. Stops
+ * when trials->spent reaches `budget`, in simulated events. */
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
-                                   size_t variant_count, const struct trial_variant *same,
+                                   size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget);
 
-/* Adds a warning if the run would lose its leader far more often with in-order (TCP-like) links
- * (order.c). */
+/* Adds a warning if the scenario is too optimistic because its messages can overtake each other.
+ * Over TCP, a delayed message also holds up later heartbeats, so the cluster may lose its leader
+ * far more often (order.c). */
 void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines);
 
 #endif
