@@ -23,6 +23,7 @@ struct canvas {
     struct text labels[2]; /* the diagram's x and y axis labels */
 };
 
+/* Returns true unless the parameter combination is green, that is, passed without a warning. */
 static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
 {
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
@@ -97,9 +98,9 @@ static struct axis value_axis(const char *label, bool is_time, struct extent ext
                          .to = extent.most > 0 ? extent.most * (log ? 1.2 : 1.06) : 1};
 }
 
-/* Returns the axis for a result's values, and adds notes on confidence intervals and missing values
- * to the chart. */
-static struct axis result_axis(struct canvas *canvas, const struct result_series *result, int first,
+/* Returns the axis for a metric's values, covering its statistics from `first` to `last`. Also adds
+ * notes on confidence intervals and missing values to the chart. */
+static struct axis metric_axis(struct canvas *canvas, const struct metric_series *metric, int first,
                                int last)
 {
     const struct table_row *row = canvas->matrix->table.rows;
@@ -107,12 +108,12 @@ static struct axis result_axis(struct canvas *canvas, const struct result_series
     bool open = false, bounded = false, unbounded = false,
          tails[2] = {false, false}; /* [0]: some p99 is missing; [1]: some p99 is known */
     for (size_t i = 0; i < canvas->matrix->table.count; i++)
-        for (const struct table_figure *one = &result->figures[i][first];
-             one <= &result->figures[i][last]; one++) {
+        for (const struct table_figure *one = &metric->values[i][first];
+             one <= &metric->values[i][last]; one++) {
             open |= one->at_least;
             bounded |= one->known && one->bounds.known;
             unbounded |= one->known && !one->at_least && !one->bounds.known;
-            if (one == &result->figures[i][FIGURE_TAIL] && one[-1].known)
+            if (one == &metric->values[i][FIGURE_TAIL] && one[-1].known)
                 tails[one->known] = true;
             extend_to_include(&extent, one->known ? one->value : (double)NAN);
             extend_to_include(&extent,
@@ -130,11 +131,11 @@ static struct axis result_axis(struct canvas *canvas, const struct result_series
         text_add(begin_chart_note(canvas), "p99 is missing where there are fewer than %d samples",
                  RESULT_P99_SAMPLES);
     text_add(&canvas->labels[1], "%s",
-             result->source == JUDGED_BY_HARM       ? "runs"
-             : result->is_time || !result->in_table ? result->title
+             metric->source == JUDGED_BY_HARM       ? "runs"
+             : metric->is_time || !metric->in_table ? metric->title
              : row->of_partitions                   ? "partition leader changes per run"
                                                     : "terms per run");
-    return value_axis(text_of(&canvas->labels[1]), result->is_time, extent);
+    return value_axis(text_of(&canvas->labels[1]), metric->is_time, extent);
 }
 
 /* Returns the x axis. It is logarithmic if the values span at least a factor of 10 and most of
@@ -173,7 +174,7 @@ static struct axis parameter_axis(struct canvas *canvas)
  * left to right. */
 struct line {
     uint32_t rows[SIDES_MAX], count;
-    struct text name; /* the values of the other parameters */
+    struct text name; /* the values of the parameters that are not on the x axis */
 };
 
 static double x_position_of_row(const struct canvas *canvas, uint32_t row)
@@ -193,7 +194,7 @@ static struct line line_starting_at_row(const struct canvas *canvas, uint32_t fi
             continue;
         text_add(&line.name, "%s", line.name.count ? ", " : "");
         struct text label = {0};
-        parameter_label(&report->axes[i], matrix_row_scenario(canvas->matrix, first)->values[i],
+        parameter_label(&report->axes[i], matrix_row_variant(canvas->matrix, first)->values[i],
                         &label);
         text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
         text_close(&label);
@@ -210,13 +211,14 @@ static struct line line_starting_at_row(const struct canvas *canvas, uint32_t fi
 }
 
 struct point {
-    double x, y, low, high; /* NaN if there is no confidence interval */
+    double x, y, low, high; /* low and high: y's confidence interval, or NaN if it has none */
 };
 
-static struct point point_of(struct table_figure figure, double x)
+static struct point chart_point_with_interval(struct table_figure estimate, double x)
 {
-    return (struct point){x, figure.value, figure.bounds.known ? figure.bounds.low : (double)NAN,
-                          figure.bounds.known ? figure.bounds.high : (double)NAN};
+    return (struct point){x, estimate.value,
+                          estimate.bounds.known ? estimate.bounds.low : (double)NAN,
+                          estimate.bounds.known ? estimate.bounds.high : (double)NAN};
 }
 
 /* Draws a confidence band around adjacent points that all have intervals. A single point gets a
@@ -239,9 +241,10 @@ static void add_confidence_band(struct diagram *diagram, const struct point *poi
         series_add_row(band, (double[]){points[i].x, fmin(points[i].high, diagram->y.to)}, 2);
 }
 
+/* What one line of a chart shows, such as the p99 of the failover time, and how it is drawn. */
 struct stroke {
-    const struct result_series *result;
-    int figure;
+    const struct metric_series *metric;
+    int statistic;
     enum colour colour;
     const char *name;
 };
@@ -253,13 +256,14 @@ static void add_line_with_confidence_band(struct canvas *canvas, const struct li
     struct series *floors = NULL;
     size_t count = 0;
     for (uint32_t i = 0; i < line->count; i++) {
-        struct table_figure figure = stroke.result->figures[line->rows[i]][stroke.figure];
-        struct point point = point_of(figure, x_position_of_row(canvas, line->rows[i]));
-        if (figure.at_least) {
+        struct table_figure estimate = stroke.metric->values[line->rows[i]][stroke.statistic];
+        struct point point =
+            chart_point_with_interval(estimate, x_position_of_row(canvas, line->rows[i]));
+        if (estimate.at_least) {
             floors =
                 floors ? floors : diagram_add(&canvas->diagram, SERIES_FLOORS, stroke.colour, NULL);
             series_add_row(floors, (double[]){point.x, point.y}, 2);
-        } else if (figure.known) {
+        } else if (estimate.known) {
             points[count++] = point;
         }
     }
@@ -276,8 +280,9 @@ static void add_line_with_confidence_band(struct canvas *canvas, const struct li
 }
 
 /* Adds a line for each statistic from `first` to `last`, such as p50 and p99, and for each
- * combination of the other parameters. Points with a harm or failure get a ring. */
-static void fill_line_chart(struct canvas *canvas, const struct result_series *result, int first,
+ * combination of the parameters that are not on the x axis. Points with a harm or failure get a
+ * ring. */
+static void fill_line_chart(struct canvas *canvas, const struct metric_series *metric, int first,
                             int last)
 {
     struct diagram *diagram = &canvas->diagram;
@@ -285,25 +290,24 @@ static void fill_line_chart(struct canvas *canvas, const struct result_series *r
     enum colour colour = BLUE;
     struct series *rings = NULL;
     diagram->x = parameter_axis(canvas);
-    diagram->y = result_axis(canvas, result, first, last);
+    diagram->y = metric_axis(canvas, metric, first, last);
     for (uint32_t row = 0; row < rows; row++) {
         if (parameter_value_index(canvas->report, row, canvas->along) > 0)
             continue;
         struct line line = line_starting_at_row(canvas, row);
-        for (int figure = first; figure <= last; figure++)
+        for (int statistic = first; statistic <= last; statistic++)
             add_line_with_confidence_band(
                 canvas, &line,
-                (struct stroke){result, figure, colour++,
-                                line.name.count ? text_of(&line.name) : result->names[figure]});
+                (struct stroke){metric, statistic, colour++,
+                                line.name.count ? text_of(&line.name) : metric->names[statistic]});
         text_close(&line.name);
     }
     for (uint32_t row = 0; row < rows; row++) {
-        if (!has_harm_or_failure(canvas, row) || !result->figures[row][first].known)
+        if (!has_harm_or_failure(canvas, row) || !metric->values[row][first].known)
             continue;
         rings = rings ? rings : diagram_add(diagram, SERIES_RINGS, BLACK, HARM_KEY);
         series_add_row(
-            rings, (double[]){x_position_of_row(canvas, row), result->figures[row][first].value},
-            2);
+            rings, (double[]){x_position_of_row(canvas, row), metric->values[row][first].value}, 2);
     }
 }
 
@@ -311,21 +315,22 @@ static void fill_line_chart(struct canvas *canvas, const struct result_series *r
 
 /* Draws one statistic, such as p50, for every parameter combination. With `at_least` it draws
  * only the values that are lower bounds; otherwise only the exact values. */
-static void add_bars(struct canvas *canvas, const struct result_series *result, int figure,
+static void add_bars(struct canvas *canvas, const struct metric_series *metric, int statistic,
                      bool at_least)
 {
     struct diagram *diagram = &canvas->diagram;
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
     struct series *series = NULL;
     for (uint32_t row = 0; row < rows; row++) {
-        struct table_figure one = result->figures[row][figure];
-        struct point point = point_of(one, rows - row - .56 - .22 * figure);
+        struct table_figure one = metric->values[row][statistic];
+        struct point point = chart_point_with_interval(one, rows - row - .56 - .22 * statistic);
         double right = isnan(point.high) ? point.y : fmin(point.high, diagram->x.to);
         if (!one.known || one.at_least != at_least)
             continue;
         if (!series)
-            series = diagram_add(diagram, at_least ? SERIES_FLOORS : SERIES_SPANS,
-                                 (enum colour)figure, at_least ? NULL : result->names[figure]);
+            series =
+                diagram_add(diagram, at_least ? SERIES_FLOORS : SERIES_SPANS,
+                            (enum colour)statistic, at_least ? NULL : metric->names[statistic]);
         series_add_row(
             series,
             (double[]){point.y, point.x, point.low, point.high, fmin(point.low, point.y), right},
@@ -333,8 +338,9 @@ static void add_bars(struct canvas *canvas, const struct result_series *result, 
     }
 }
 
-/* Draws a result with one horizontal strip per parameter combination. */
-static void fill_lane_chart(struct canvas *canvas, const struct result_series *result)
+/* Draws one metric, such as failover time, with one lane (a horizontal strip) for each parameter
+ * combination. */
+static void fill_lane_chart(struct canvas *canvas, const struct metric_series *metric)
 {
     enum { LANE_PIXELS = 46, TALL_LANE_PIXELS = 72, MARK_COLUMNS = 22 };
     struct diagram *diagram = &canvas->diagram;
@@ -345,12 +351,12 @@ static void fill_lane_chart(struct canvas *canvas, const struct result_series *r
             has_harm_or_failure(canvas, row) &&
             text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
-    diagram->x = result_axis(canvas, result, FIGURE_TYPICAL, FIGURE_TAIL);
+    diagram->x = metric_axis(canvas, metric, FIGURE_TYPICAL, FIGURE_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
     text_add(&diagram->y.ticks, "'' 0");
-    for (int figure = 0; figure < TABLE_FIGURES; figure++) {
-        add_bars(canvas, result, figure, false);
-        add_bars(canvas, result, figure, true);
+    for (int statistic = 0; statistic < TABLE_FIGURES; statistic++) {
+        add_bars(canvas, metric, statistic, false);
+        add_bars(canvas, metric, statistic, true);
     }
     struct series *names = diagram_add(diagram, SERIES_WORDS, BLACK, NULL);
     for (uint32_t row = 0; row < rows; row++) {
@@ -374,39 +380,40 @@ static void fill_lane_chart(struct canvas *canvas, const struct result_series *r
     }
 }
 
-/* Returns the result, such as failover time, whose chart gets the plain file name without a suffix.
+/* Returns the metric, such as failover time, whose chart gets the plain file name without a suffix.
  * Scripts rely on these names, so the choice does not follow the order of the page. */
-static const struct result_series *result_without_suffix(const struct matrix *matrix)
+static const struct metric_series *metric_with_plain_file_name(const struct matrix *matrix)
 {
     static const enum quantity order[] = {QUANTITY_FAILOVER, QUANTITY_WAIT, QUANTITY_CONVERGENCE,
                                           QUANTITY_CHURN};
     for (size_t place = 0; place < countof(order); place++)
-        for (uint32_t i = 0; i < matrix->result_count; i++)
-            if (matrix->results[i].named || matrix->results[i].key == quantity_key(order[place]))
-                return &matrix->results[i];
+        for (uint32_t i = 0; i < matrix->metric_count; i++)
+            if (matrix->metrics[i].named || matrix->metrics[i].key == quantity_key(order[place]))
+                return &matrix->metrics[i];
     return NULL;
 }
 
-static void draw_result(struct canvas *canvas, const struct result_series *result)
+static void draw_metric_charts(struct canvas *canvas, const struct metric_series *metric)
 {
     static const char *const captions[] = {"A point has no band if there were too few runs.",
                                            "A point has no bar if there were too few runs."};
-    bool is_main = result == result_without_suffix(canvas->matrix);
-    const char *key = result->in_table || result->named ? result->key : "headline";
+    bool is_main = metric == metric_with_plain_file_name(canvas->matrix);
+    const char *key = metric->in_table || metric->named ? metric->key : "headline";
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
     struct text suffix = {0};
-    for (int figure = 0; figure < (apart ? TABLE_FIGURES : 1) && result->names[figure]; figure++) {
-        set_title(canvas, result->title, apart ? result->names[figure] : "");
+    for (int statistic = 0; statistic < (apart ? TABLE_FIGURES : 1) && metric->names[statistic];
+         statistic++) {
+        set_title(canvas, metric->title, apart ? metric->names[statistic] : "");
         if (has_lanes)
-            fill_lane_chart(canvas, result);
+            fill_lane_chart(canvas, metric);
         else
-            fill_line_chart(canvas, result, figure, apart ? figure : FIGURE_TAIL);
+            fill_line_chart(canvas, metric, statistic, apart ? statistic : FIGURE_TAIL);
         text_clear(&suffix);
-        text_add(&suffix, "%s%s%s", is_main ? "" : key, figure && !is_main ? "-" : "",
-                 figure ? result->names[figure] : "");
+        text_add(&suffix, "%s%s%s", is_main ? "" : key, statistic && !is_main ? "-" : "",
+                 statistic ? metric->names[statistic] : "");
         draw_chart_into_page(canvas, text_of(&suffix),
-                             result->source == JUDGED_BY_HARM || result->source == JUDGED_BY_OUTAGES
+                             metric->source == JUDGED_BY_HARM || metric->source == JUDGED_BY_OUTAGES
                                  ? "This result has no confidence intervals."
                                  : captions[has_lanes]);
     }
@@ -450,10 +457,10 @@ static void draw_distributions(struct canvas *canvas)
 
 enum { CHARACTER_PIXELS = 9, ROW_LABEL_MAX = 12 };
 
-/* Labels one tick per value, in at most `columns` characters. Returns the width of the widest
- * label. */
-static size_t label_value_ticks(struct axis *axis, const struct parameter *parameter,
-                                size_t columns)
+/* Sets up a heat map axis with one tick for each value of the parameter. Each tick's label is
+ * shortened to `columns` characters. Returns the width of the widest label. */
+static size_t set_up_heat_map_axis(struct axis *axis, const struct parameter *parameter,
+                                   size_t columns)
 {
     size_t widest = 0;
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
@@ -480,29 +487,31 @@ static double heat_colour(double share)
     return colour;
 }
 
-static void add_heat_map_cells(struct canvas *canvas, const struct result_series *result,
+static void add_heat_map_cells(struct canvas *canvas, const struct metric_series *metric,
                                uint32_t across)
 {
     struct diagram *diagram = &canvas->diagram;
-    struct axis values = result_axis(canvas, result, FIGURE_TYPICAL, FIGURE_TYPICAL);
-    double unit = result->is_time && values.to > 1000 ? 1000 : 1;
+    struct axis values = metric_axis(canvas, metric, FIGURE_TYPICAL, FIGURE_TYPICAL);
+    double unit = metric->is_time && values.to > 1000 ? 1000 : 1;
     bool crowded = canvas->report->axes[across].count > 4;
     struct series *frames = NULL;
-    text_clear(&diagram->note); /* the cells mark lower bounds, so no note is needed */
-    text_add(&diagram->title, "%s", !result->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
+    /* Drop the notes on bands and triangles that metric_axis added: a heat map has neither, and
+     * shows a lower bound as ">=". */
+    text_clear(&diagram->note);
+    text_add(&diagram->title, "%s", !metric->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
     diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
     for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
-        struct table_figure figure = result->figures[row][FIGURE_TYPICAL];
-        double shown = figure.value / unit;
+        struct table_figure estimate = metric->values[row][FIGURE_TYPICAL];
+        double shown = estimate.value / unit;
         double cell[] = {parameter_value_index(canvas->report, row, across),
-                         parameter_value_index(canvas->report, row, !across), figure.value,
-                         heat_colour(axis_relative_position(&values, figure.value))};
+                         parameter_value_index(canvas->report, row, !across), estimate.value,
+                         heat_colour(axis_relative_position(&values, estimate.value))};
         int decimals = (shown < 1 ? 3 : shown < 10 ? 2 : shown < 100 ? 1 : 0) - crowded;
         struct text words = {0};
-        text_add(&words, "%s%s", figure.at_least ? ">=" : "",
-                 figure.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
-        if (figure.known)
+        text_add(&words, "%s%s", estimate.at_least ? ">=" : "",
+                 estimate.known ? short_number(shown, decimals > 0 ? decimals : 0).text : "-");
+        if (estimate.known)
             series_add_row(&diagram->series[0], cell, countof(cell));
         series_add_label(&diagram->series[1], cell, text_of(&words));
         text_close(&words);
@@ -516,7 +525,7 @@ static void add_heat_map_cells(struct canvas *canvas, const struct result_series
 /* Draws a heat map over two parameters. If exactly one parameter is numeric and has at most
  * LINES_MAX values, it goes on the x axis. Otherwise the parameter with fewer values goes there,
  * because columns are narrow. */
-static void draw_heat_map(struct canvas *canvas, const struct result_series *result)
+static void draw_heat_map(struct canvas *canvas, const struct metric_series *metric)
 {
     enum { ROW_PIXELS = 30, TICK_ROOM = 16 };
     const struct parameter *axes = canvas->report->axes;
@@ -526,21 +535,23 @@ static void draw_heat_map(struct canvas *canvas, const struct result_series *res
     if (!scales[across].numeric && scales[!across].numeric && axes[!across].count <= LINES_MAX)
         across = !across;
     diagram->height = axes[!across].count * ROW_PIXELS;
-    diagram->left =
-        (uint32_t)label_value_ticks(&diagram->y, &axes[!across], ROW_LABEL_MAX) * CHARACTER_PIXELS +
-        TICK_ROOM;
+    diagram->left = (uint32_t)set_up_heat_map_axis(&diagram->y, &axes[!across], ROW_LABEL_MAX) *
+                        CHARACTER_PIXELS +
+                    TICK_ROOM;
     struct panel narrow = diagram_panel(true);
     size_t width = narrow.left + narrow.width - max_u64(diagram->left, narrow.left);
-    label_value_ticks(&diagram->x, &axes[across],
-                      max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
+    set_up_heat_map_axis(&diagram->x, &axes[across],
+                         max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
     diagram->x.label = table_key_title(&canvas->matrix->table, across);
     diagram->y.label = table_key_title(&canvas->matrix->table, !across);
-    set_title(canvas, result->title, result->names[FIGURE_TYPICAL]);
-    add_heat_map_cells(canvas, result, across);
+    set_title(canvas, metric->title, metric->names[FIGURE_TYPICAL]);
+    add_heat_map_cells(canvas, metric, across);
     draw_chart_into_page(canvas, "map", "Darker cells have higher values.");
 }
 
-/* Returns the first numeric parameter that gives at most LINES_MAX lines, or NO_AXIS. */
+/* Chooses the parameter for the x axis of the line charts. Each combination of the remaining
+ * parameters becomes one line, so it picks the first numeric parameter that leaves at most
+ * LINES_MAX combinations. Returns NO_AXIS if there is none. */
 static uint32_t choose_x_parameter(const struct matrix *matrix)
 {
     for (uint32_t i = 0; i < matrix->report->axis_count; i++) {
@@ -558,19 +569,19 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
                             page,   error,          DRAWN,  .along = choose_x_parameter(matrix)};
     bool missed = false;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        missed |= objectives_find(&matrix_row_scenario(matrix, row)->objectives,
-                                  OBJECTIVE_MISSED) != NULL;
+        missed |=
+            objectives_find(&matrix_row_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
     if (missed && !compare_draw_objectives(matrix->report, folder, name, page, error))
         return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
-    if (matrix->lead)
-        draw_result(&canvas, matrix->lead);
-    if (matrix->lead && matrix->report->axis_count == 2)
-        draw_heat_map(&canvas, matrix->lead);
-    for (uint32_t i = 0; i < matrix->result_count; i++) {
-        const struct result_series *result = &matrix->results[i];
-        if (result != matrix->lead && (result->in_table || result->named))
-            draw_result(&canvas, result);
+    if (matrix->main_metric)
+        draw_metric_charts(&canvas, matrix->main_metric);
+    if (matrix->main_metric && matrix->report->axis_count == 2)
+        draw_heat_map(&canvas, matrix->main_metric);
+    for (uint32_t i = 0; i < matrix->metric_count; i++) {
+        const struct metric_series *metric = &matrix->metrics[i];
+        if (metric != matrix->main_metric && (metric->in_table || metric->named))
+            draw_metric_charts(&canvas, metric);
     }
     draw_distributions(&canvas);
     doc_print(page, "</div>\n");
@@ -579,8 +590,9 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 
-/* Registers every file name that one result's charts may get, with and without a suffix. Which name
- * is used is known only after the runs. */
+/* Adds the possible file names of one metric's charts to `names`: NAME-KEY and, if `tail` (such as
+ * "p99") is given, NAME-TAIL and NAME-KEY-TAIL. The output folder is checked for clashes before the
+ * runs, when it is not yet known which of these names will be used. */
 static void declare_chart_file_names(struct paths *names, const char *name, const char *key,
                                      const char *tail)
 {
@@ -594,7 +606,8 @@ static void declare_chart_file_names(struct paths *names, const char *name, cons
     text_close(&suffix);
 }
 
-/* Registers the names of all files that a parameter study may write into the output folder. */
+/* Registers the names of all files that a parameter study may write into the output folder, so that
+ * clashes with existing files are found before the runs. */
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,
                           uint32_t metric_count)
 {

@@ -1,5 +1,4 @@
-/* Finds the best and the worst parameter combinations (rows) of a study, by comparing them in
- * pairs. */
+/* Finds the best and the worst parameter combinations (rows), by comparing them in pairs. */
 #include "sim/analysis/matrix/matrix.h"
 
 /* Returns true if `row` is better than `other`. If each is worse in some way, neither wins. */
@@ -11,9 +10,9 @@ static bool is_better_row(const struct matrix *matrix, uint32_t row, uint32_t ot
     return there == RATING_BETTER;
 }
 
-/* Returns why a parameter combination cannot be recommended, or OBSTACLE_NONE. A failed check does
- * not prevent a recommendation, because the check may expect a problem that this combination
- * fixes. */
+/* Returns why a parameter combination cannot be recommended, or OBSTACLE_NONE. Missing an objective
+ * or a check in sweep.expect rules a combination out. Failing a check on a single run does not: the
+ * scenario may assert that a problem occurs, and this combination may have fixed it. */
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
@@ -21,9 +20,12 @@ enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32
         return OBSTACLE_UNSAFE;
     if (outcome->verdict != VERDICT_PASS && outcome->verdict != VERDICT_EXPECTATION)
         return OBSTACLE_UNFINISHED;
-    return outcome->misses ? OBSTACLE_LIMIT : outcome->vetoed ? OBSTACLE_VETO : OBSTACLE_NONE;
+    return outcome->misses              ? OBSTACLE_LIMIT
+           : outcome->timeout_too_short ? OBSTACLE_SHORT_TIMEOUT
+                                        : OBSTACLE_NONE;
 }
 
+/* Returns true if `row` is better than `other` or, with `as_worst`, worse. */
 static bool is_more_extreme_row(const struct matrix *matrix, uint32_t row, uint32_t other,
                                 bool as_worst)
 {
@@ -51,7 +53,9 @@ static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool a
     return rows;
 }
 
-/* Returns true if each of two top-ranked parameter combinations is worse in some way. */
+/* Returns true if each of two parameter combinations has a drawback compared with the other. Call
+ * it only if neither is better overall (is_better_row). RATING_WORSE for `other` then implies that
+ * `row` has a drawback too, or `row` would be better. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
     enum rating rating = matrix_compare_rows(matrix, row, other)->rating;
@@ -75,14 +79,14 @@ static uint64_t prefer_harmless_rows(const struct matrix *matrix, uint64_t rows)
 static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, enum rating rating)
 {
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        if (matrix_row_scenario(matrix, row)->change.rating == rating)
+        if (matrix_row_variant(matrix, row)->change.rating == rating)
             rows &= ~row_bit(row);
     return rows;
 }
 
 /* Returns the bit set of the parameter combinations in which the faults took effect. If a fault
  * never fired, as with a loss of 0 %, the combination is not ranked as best or worst. */
-static uint64_t tested_rows(const struct matrix *matrix)
+static uint64_t rows_whose_faults_took_effect(const struct matrix *matrix)
 {
     uint64_t rows = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -94,7 +98,7 @@ static uint64_t tested_rows(const struct matrix *matrix)
 
 struct extremes matrix_find_best_and_worst(const struct matrix *matrix)
 {
-    uint64_t with[OBSTACLES] = {0}, all = tested_rows(matrix);
+    uint64_t with[OBSTACLES] = {0}, all = rows_whose_faults_took_effect(matrix);
     struct extremes extremes = {0};
     for (uint32_t row = 0; row < matrix->table.count; row++)
         with[matrix_why_not_recommended(matrix, row)] |= row_bit(row) & all;
@@ -104,10 +108,11 @@ struct extremes matrix_find_best_and_worst(const struct matrix *matrix)
     for (uint64_t left = best; left; left &= left - 1)
         if (matrix_is_trade_off(matrix, first_row_in_set(best), first_row_in_set(left)))
             extremes.traded = best;
-    uint64_t measured = unbeaten_rows(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_VETO], false);
-    if (!(measured & best) && measured != all)
-        extremes.measured = measured;
-    if (!extremes.traded && measured != all)
+    uint64_t best_ignoring_timeouts =
+        unbeaten_rows(matrix, with[OBSTACLE_NONE] | with[OBSTACLE_SHORT_TIMEOUT], false);
+    if (!(best_ignoring_timeouts & best) && best_ignoring_timeouts != all)
+        extremes.better_but_risky = best_ignoring_timeouts;
+    if (!extremes.traded && best_ignoring_timeouts != all)
         extremes.best =
             without_rows_rated(matrix, prefer_harmless_rows(matrix, best), RATING_WORSE);
     if (best && !(worst & best))

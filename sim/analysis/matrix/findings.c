@@ -7,26 +7,28 @@
 
 enum { NAMED_MAX = 3 };
 
-/* ---- rows in words ---- */
+/* ---- parameter combinations in words ---- */
 
 static const char *separator_before_next_item(uint64_t all, uint64_t left)
 {
     return left == all ? "" : left & (left - 1) ? ", " : " or ";
 }
 
-static void add_value_by_rank(const struct matrix *matrix, uint32_t axis, uint32_t place,
-                              struct text *text)
+/* Appends the label of one value of parameter `axis`, such as "5 nodes". `rank` is the value's
+ * position in ascending order, from 0. */
+static void add_nth_lowest_value_label(const struct matrix *matrix, uint32_t axis, uint32_t rank,
+                                       struct text *text)
 {
     uint32_t index = 0;
-    while (matrix->scales[axis].places[index] != place)
+    while (matrix->scales[axis].ranks[index] != rank)
         index++;
     const struct parameter *parameter = &matrix->report->axes[axis];
     parameter_label(parameter, parameter_value(parameter, index), text);
 }
 
 /* Returns true if the parameter's name must be written before its value. The name is omitted if the
- * value's label includes it, as in "5 nodes". It is also omitted if the study has one parameter and
- * `text` already names it. */
+ * value's label includes it, as in "5 nodes". It is also omitted if only one parameter is varied
+ * and `text` already names it. */
 static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
                                  const struct text *text)
 {
@@ -35,57 +37,59 @@ static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
            (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
 }
 
-/* Appends a set of values, such as "3 or 5", "up to 800ms" or "1s to 4s". The preposition `at` is
- * put before the values if the phrase needs a preposition. */
-static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t places,
-                          const char *at, struct text *text)
+/* Appends some values of one parameter, such as "3 or 5", "up to 800ms" or "1s to 4s". Bit n of
+ * `ranks` selects the nth lowest value. `preposition`, such as "at " or "with ", comes first. It is
+ * dropped if only one parameter is varied and "up to" would follow it directly. */
+static void add_value_set(const struct matrix *matrix, uint32_t axis, uint64_t ranks,
+                          const char *preposition, struct text *text)
 {
-    uint32_t first = first_row_in_set(places), count = rows_count(places), last = first + count - 1;
-    bool is_range = matrix->scales[axis].numeric && places >> last == 1 && count > (*at ? 1 : 2);
+    uint32_t first = first_row_in_set(ranks), count = rows_count(ranks), last = first + count - 1;
+    bool is_range =
+        matrix->scales[axis].numeric && ranks >> last == 1 && count > (*preposition ? 1 : 2);
     if (needs_parameter_name(matrix, axis, text))
-        text_add(text, "%s%s ", at, text_of(&matrix->report->axes[axis].title));
+        text_add(text, "%s%s ", preposition, text_of(&matrix->report->axes[axis].title));
     else if (!is_range || first > 0 || matrix->report->axis_count > 1)
-        text_add(text, "%s", at);
+        text_add(text, "%s", preposition);
     if (!is_range) {
-        for (uint64_t left = places; left; left &= left - 1) {
-            text_add(text, "%s", separator_before_next_item(places, left));
-            add_value_by_rank(matrix, axis, first_row_in_set(left), text);
+        for (uint64_t left = ranks; left; left &= left - 1) {
+            text_add(text, "%s", separator_before_next_item(ranks, left));
+            add_nth_lowest_value_label(matrix, axis, first_row_in_set(left), text);
         }
         return;
     }
-    if (first == 0 && *at)
+    if (first == 0 && *preposition)
         text_add(text, "up");
     else
-        add_value_by_rank(matrix, axis, first, text);
+        add_nth_lowest_value_label(matrix, axis, first, text);
     text_add(text, " to ");
-    add_value_by_rank(matrix, axis, last, text);
+    add_nth_lowest_value_label(matrix, axis, last, text);
 }
 
-/* Appends `opening`, then the parameter values that identify the combinations in `rows`. A
- * parameter is left out if all its values occur in `rows`. Returns false and appends nothing if
- * `rows` is empty, holds every combination, or is too irregular to describe. */
+/* Appends `opening`, then the parameter values that identify the combinations in the bit set
+ * `rows`. A parameter is left out if all its values occur in `rows`. Returns false and appends
+ * nothing if `rows` is empty, holds every combination, or is too irregular to describe. */
 static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
-                          const char *at, struct text *text)
+                          const char *preposition, struct text *text)
 {
     const struct compare_report *report = matrix->report;
-    uint64_t places[AXES_MAX] = {0};
+    uint64_t ranks[AXES_MAX] = {0};
     uint32_t combinations = 1;
     for (uint32_t axis = 0; axis < report->axis_count; axis++) {
         for (uint64_t left = rows; left; left &= left - 1)
-            places[axis] |= row_bit(matrix_value_rank(matrix, first_row_in_set(left), axis));
-        combinations *= rows_count(places[axis]);
+            ranks[axis] |= row_bit(matrix_value_rank(matrix, first_row_in_set(left), axis));
+        combinations *= rows_count(ranks[axis]);
     }
     bool is_grid = combinations == rows_count(rows);
     if (!rows || rows == matrix_all_rows_mask(matrix) || (!is_grid && rows_count(rows) > NAMED_MAX))
         return false;
-    text_add(text, "%s%s", opening, is_grid ? "" : at);
+    text_add(text, "%s%s", opening, is_grid ? "" : preposition);
     for (uint64_t left = rows; !is_grid && left; left &= left - 1)
         text_add(text, "%s%s", separator_before_next_item(rows, left),
                  matrix_row_name(matrix, first_row_in_set(left)).text);
     for (uint32_t axis = 0; is_grid && axis < report->axis_count; axis++)
-        if (rows_count(places[axis]) < report->axes[axis].count) {
-            add_value_set(matrix, axis, places[axis], at, text);
-            at = rows_count(places[axis]) > 1 ? ", each with " : " and ";
+        if (rows_count(ranks[axis]) < report->axes[axis].count) {
+            add_value_set(matrix, axis, ranks[axis], preposition, text);
+            preposition = rows_count(ranks[axis]) > 1 ? ", each with " : " and ";
         }
     return true;
 }
@@ -100,29 +104,30 @@ void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct tex
 
 /* ---- what each parameter changes ---- */
 
-static void add_result_name(const struct result_series *result, struct text *text)
+static void add_metric_name(const struct metric_series *metric, struct text *text)
 {
-    const char *title = result->title;
-    text_add(text, "%c%s", result->named ? *title : toupper((unsigned char)*title), title + 1);
+    const char *title = metric->title;
+    text_add(text, "%c%s", metric->named ? *title : toupper((unsigned char)*title), title + 1);
 }
 
-static struct short_text step_value_text(const struct row_step *step, int end)
+/* Formats the value before the change (`index` 0) or after it (`index` 1). */
+static struct short_text format_delta_value(const struct metric_delta *delta, int index)
 {
-    return figure_text(step->figures[end], step->result->is_time);
+    return figure_text(delta->values[index], delta->metric->is_time);
 }
 
 /* Appends a clause such as "client wait p50 rises from 17 s to 32 s". */
-static void describe_change(const struct row_step *step, struct text *text)
+static void describe_change(const struct metric_delta *delta, struct text *text)
 {
-    const struct result_series *result = step->result;
-    if (result->source == JUDGED_BY_HARM)
-        text_add(text, "the %s", result->title);
-    else if (strcmp(step->statistic, "mean") == 0)
-        text_add(text, "mean %s", result->title);
+    const struct metric_series *metric = delta->metric;
+    if (metric->source == JUDGED_BY_HARM)
+        text_add(text, "the %s", metric->title);
+    else if (strcmp(delta->statistic, "mean") == 0)
+        text_add(text, "mean %s", metric->title);
     else
-        text_add(text, "%s %s", result->title, step->statistic);
-    text_add(text, " %s from %s to %s", step_rises(step) ? "rises" : "falls",
-             step_value_text(step, 0).text, step_value_text(step, 1).text);
+        text_add(text, "%s %s", metric->title, delta->statistic);
+    text_add(text, " %s from %s to %s", is_increase(delta) ? "rises" : "falls",
+             format_delta_value(delta, 0).text, format_delta_value(delta, 1).text);
 }
 
 /* Appends a parameter value without the parameter's name, which the sentence has already
@@ -136,7 +141,8 @@ static void add_bare_value(const struct matrix *matrix, uint32_t axis, const cha
         parameter_label(&matrix->report->axes[axis], value, text);
 }
 
-/* Appends the values of the other parameters, such as " (with pre-vote on)". */
+/* Appends the values that combination `own` has for all parameters except `axis`, such as
+ * " (with pre-vote on)". */
 static void add_other_parameters(const struct matrix *matrix, uint32_t own, uint32_t axis,
                                  struct text *text)
 {
@@ -147,52 +153,54 @@ static void add_other_parameters(const struct matrix *matrix, uint32_t own, uint
         text_add(text, ")");
 }
 
-/* Appends a phrase such as " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)". If `first` is
- * 1, only the "to" part is written. */
-static void add_step_endpoints(const struct matrix *matrix, const struct row_step *step,
-                               uint32_t axis, int first, struct text *text)
+/* Appends a phrase such as " from 1.23 s at 0% to 3.32 s at 30% (with pre-vote on)". If `omit_from`
+ * is 1, appends only " to 3.32 s at 30%", to continue an earlier phrase. */
+static void add_from_to_phrase(const struct matrix *matrix, const struct metric_delta *delta,
+                               uint32_t axis, int omit_from, struct text *text)
 {
-    for (int end = first; end < 2; end++) {
-        const char *value = matrix_row_scenario(matrix, step->rows[end])->values[axis];
-        text_add(text, " %s %s ", end ? "to" : "from", step_value_text(step, end).text);
+    for (int end = omit_from; end < 2; end++) {
+        const char *value = matrix_row_variant(matrix, delta->rows[end])->values[axis];
+        text_add(text, " %s %s ", end ? "to" : "from", format_delta_value(delta, end).text);
         text_add(text, parameter_is_boolean(value)    ? "when "
                        : matrix->scales[axis].numeric ? "at "
                                                       : "with ");
         add_bare_value(matrix, axis, value, text);
     }
-    if (!first)
-        add_other_parameters(matrix, step->rows[0], axis, text);
+    if (!omit_from)
+        add_other_parameters(matrix, delta->rows[0], axis, text);
 }
 
-/* Returns a result that changes in the opposite direction between the same rows, or NULL. */
-static const struct row_step *opposing_change(const struct matrix *matrix,
-                                              const struct row_step *step)
+/* If `delta` is an improvement, returns a change for the worse between the same two parameter
+ * combinations, and vice versa. Returns NULL if there is none. */
+static const struct metric_delta *opposing_change(const struct matrix *matrix,
+                                                  const struct metric_delta *delta)
 {
-    if (!step || step->rating == RATING_DIFFERS)
+    if (!delta || delta->rating == RATING_DIFFERS)
         return NULL;
-    return matrix_main_change(matrix, step->rows[0], step->rows[1],
-                              step->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
+    return matrix_main_change(matrix, delta->rows[0], delta->rows[1],
+                              delta->rating == RATING_BETTER ? RATING_WORSE : RATING_BETTER);
 }
 
-/* Appends what else changes between the two parameter combinations of `step`: another result that
- * changes much more, a result that changes the other way, or a harm in the better combination. */
-static void add_side_effects(const struct matrix *matrix, const struct row_step *step,
+/* Appends clauses about side effects of the change `delta`. The first names another duration that
+ * changes much more. The second names a metric that gets worse while this one gets better, or vice
+ * versa. Without such a metric, the second clause reports any harm in the better combination. */
+static void add_side_effects(const struct matrix *matrix, const struct metric_delta *delta,
                              uint32_t axis, struct text *text)
 {
-    uint32_t better = step->rows[step->rating == RATING_BETTER];
-    const struct row_step *larger = matrix_much_larger_change(matrix, step);
+    uint32_t better = delta->rows[delta->rating == RATING_BETTER];
+    const struct metric_delta *larger = matrix_much_larger_change(matrix, delta);
     if (larger) {
         text_add(text, ", and ");
         describe_change(larger, text);
     }
-    if (opposing_change(matrix, step)) {
+    if (opposing_change(matrix, delta)) {
         text_add(text, ", but ");
-        describe_change(opposing_change(matrix, step), text);
-    } else if (matrix->outcomes[step->rows[0]].harms && matrix->outcomes[step->rows[1]].harms) {
+        describe_change(opposing_change(matrix, delta), text);
+    } else if (matrix->outcomes[delta->rows[0]].harms && matrix->outcomes[delta->rows[1]].harms) {
         text_add(text, ", with harm in both rows");
     } else if (matrix->outcomes[better].harms) {
         text_add(text, ", but there is harm at ");
-        add_value_by_rank(matrix, axis, matrix_value_rank(matrix, better, axis), text);
+        add_nth_lowest_value_label(matrix, axis, matrix_value_rank(matrix, better, axis), text);
     }
 }
 
@@ -200,24 +208,24 @@ static void add_side_effects(const struct matrix *matrix, const struct row_step 
  * values come first, in their own clause, so that they are not mistaken for counts of runs. */
 static void describe_effect_on_harm(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
-    const struct row_step *step = matrix->trends[axis].step;
+    const struct metric_delta *delta = matrix->trends[axis].delta;
     text_add(text, "When %s changes", text_of(&matrix->report->axes[axis].title));
     for (int end = 0; end < 2; end++) {
-        const char *value = matrix_row_scenario(matrix, step->rows[end])->values[axis];
+        const char *value = matrix_row_variant(matrix, delta->rows[end])->values[axis];
         text_add(text, end ? " to " : " from ");
         add_bare_value(matrix, axis, value, text);
     }
-    add_other_parameters(matrix, step->rows[0], axis, text);
+    add_other_parameters(matrix, delta->rows[0], axis, text);
     text_add(text, ", ");
-    describe_change(step, text);
-    add_side_effects(matrix, step, axis, text);
+    describe_change(delta, text);
+    add_side_effects(matrix, delta, axis, text);
     text_add(text, ".");
 }
 
 static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const struct trend *trend = &matrix->trends[axis];
-    const struct row_step *first = trend->step, *second = trend->reverse;
+    const struct metric_delta *first = trend->delta, *second = trend->reverse;
     bool numeric = matrix->scales[axis].numeric;
     bool in_line =
         second && rows_differ_only_in_parameter(matrix, first->rows[0], second->rows[0], axis);
@@ -226,19 +234,19 @@ static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis
     if (second && matrix_value_rank(matrix, second->rows[1], axis) <
                       matrix_value_rank(matrix, first->rows[1], axis)) {
         first = trend->reverse;
-        second = trend->step;
+        second = trend->delta;
     }
-    add_result_name(first->result, text);
+    add_metric_name(first->metric, text);
     text_add(text, " %s %s: %s%s goes",
              !numeric || (second && !in_line) ? "depends on"
-             : step_rises(first)              ? (second ? "rises and falls with" : "rises with")
+             : is_increase(first)             ? (second ? "rises and falls with" : "rises with")
                                               : (second ? "falls and rises with" : "falls with"),
              text_of(&matrix->report->axes[axis].title), *first->statistic == 'p' ? "" : "the ",
              first->statistic);
-    add_step_endpoints(matrix, first, axis, 0, text);
+    add_from_to_phrase(matrix, first, axis, 0, text);
     if (second) {
         text_add(text, in_line ? ", then" : ", but");
-        add_step_endpoints(matrix, second, axis, second->rows[0] == first->rows[1], text);
+        add_from_to_phrase(matrix, second, axis, second->rows[0] == first->rows[1], text);
     } else {
         add_side_effects(matrix, first, axis, text);
     }
@@ -269,37 +277,38 @@ static void describe_lack_of_effect(const struct matrix *matrix, uint32_t axis, 
     else if (rating == RATING_UNSURE)
         text_add(text, "There are too few samples to show a trend with %s.", title);
     else if (matrix->has_named)
-        text_add(text, "%s shows no clear change with %s.", matrix->lead->title, title);
+        text_add(text, "%s shows no clear change with %s.", matrix->main_metric->title, title);
     else if (rating == RATING_SAME)
         text_add(text, "No result changes clearly with %s.", title);
     else
         text_add(text, "No time changes clearly with %s, but the verdict does.", title);
 }
 
-/* Appends the range of the main result, such as "Failover: p50 is between 1.2 s and 1.3 s." */
-static void describe_result_range(const struct matrix *matrix, struct text *text)
+/* Appends the range of the main metric over all combinations, such as
+ * "Failover: p50 is between 1.2 s and 1.3 s." */
+static void describe_metric_range(const struct matrix *matrix, struct text *text)
 {
-    const struct result_series *result = matrix->lead;
-    struct row_step range = {.result = result};
+    const struct metric_series *metric = matrix->main_metric;
+    struct metric_delta range = {.metric = metric};
     bool has_gaps = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        struct table_figure figure = result->figures[row][FIGURE_TYPICAL];
-        has_gaps |= !figure.known;
-        for (int most = 0; most < 2 && figure.known; most++)
-            if (!range.figures[most].known || (figure.value > range.figures[most].value) == most)
-                range.figures[most] = figure;
+        struct table_figure estimate = metric->values[row][FIGURE_TYPICAL];
+        has_gaps |= !estimate.known;
+        for (int most = 0; most < 2 && estimate.known; most++)
+            if (!range.values[most].known || (estimate.value > range.values[most].value) == most)
+                range.values[most] = estimate;
     }
-    add_result_name(result, text);
-    text_add(text, ": %s is ", result->names[FIGURE_TYPICAL]);
-    if (strcmp(step_value_text(&range, 0).text, step_value_text(&range, 1).text) != 0)
-        text_add(text, "between %s and ", step_value_text(&range, 0).text);
-    text_add(text, "%s%s.", step_value_text(&range, 1).text,
+    add_metric_name(metric, text);
+    text_add(text, ": %s is ", metric->names[FIGURE_TYPICAL]);
+    if (strcmp(format_delta_value(&range, 0).text, format_delta_value(&range, 1).text) != 0)
+        text_add(text, "between %s and ", format_delta_value(&range, 0).text);
+    text_add(text, "%s%s.", format_delta_value(&range, 1).text,
              has_gaps ? " where it was measured" : "");
 }
 
-/* Appends a sentence that names the parameter combinations whose write acknowledgements are weaker
- * than in the best combination. These combinations rank lower even without harm, and the table does
- * not show why. */
+/* Appends a sentence that names the parameter combinations that acknowledge writes with fewer
+ * copies than the best combination, as with acks=1 instead of acks=all. They rank lower even if no
+ * data was lost, and the printed results table does not show why. */
 static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 {
     uint64_t weaker = 0;
@@ -317,21 +326,21 @@ static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 static void describe_all_effects(const struct matrix *matrix, struct text *text)
 {
     size_t start = text->count;
-    for (uint32_t i = 0; i < matrix->result_count; i++)
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
-            if (matrix->trends[axis].step &&
-                matrix->trends[axis].step->result == &matrix->results[i]) {
+            if (matrix->trends[axis].delta &&
+                matrix->trends[axis].delta->metric == &matrix->metrics[i]) {
                 text_add(text, "%s", text->count > start ? " " : "");
-                if (matrix->results[i].source == JUDGED_BY_HARM)
+                if (matrix->metrics[i].source == JUDGED_BY_HARM)
                     describe_effect_on_harm(matrix, axis, text);
                 else
                     describe_parameter_effect(matrix, axis, text);
             }
     if (text->count == start)
-        describe_result_range(matrix, text);
+        describe_metric_range(matrix, text);
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
-        if (!matrix->trends[axis].step && matrix->report->axes[axis].count > 1 &&
-            matrix->has_named == matrix->lead->named) {
+        if (!matrix->trends[axis].delta && matrix->report->axes[axis].count > 1 &&
+            matrix->has_named == matrix->main_metric->named) {
             text_add(text, " ");
             describe_lack_of_effect(matrix, axis, text);
         }
@@ -339,8 +348,8 @@ static void describe_all_effects(const struct matrix *matrix, struct text *text)
 
 /* ---- parameter values at which the outcome changes ---- */
 
-/* Returns true if any run of this row lost its leader. A leader that pauses and resumes without
- * an election is not lost. */
+/* Returns true if any run of this parameter combination lost its leader. A leader that pauses and
+ * resumes without an election is not lost. */
 static bool loses_leader(const struct matrix *matrix, uint32_t row)
 {
     const struct runs *runs = matrix->report->runs;
@@ -352,17 +361,19 @@ static bool loses_leader(const struct matrix *matrix, uint32_t row)
            (side->results.raft.cause_count && side->results.raft.elections.most > 1);
 }
 
-/* Appends the parameter values at which the leader survives, and those at which the objectives are
- * met. Either claim is left out if a harm occurs at any of those values. */
+/* Appends sentences such as "The leader survives up to 10%." and "The objectives are met with 5
+ * nodes." Values are not presented as safe if a run had a harm at any of them: the first sentence
+ * then says where a leader is lost, and the second is left out. */
 static void describe_safe_values(const struct matrix *matrix, struct text *text)
 {
     const struct compare_report *report = matrix->report;
-    const char *at = report->axis_count == 1 && matrix->scales[0].numeric ? "at " : "with ";
+    const char *preposition =
+        report->axis_count == 1 && matrix->scales[0].numeric ? "at " : "with ";
     uint64_t survives = 0, meets = 0;
     uint64_t lost = 0, missed = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         const struct results *results = &report->runs->sides[report->first_row + row].results;
-        const struct objective_answers *answers = &matrix_row_scenario(matrix, row)->objectives;
+        const struct objective_answers *answers = &matrix_row_variant(matrix, row)->objectives;
         bool loses = loses_leader(matrix, row);
         lost |= loses ? row_bit(row) : 0;
         missed |= objectives_find(answers, OBJECTIVE_MISSED) ? row_bit(row) : 0;
@@ -378,18 +389,19 @@ static void describe_safe_values(const struct matrix *matrix, struct text *text)
     const char *opening =
         matrix->table.rows[0].of_partitions ? " All leaders survive " : " The leader survives ";
     if (survives && lost &&
-        ((!(survives & matrix->harmed) && describe_rows(matrix, survives, opening, at, text)) ||
-         describe_rows(matrix, lost, " A leader is lost ", at, text)))
+        ((!(survives & matrix->harmed) &&
+          describe_rows(matrix, survives, opening, preposition, text)) ||
+         describe_rows(matrix, lost, " A leader is lost ", preposition, text)))
         text_add(text, ".");
     if (missed && !(meets & matrix->harmed) && meets != matrix->extremes.best &&
-        describe_rows(matrix, meets, " The objectives are met ", at, text))
+        describe_rows(matrix, meets, " The objectives are met ", preposition, text))
         text_add(text, ".");
 }
 
 /* ---- the best and the worst ---- */
 
-/* Appends what gets better and what gets worse from one row to another, unless the sentence
- * about a parameter's effect has already said so. */
+/* Appends a sentence on what gets better and what gets worse from parameter combination `from` to
+ * `to`. Appends nothing if describe_all_effects has already reported that trade-off. */
 static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, uint32_t to,
                                    struct text *text)
 {
@@ -398,11 +410,11 @@ static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, u
                                                          "runs end undecided or without a leader",
                                                      [OBSTACLE_UNSAFE] = "runs fail"};
     const struct row_change *change = matrix_compare_rows(matrix, from, to);
-    const struct row_step *gain = matrix_main_change(matrix, from, to, RATING_BETTER);
-    const struct row_step *loss = matrix_main_change(matrix, from, to, RATING_WORSE);
+    const struct metric_delta *gain = matrix_main_change(matrix, from, to, RATING_BETTER);
+    const struct metric_delta *loss = matrix_main_change(matrix, from, to, RATING_WORSE);
     const char *reason = obstacles[matrix_why_not_recommended(matrix, to)];
     for (uint32_t axis = 0; !reason && axis < matrix->report->axis_count; axis++) {
-        const struct row_step *reported = matrix->trends[axis].step;
+        const struct metric_delta *reported = matrix->trends[axis].delta;
         if (opposing_change(matrix, reported) && !matrix->trends[axis].reverse &&
             (row_bit(reported->rows[0]) | row_bit(reported->rows[1])) ==
                 (row_bit(from) | row_bit(to)))
@@ -424,17 +436,17 @@ static void describe_gain_and_loss(const struct matrix *matrix, uint32_t from, u
     text_add(text, ".");
 }
 
-/* Returns the parameter combination in `rows` with the best, or worst, typical value of the study's
- * main result. */
+/* Returns the index of the parameter combination in the bit set `rows` whose main metric has the
+ * best p50 (or mean or count). With `worst`, returns the one with the worst. */
 static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, bool worst)
 {
-    const struct result_series *lead = matrix->lead;
+    const struct metric_series *main_metric = matrix->main_metric;
     uint32_t found = first_row_in_set(rows);
     for (; rows; rows &= rows - 1) {
-        struct table_figure one = lead->figures[first_row_in_set(rows)][FIGURE_TYPICAL];
-        double gap = one.value - lead->figures[found][FIGURE_TYPICAL].value;
+        struct table_figure one = main_metric->values[first_row_in_set(rows)][FIGURE_TYPICAL];
+        double gap = one.value - main_metric->values[found][FIGURE_TYPICAL].value;
         if (one.known && (worst || !one.at_least) &&
-            ((lead->worse == WORSE_LOWER) != worst ? gap > 0 : gap < 0))
+            ((main_metric->worse == WORSE_LOWER) != worst ? gap > 0 : gap < 0))
             found = first_row_in_set(rows);
     }
     return found;
@@ -445,8 +457,9 @@ uint32_t matrix_best_row(const struct matrix *matrix)
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;
 }
 
-static void name_best_rows(const struct matrix *matrix, uint64_t rows, const char *opening,
-                           struct text *text)
+/* Appends a sentence such as " Best: 5 nodes.", and mentions if those combinations have a harm. */
+static void add_best_rows_sentence(const struct matrix *matrix, uint64_t rows, const char *opening,
+                                   struct text *text)
 {
     if (describe_rows(matrix, rows, opening, "", text))
         text_add(text, "%s.", rows & matrix->harmed ? ", although harm occurs there too" : "");
@@ -463,19 +476,22 @@ static void warn_of_short_timeouts(const struct matrix *matrix, uint64_t rows, s
                  : "such a short timeout may depose");
 }
 
+/* Appends sentences on the best parameter combinations, and on timeouts that are too short. */
 static void describe_best_rows(const struct matrix *matrix, struct text *text)
 {
-    uint64_t rows = matrix->extremes.best, measured = matrix->extremes.measured, vetoed = 0;
+    uint64_t rows = matrix->extremes.best, better_but_risky = matrix->extremes.better_but_risky,
+             too_short = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        vetoed |= matrix->outcomes[row].vetoed ? row_bit(row) : 0;
-    name_best_rows(matrix, measured, " Measured best: ", text);
-    if (vetoed)
-        warn_of_short_timeouts(matrix, vetoed, text);
-    if (!rows || (measured && (rows | vetoed) == matrix_all_rows_mask(matrix)))
+        too_short |= matrix->outcomes[row].timeout_too_short ? row_bit(row) : 0;
+    add_best_rows_sentence(matrix, better_but_risky, " Measured best: ", text);
+    if (too_short)
+        warn_of_short_timeouts(matrix, too_short, text);
+    if (!rows || (better_but_risky && (rows | too_short) == matrix_all_rows_mask(matrix)))
         return;
-    name_best_rows(matrix, rows, measured ? " Best of the rest: " : " Best: ", text);
+    add_best_rows_sentence(matrix, rows,
+                           better_but_risky ? " Best of the rest: " : " Best: ", text);
     uint32_t rival = most_extreme_row(matrix, matrix_all_rows_mask(matrix), false);
-    if (!(row_bit(rival) & (rows | vetoed)))
+    if (!(row_bit(rival) & (rows | too_short)))
         describe_gain_and_loss(matrix, matrix_best_row(matrix), rival, text);
 }
 
@@ -492,6 +508,7 @@ static void describe_trade_off(const struct matrix *matrix, struct text *text)
     describe_gain_and_loss(matrix, from, to, text);
 }
 
+/* Appends sentences on each parameter's effect, and on the best and worst combinations. */
 void matrix_findings_text(const struct matrix *matrix, struct text *text)
 {
     describe_all_effects(matrix, text);

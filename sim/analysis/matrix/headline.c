@@ -1,4 +1,5 @@
-/* Writes the headline of a study: its failures, its harms and its findings (findings.c). */
+/* Writes the summary paragraph that opens a parameter study's output: failed runs, harms, and the
+ * effect of each parameter (findings.c). */
 #include <inttypes.h>
 
 #include "sim/analysis/matrix/matrix.h"
@@ -17,8 +18,10 @@ static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32
     return first < second;
 }
 
-/* Returns the first parameter combination with a harm, preferring a harm that some other
- * combination avoids. Returns the number of combinations if none has a harm. */
+/* Finds the parameter combination with the lowest parameter values among those that have a harm.
+ * Returns its index and stores its most serious harm in `harm`. Harms that occur in every
+ * combination are ignored, unless there are no others. Returns the number of combinations if none
+ * has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
 {
     uint32_t common = HARMS_ALL;
@@ -64,8 +67,8 @@ static void describe_undecided_rows(const struct matrix *matrix, struct text *te
     text_add(text, ". ");
 }
 
-/* Reports the first row that broke safety, even if the scenario expects that, or else the first row
- * that elected no leader. */
+/* Reports the first parameter combination that broke safety, even if the scenario expects that, or
+ * else the first combination that elected no leader. */
 static void describe_first_failure(const struct matrix *matrix, struct text *text)
 {
     for (int of_safety = 1; of_safety >= 0; of_safety--)
@@ -83,22 +86,23 @@ static void describe_first_failure(const struct matrix *matrix, struct text *tex
         }
 }
 
-/* With `of_objectives`, appends how many rows miss an objective. Otherwise, appends the first
- * failed check of sweep.expect. */
-static void add_missed_limits(const struct matrix *matrix, bool of_objectives, struct text *text)
+/* With `of_objectives`, appends how many parameter combinations miss an objective or, if none does,
+ * leave one undecided. Otherwise, appends the first failed check in sweep.expect. */
+static void summarise_unmet_requirements(const struct matrix *matrix, bool of_objectives,
+                                         struct text *text)
 {
     uint32_t first = 0;
     uint32_t rows = 0;
     uint32_t undecided = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         enum verdict own =
-            objectives_verdict(&matrix_row_scenario(matrix, row)->objectives, VERDICT_PASS);
+            objectives_verdict(&matrix_row_variant(matrix, row)->objectives, VERDICT_PASS);
         undecided += own == VERDICT_UNDECIDED;
         if (matrix->outcomes[row].misses && (own == VERDICT_EXPECTATION) == of_objectives &&
             rows++ == 0)
             first = row;
     }
-    const struct missed_limit *missed = &matrix_row_scenario(matrix, first)->missed;
+    const struct missed_limit *missed = &matrix_row_variant(matrix, first)->missed;
     const struct short_text all = short_counted(matrix->table.count, "row");
     if (of_objectives && rows)
         text_add(text, "OBJECTIVE MISSED: in %u of %s. ", rows, all.text);
@@ -109,7 +113,7 @@ static void add_missed_limits(const struct matrix *matrix, bool of_objectives, s
                  missed->value);
 }
 
-/* Returns the largest number of runs with this harm in any row. */
+/* Returns the largest number of runs with this harm in any parameter combination. */
 static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id harm)
 {
     uint64_t most = 0;
@@ -177,8 +181,8 @@ static void add_failed_checks(const struct matrix *matrix, struct text *text)
     if (!rows)
         return;
     for (uint32_t row = first; row < matrix->table.count; row++)
-        if (outcomes[row].verdict == VERDICT_EXPECTATION && outcomes[row].beyond_symptoms &&
-            !(outcomes[first].beyond_symptoms && outcomes[first].missed))
+        if (outcomes[row].verdict == VERDICT_EXPECTATION && outcomes[row].has_real_check_failure &&
+            !(outcomes[first].has_real_check_failure && outcomes[first].missed))
             first = row;
     if (!outcomes[first].missed) {
         text_add(text, " Harm counts as a failed check here.");
@@ -186,7 +190,7 @@ static void add_failed_checks(const struct matrix *matrix, struct text *text)
     }
     text_add(text, " The scenario's checks fail in %u of %zu rows%s; one failing check is ", rows,
              matrix->table.count,
-             matrix->outcomes[first].beyond_symptoms
+             matrix->outcomes[first].has_real_check_failure
                  ? ""
                  : ", but only in runs where the symptom is gone");
     text_escape(text, matrix_first_failed_check(
@@ -195,6 +199,7 @@ static void add_failed_checks(const struct matrix *matrix, struct text *text)
     text_add(text, ".");
 }
 
+/* Appends the summary paragraph that opens the output. */
 void matrix_headline(const struct matrix *matrix, struct text *text)
 {
     const struct runs *runs = matrix->report->runs;
@@ -203,17 +208,17 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
                  short_counted(runs->last - runs->first + 1, "seed").text);
     if (runs->lost)
         text_add(text, "raftsim crashed on seed %" PRIu64 ". ", runs->lost_seed);
-    if (!matrix->result_count)
+    if (!matrix->metric_count)
         return;
     describe_first_failure(matrix, text);
-    add_missed_limits(matrix, true, text);
+    summarise_unmet_requirements(matrix, true, text);
     describe_undecided_rows(matrix, text);
-    if (matrix->has_named && !matrix->results[0].named)
+    if (matrix->has_named && !matrix->metrics[0].named)
         text_add(text, "These runs have no value for --metric, so nothing was judged. ");
     describe_harms(matrix, text);
     matrix_findings_text(matrix, text);
     if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
         text_add(text, " No harm was found.");
     add_failed_checks(matrix, text);
-    add_missed_limits(matrix, false, text);
+    summarise_unmet_requirements(matrix, false, text);
 }

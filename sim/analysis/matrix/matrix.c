@@ -29,7 +29,7 @@ static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32
         }
         if (facts->verdict == outcome.verdict)
             count_and_keep_first_seed(&outcome.failure, seed);
-        outcome.beyond_symptoms |=
+        outcome.has_real_check_failure |=
             facts->verdict == VERDICT_EXPECTATION &&
             (!facts->account.missed || facts->account.missed & ~facts->account.gone);
         if (facts->broken)
@@ -44,6 +44,8 @@ static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32
     return outcome;
 }
 
+/* Returns the name of the first failed check. If no listed check failed, the cause was the
+ * scenario's "strict" option, which fails a run on any unexpected harm: returns "strict". */
 const char *matrix_first_failed_check(const struct row_outcome *outcome,
                                       const struct scenario *scenario)
 {
@@ -51,8 +53,9 @@ const char *matrix_first_failed_check(const struct row_outcome *outcome,
                            : "strict";
 }
 
-static void describe_outcome(struct table_row *row, const struct row_outcome *outcome,
-                             const struct compare_report *report, uint32_t side)
+/* Fills in a table row's colour, verdict, details and replay command from how its runs ended. */
+static void fill_row_from_outcome(struct table_row *row, const struct row_outcome *outcome,
+                                  const struct compare_report *report, uint32_t side)
 {
     static const char *const words[VERDICT_COUNT] = {
         [VERDICT_NONDETERMINISTIC] = "failed", [VERDICT_SAFETY] = "unsafe",
@@ -85,10 +88,11 @@ static void describe_outcome(struct table_row *row, const struct row_outcome *ou
             &row->command);
 }
 
-/* Adds missed objectives and failed checks of sweep.expect to a table row. A failed check does
- * not change the exit status, so it makes the row amber rather than red. */
-static void describe_missed_limits(struct table_row *row, const struct row_outcome *outcome,
-                                   const struct compare_report *report, uint32_t side)
+/* Updates a table row's details, colour, verdict and replay command if an objective or a check in
+ * sweep.expect is not met. A failed check does not change the exit status, so it makes the row
+ * amber (a warning) rather than red. */
+static void mark_row_if_requirement_unmet(struct table_row *row, const struct row_outcome *outcome,
+                                          const struct compare_report *report, uint32_t side)
 {
     const struct variant *variant = &report->variants[side];
     const struct objective_answer *missed = objectives_find(&variant->objectives, OBJECTIVE_MISSED);
@@ -110,7 +114,8 @@ static void describe_missed_limits(struct table_row *row, const struct row_outco
                                                         : "check failed");
 }
 
-static const char *change_label(const struct change_verdict *change)
+/* Returns the table's word for how a combination compares with the reference scenario A. */
+static const char *comparison_label_of(const struct change_verdict *change)
 {
     if (change->veto.count && change->rating != RATING_UNSAFE &&
         change_gate(change) == VERDICT_PASS)
@@ -140,9 +145,9 @@ static struct chosen_cause choose_failover_cause(const struct runs *runs)
     return (struct chosen_cause){NULL, false};
 }
 
-/* Returns one parameter combination's failovers with the `wanted` cause. If `of_files` is set, uses
- * the combination's own main cause instead, because the study then compares scenario files with
- * different faults. */
+/* Returns the entry for the `wanted` failover cause, such as a crash, in one parameter
+ * combination's results. `of_files` means that the combinations are different scenario files. Their
+ * faults differ, so the combination's own main cause is returned instead. */
 static struct chosen_cause failover_cause_for_row(const struct results *results,
                                                   struct chosen_cause wanted, bool of_files)
 {
@@ -173,17 +178,18 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
     *outcome = summarise_run_outcomes(report->runs, side);
     matrix->harmed |= outcome->harms ? row_bit(side - report->first_row) : 0;
     outcome->misses = *variant->missed.name != 0;
-    describe_outcome(row, outcome, report, side);
-    describe_missed_limits(row, outcome, report, side);
-    outcome->vetoed = base ? shorter_is_ruled_out(base, &variant->scenario,
-                                                  matrix->veto.count ? NULL : &matrix->veto)
-                           : variant->change.veto.count > 0;
+    fill_row_from_outcome(row, outcome, report, side);
+    mark_row_if_requirement_unmet(row, outcome, report, side);
+    outcome->timeout_too_short =
+        base ? shorter_is_ruled_out(base, &variant->scenario,
+                                    matrix->timeout_warning.count ? NULL : &matrix->timeout_warning)
+             : variant->change.veto.count > 0;
     if (!base && side > 0)
-        text_add(&row->change, "%s", change_label(&variant->change));
-    else if (outcome->vetoed)
+        text_add(&row->change, "%s", comparison_label_of(&variant->change));
+    else if (outcome->timeout_too_short)
         text_add(&row->change, "vetoed");
-    if (!base && outcome->vetoed && !matrix->veto.count)
-        text_add(&matrix->veto, "%s", text_of(&variant->change.veto));
+    if (!base && outcome->timeout_too_short && !matrix->timeout_warning.count)
+        text_add(&matrix->timeout_warning, "%s", text_of(&variant->change.veto));
     if (wanted.cause && !report->axes[0].of_files && runs->results.only_cold_starts &&
         !runs->results.topics)
         memset(row->figures[QUANTITY_CONVERGENCE], 0, sizeof row->figures[QUANTITY_CONVERGENCE]);
@@ -195,6 +201,7 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
 
 /* ---- scales ---- */
 
+/* Returns the positions and ranks of a parameter's values on a chart's axis. */
 static struct scale parameter_scale(const struct parameter *axis)
 {
     struct scale scale = {.numeric = !axis->of_files,
@@ -213,15 +220,15 @@ static struct scale parameter_scale(const struct parameter *axis)
     }
     for (uint32_t i = 0; i < axis->count; i++)
         for (uint32_t earlier = 0; earlier < i; earlier++)
-            scale.places[scale.at[earlier] > scale.at[i] ? earlier : i]++;
+            scale.ranks[scale.at[earlier] > scale.at[i] ? earlier : i]++;
     return scale;
 }
 
-/* ---- the whole study ---- */
+/* ---- all combinations ---- */
 
-/* Selects the metrics by which the study compares parameter combinations: `metrics`, or else the
- * defaults. The defaults are those of the first combination that loses a leader, so that they match
- * the failovers shown in the table. */
+/* Selects the metrics by which parameter combinations are compared: `metrics`, or else the
+ * defaults. The default metrics measure failovers of one cause, such as a crash. That cause is
+ * taken from the first combination that loses a leader, so that it matches the table. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count)
 {
     struct runs *runs = report->runs;
@@ -237,35 +244,38 @@ void matrix_add_criteria(struct compare_report *report, const char *const *metri
     }
 }
 
-/* Marks each best parameter combination as not advised if its timeout is too short, even if the
- * original scenario has that timeout. Returns true if any combination was marked. Testing a timeout
- * needs extra runs, so the test is skipped for the combinations in `checked`, and if the study does
- * not vary the timeout. */
-static bool veto_best_rows(struct matrix *matrix, uint64_t *checked)
+/* Tests the best parameter combinations for timeouts so short that healthy leaders may be replaced,
+ * even if the user's scenario already had those timeouts. Marks each combination that fails the
+ * test, and returns true if any did. `checked` holds the combinations to skip because an earlier
+ * call tested them. */
+static bool reject_best_with_short_timeouts(struct matrix *matrix, uint64_t *checked)
 {
-    bool vetoed = false;
+    bool any_rejected = false;
     for (uint64_t left = matrix->extremes.best & ~*checked; left; left &= left - 1) {
         uint32_t row = first_row_in_set(left);
-        const struct scenario *own = &matrix_row_scenario(matrix, row)->scenario;
+        const struct scenario *own = &matrix_row_variant(matrix, row)->scenario;
         struct text why = {0};
+        /* The test needs extra runs, so it is done only if some other combination has a longer
+         * timeout or was already rejected. */
         bool varies = false;
         for (uint32_t other = 0; other < matrix->table.count; other++)
-            varies |= matrix->outcomes[other].vetoed ||
-                      shortens_timeouts(&matrix_row_scenario(matrix, other)->scenario, own);
-        if (varies && timeouts_are_too_short(own, matrix->veto.count ? &why : &matrix->veto)) {
-            vetoed = matrix->outcomes[row].vetoed = true;
+            varies |= matrix->outcomes[other].timeout_too_short ||
+                      shortens_timeouts(&matrix_row_variant(matrix, other)->scenario, own);
+        if (varies && timeouts_are_too_short(
+                          own, matrix->timeout_warning.count ? &why : &matrix->timeout_warning)) {
+            any_rejected = matrix->outcomes[row].timeout_too_short = true;
             if (!matrix->report->judged)
                 text_add(&matrix->table.rows[row].change, "vetoed");
         }
         text_close(&why);
     }
     *checked |= matrix->extremes.best;
-    return vetoed;
+    return any_rejected;
 }
 
-/* Compares the parameter combinations to find each parameter's effect, the main result, and the
- * best and worst combinations. */
-static void judge_rows(struct matrix *matrix)
+/* Compares the parameter combinations. Finds the effect of each parameter, the metric to show first
+ * (main_metric), and the best and worst combinations. */
+static void compare_all_combinations(struct matrix *matrix)
 {
     uint64_t checked = 0;
     matrix->changes =
@@ -274,18 +284,18 @@ static void judge_rows(struct matrix *matrix)
     matrix_add_series(matrix);
     for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++) {
         matrix->trends[axis] = matrix_trend(matrix, axis);
-        const struct row_step *step = matrix->trends[axis].step;
-        if (step && (!matrix->lead || step->result < matrix->lead))
-            matrix->lead = step->result;
+        const struct metric_delta *delta = matrix->trends[axis].delta;
+        if (delta && (!matrix->main_metric || delta->metric < matrix->main_metric))
+            matrix->main_metric = delta->metric;
     }
-    for (uint32_t i = 0; !matrix->lead && i < matrix->result_count; i++)
-        if (matrix->results[i].named || (matrix->results[i].in_table && matrix->results[i].is_time))
-            matrix->lead = &matrix->results[i];
-    if (!matrix->lead && matrix->result_count)
-        matrix->lead = matrix->results;
+    for (uint32_t i = 0; !matrix->main_metric && i < matrix->metric_count; i++)
+        if (matrix->metrics[i].named || (matrix->metrics[i].in_table && matrix->metrics[i].is_time))
+            matrix->main_metric = &matrix->metrics[i];
+    if (!matrix->main_metric && matrix->metric_count)
+        matrix->main_metric = matrix->metrics;
     do
         matrix->extremes = matrix_find_best_and_worst(matrix);
-    while (veto_best_rows(matrix, &checked));
+    while (reject_best_with_short_timeouts(matrix, &checked));
 }
 
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
@@ -308,7 +318,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
     for (uint32_t side = report->first_row; side < report->side_count; side++)
         add_combination_to_table(matrix, side, cause, base);
     if (report->runs->done)
-        judge_rows(matrix);
+        compare_all_combinations(matrix);
     return matrix;
 }
 
@@ -320,7 +330,7 @@ void matrix_free(struct matrix *matrix)
         free(matrix->changes[i]);
     free(matrix->changes);
     table_close(&matrix->table);
-    text_close(&matrix->veto);
+    text_close(&matrix->timeout_warning);
     free(matrix);
 }
 
@@ -336,14 +346,14 @@ enum verdict matrix_verdict(const struct matrix *matrix)
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         if (matrix->outcomes[row].verdict < worst)
             worst = matrix->outcomes[row].verdict;
-        worst = objectives_verdict(&matrix_row_scenario(matrix, row)->objectives, worst);
+        worst = objectives_verdict(&matrix_row_variant(matrix, row)->objectives, worst);
     }
     return worst;
 }
 
-/* Returns the traffic light for the whole study. If a parameter combination is worse than the
- * reference scenario A, the light is red for a CI gate. For any other study it is amber, because
- * finding such combinations is the study's purpose. */
+/* Returns the overall traffic-light colour. If a parameter combination is worse than the reference
+ * scenario A, the colour is red in a CI gate. Outside a gate it is only amber (a warning), because
+ * the user is looking for such combinations. */
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;

@@ -1,28 +1,35 @@
-/* Analyses a parameter study: judges each combination of values as one row, and presents the
- * rows as a table and as charts. */
+/* Analyses a parameter study (--matrix), which runs a scenario with every combination of some
+ * parameter values, such as 3 or 5 nodes with 0 % or 10 % loss. Each combination is one row of the
+ * results table. Each varied parameter is an axis. */
 #ifndef SIM_ANALYSIS_MATRIX_MATRIX_H
 #define SIM_ANALYSIS_MATRIX_MATRIX_H
 
 #include "sim/analysis/compare/report.h"
 #include "sim/show/table.h"
 
-/* How the runs of one parameter combination (a row of the study's table) ended. */
+/* How the runs of one parameter combination (a row of the results table) ended. */
 struct row_outcome {
-    enum verdict verdict; /* the most serious verdict of any run */
-    struct side_failure failure;
-    uint64_t missed;            /* the checks failed by the first run with that verdict */
-    struct side_failure broken; /* runs that broke safety, even if that is expected */
-    /* Bit sets of harms. `harms` omits the harms that other harms imply. `outweighed` holds the
-     * harms that are less serious than long-outage in these runs. */
+    enum verdict verdict;        /* the most serious verdict of any run */
+    struct side_failure failure; /* the runs with that verdict */
+    uint64_t missed;             /* bit set of the checks failed by the first such run */
+    struct side_failure broken;  /* runs that broke safety, even if that is expected */
+    /* Bit sets of harms. `harms` omits side effects of other harms, such as unserved clients when
+     * there is no leader. `outweighed` is used to pick the most serious harm: its harms normally
+     * rank above a long outage, but rank below it here because the outage cost more time. */
     uint32_t harms, outweighed;
     struct side_failure with_harm[HARM_COUNT];
-    uint64_t harmed;      /* runs with any harm */
-    bool beyond_symptoms; /* a check failed, and not just because an expected problem is gone */
-    bool misses;          /* the row misses an objective or a check of sweep.expect */
-    bool vetoed;          /* its timeout is too short to be advised */
+    uint64_t harmed; /* runs with any harm */
+    /* True if some run failed a check for a real reason. A check that expects a problem, such as a
+     * slow failover, also fails when the problem is fixed; that does not count here. */
+    bool has_real_check_failure;
+    bool misses; /* the combination misses an objective or a check in sweep.expect */
+    /* True if the combination's timeouts are so short that healthy leaders may be replaced. The
+     * output then marks the combination as "not advised". */
+    bool timeout_too_short;
 };
 
-/* Which comparison decides whether a result differs between two parameter combinations. */
+/* Which comparison decides whether a metric differs between two parameter combinations. A criterion
+ * is one of the metrics by which `compare` judges a change (criteria.h). */
 enum judged_by {
     JUDGED_BY_NOTHING,
     JUDGED_BY_CRITERION,
@@ -31,15 +38,15 @@ enum judged_by {
     JUDGED_BY_HARM
 };
 
-/* The values of one result, such as failover time, for all parameter combinations. */
-struct result_series {
+/* The values of one metric, such as failover time, for all parameter combinations. */
+struct metric_series {
     const char *key, *names[TABLE_FIGURES];
     char title[128];
     enum judged_by source;
-    uint32_t index; /* which criterion or harm, depending on `source` */
-    bool is_time, named, in_table;
+    uint32_t index;                /* which criterion or harm, depending on `source` */
+    bool is_time, named, in_table; /* named: the user chose the metric with --metric */
     enum worse worse;
-    struct table_figure figures[SIDES_MAX][TABLE_FIGURES];
+    struct table_figure values[SIDES_MAX][TABLE_FIGURES];
 };
 
 /* The positions of a parameter's values on an axis. `at` holds the numbers if all values are
@@ -47,38 +54,43 @@ struct result_series {
 struct scale {
     bool numeric, is_time, is_percent;
     double at[SIDES_MAX];
-    uint32_t places[SIDES_MAX]; /* rank of each value in ascending order, from 0 */
+    uint32_t ranks[SIDES_MAX]; /* rank of each value in ascending order, from 0 */
 };
 
-enum { RESULT_SERIES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
+enum { METRIC_SERIES_MAX = QUANTITIES + CRITERIA_MAX + HARM_COUNT + 1 };
 
-/* A significant change in one statistic between two parameter combinations (rows). */
-struct row_step {
-    const struct result_series *result; /* NULL if there is no such change */
+/* A significant change in one statistic, such as the p50 of the failover time, from parameter
+ * combination rows[0] to rows[1]. */
+struct metric_delta {
+    const struct metric_series *metric; /* NULL if there is no such change */
     const char *statistic;
     enum rating rating;
     uint32_t rows[2];
-    struct table_figure figures[2];
+    struct table_figure values[2];
 };
-enum { STEP_P90 = TABLE_FIGURES, STEP_MEAN, STEPS };
+enum { STATISTIC_P90 = TABLE_FIGURES, STATISTIC_MEAN, STATISTIC_COUNT };
 
-static inline bool step_rises(const struct row_step *step)
+/* Returns true if the statistic is higher in the second parameter combination. */
+static inline bool is_increase(const struct metric_delta *delta)
 {
-    return step->figures[1].value > step->figures[0].value;
+    return delta->values[1].value > delta->values[0].value;
 }
 
-/* The comparison of two parameter combinations, reduced to what a study prints. */
+/* The comparison of two parameter combinations, reduced to the parts that the output needs. */
 struct row_change {
     enum rating rating;
     bool weaker_acks, fails_checks;
-    struct row_step steps[][STEPS]; /* indexed like matrix->results */
+    struct metric_delta deltas[][STATISTIC_COUNT]; /* [index in matrix->metrics][statistic] */
 };
 
-/* The most important result that a parameter changes. */
+/* The effect of one parameter. Of the metrics that change with the parameter, it describes the most
+ * important one: the first in matrix->metrics. */
 struct trend {
-    const struct row_step *step;    /* its largest change, or NULL if no result changes */
-    const struct row_step *reverse; /* its largest change in the other direction, or NULL */
-    enum rating rating;             /* the worst verdict between two values */
+    const struct metric_delta *delta;   /* the metric's largest change, or NULL if none changes */
+    const struct metric_delta *reverse; /* the largest change in the other direction, or NULL */
+    /* The worst rating among the compared pairs of combinations that differ only in this
+     * parameter. */
+    enum rating rating;
 };
 
 /* A set of rows (parameter combinations) is a bit mask with one bit per row. */
@@ -96,10 +108,13 @@ static inline uint32_t rows_count(uint64_t rows)
     return (uint32_t)__builtin_popcountll(rows);
 }
 
+/* The best and worst parameter combinations, as bit sets of rows. */
 struct extremes {
     uint64_t best, worst;
-    uint64_t measured; /* rows better than `best`, but with too short a timeout */
-    uint64_t traded;   /* the top rows if none is best in all respects; `best` is then empty */
+    /* Rows that did better than `best` but are not recommended, because their short timeouts may
+     * replace healthy leaders. */
+    uint64_t better_but_risky;
+    uint64_t traded; /* the top rows if none is best in all respects; `best` is then empty */
 };
 
 struct matrix {
@@ -107,36 +122,41 @@ struct matrix {
     struct results_table table;
     struct row_outcome outcomes[SIDES_MAX];
     struct scale scales[AXES_MAX];
-    struct result_series
-        results[RESULT_SERIES_MAX]; /* the results that any row has, most important first */
-    uint32_t result_count;
-    /* The result in the headline and the first chart; NULL if nothing ran. */
-    const struct result_series *lead;
+    /* The metrics that have a value in any row, most important first. */
+    struct metric_series metrics[METRIC_SERIES_MAX];
+    uint32_t metric_count;
+    /* The metric that the summary and the first chart show; NULL if nothing ran. */
+    const struct metric_series *main_metric;
     struct row_change **changes; /* cache of matrix_compare_rows, at [from * rows + to] */
     struct trend trends[AXES_MAX];
     struct extremes extremes;
-    uint64_t harmed;                 /* the rows with any harm */
+    uint64_t harmed;                 /* bit set of the rows in which any run had a harm */
     const double *curves[SIDES_MAX]; /* each row's failover or cold-start percentiles, or NULL */
     bool of_cold_starts, of_partitions;
-    bool has_named;        /* the user named a metric; it is in `results` only if it has values */
+    bool has_named;        /* the user gave --metric; `metrics` omits one that has no values */
     bool has_placeholders; /* the original scenario's delays were not measured */
-    struct text veto;      /* why the first vetoed row's timeout is too short */
+    /* Explains why the timeouts are too short, for the first row that has timeout_too_short set. */
+    struct text timeout_warning;
 };
 
-/* Asks the runs to measure the given metrics, or the default metrics if there are none. Call it
- * before the runs, unless the study compares its rows with a reference scenario (A). */
+/* Selects the metrics to record in each run and to compare the combinations by: `metrics`, or the
+ * defaults if `count` is 0. Call it before the runs. `raftsim compare` does not call it, because
+ * that command selects its own metrics. */
 void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
-/* Builds the study from finished runs. `base` is the original scenario without the varied
- * parameters. Pass NULL if the original was itself run, as the reference scenario A. */
+/* Analyses the finished runs of all parameter combinations. `base` is the original scenario without
+ * the varied parameters. `base` must be NULL if report->judged is set: the first scenario in
+ * `report` is then the reference (A) that the others are compared with. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base);
 void matrix_free(struct matrix *matrix);
-/* Returns the name of the first check that a row failed. The row's verdict must be
- * VERDICT_EXPECTATION. */
+/* Returns the name of the first check that a parameter combination failed. Returns "strict" if the
+ * run failed only because the scenario's "strict" option forbids a harm. The combination's verdict
+ * must be VERDICT_EXPECTATION. */
 const char *matrix_first_failed_check(const struct row_outcome *outcome,
                                       const struct scenario *scenario);
 /* Did all seeds run? */
 bool matrix_is_complete(const struct matrix *matrix);
-static inline const struct variant *matrix_row_scenario(const struct matrix *matrix, uint32_t row)
+/* Returns a parameter combination's variant: its scenario, parameter values and objectives. */
+static inline const struct variant *matrix_row_variant(const struct matrix *matrix, uint32_t row)
 {
     return &matrix->report->variants[matrix->report->first_row + row];
 }
@@ -148,9 +168,10 @@ static inline struct short_text matrix_row_name(const struct matrix *matrix, uin
 {
     return side_name(matrix->report, matrix->report->first_row + row);
 }
+/* Returns the rank of the row's value among the values of parameter `axis`; 0 is the lowest. */
 static inline uint32_t matrix_value_rank(const struct matrix *matrix, uint32_t row, uint32_t axis)
 {
-    return matrix->scales[axis].places[parameter_value_index(matrix->report, row, axis)];
+    return matrix->scales[axis].ranks[parameter_value_index(matrix->report, row, axis)];
 }
 /* Returns the most serious verdict of any run or objective of any row. */
 enum verdict matrix_verdict(const struct matrix *matrix);
@@ -164,15 +185,15 @@ void matrix_add_series(struct matrix *matrix);
 
 const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32_t from,
                                              uint32_t to);
-/* Returns the most important result whose change from row `from` to row `to` has this rating, or
- * NULL. */
-const struct row_step *matrix_main_change(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                          enum rating rating);
-/* Returns another duration that changes in the same direction between the same two rows, but by
- * far more; or NULL. For example, a client's own timeout can cap its wait and hide a much slower
- * failover. */
-const struct row_step *matrix_much_larger_change(const struct matrix *matrix,
-                                                 const struct row_step *step);
+/* Compares parameter combination `to` with `from`. Returns the change in the most important metric
+ * that is rated `rating`, such as RATING_WORSE, or NULL if no metric is. */
+const struct metric_delta *matrix_main_change(const struct matrix *matrix, uint32_t from,
+                                              uint32_t to, enum rating rating);
+/* Returns the change in another duration that moves in the same direction as `delta`, between the
+ * same two rows, but by far more; or NULL. For example, a client's own timeout can cap its wait and
+ * hide a much slower failover. */
+const struct metric_delta *matrix_much_larger_change(const struct matrix *matrix,
+                                                     const struct metric_delta *delta);
 /* Returns true if the two rows have the same value for every parameter except `axis`. */
 bool rows_differ_only_in_parameter(const struct matrix *matrix, uint32_t first, uint32_t second,
                                    uint32_t axis);
@@ -183,42 +204,47 @@ struct trend matrix_trend(const struct matrix *matrix, uint32_t axis);
 /* The reason why a parameter combination cannot be recommended, however good its times are. */
 enum row_obstacle {
     OBSTACLE_NONE,
-    OBSTACLE_VETO,
+    OBSTACLE_SHORT_TIMEOUT,
     OBSTACLE_LIMIT,
     OBSTACLE_UNFINISHED,
     OBSTACLE_UNSAFE,
     OBSTACLES
 };
 enum row_obstacle matrix_why_not_recommended(const struct matrix *matrix, uint32_t row);
-/* Returns true if choosing between two top-ranked parameter combinations is a trade-off: each is
- * worse than the other in some way. */
+/* Returns true if choosing between two parameter combinations is a trade-off: each has a drawback
+ * compared with the other. Call it only if neither is better overall. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other);
 struct extremes matrix_find_best_and_worst(const struct matrix *matrix);
 
 /* ---- findings.c ---- */
 
-/* Returns one of the best rows, or 0 if there is none. */
+/* Returns the index of one of the best parameter combinations. If none is best, returns 0, which is
+ * also a valid index: check extremes.best to tell the cases apart. */
 uint32_t matrix_best_row(const struct matrix *matrix);
-/* Appends a phrase that names the rows, such as "with 3 nodes or 5 nodes", "in every row" or "in 4
- * of 9 rows". */
+/* Appends a phrase that names the parameter combinations in the bit set `rows`, such as "with 3
+ * nodes or 5 nodes", "in every row" or "in 4 of 9 rows". */
 void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text);
 void matrix_findings_text(const struct matrix *matrix, struct text *text);
 
 /* ---- headline.c ---- */
 
-/* Returns the first row (parameter combination), in order of parameter values, that has a harm, and
- * stores the harm in `harm`. It prefers a harm that some other row avoids. Returns the number of
- * rows if no row has a harm. */
+/* Finds the parameter combination with the lowest parameter values among those that have a harm.
+ * Returns its index and stores its most serious harm in `harm`. Harms that occur in every
+ * combination are ignored, unless there are no others. Returns the number of combinations if none
+ * has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm);
-/* Appends the headline: failures, harms, trends, and the best and worst values. */
+/* Appends the summary paragraph that opens the output: failed runs, harms, the effect of each
+ * parameter, and the best and worst values. */
 void matrix_headline(const struct matrix *matrix, struct text *text);
 
 /* ---- charts.c ---- */
 
-/* Draws the charts into the folder, and adds them to a page. Their files begin with `name`. */
+/* Draws the charts into the folder, and adds them to the HTML page. The charts' file names begin
+ * with `name`. */
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error);
-/* Declares all files that matrix_web may write. `metrics` are the names given with --metric. */
+/* Registers with `folder` the names of all output files (HTML, charts, CSV, JSON), so that clashes
+ * with existing files are found before the runs. `metrics` are the names given with --metric. */
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,
                           uint32_t metric_count);
 
@@ -226,10 +252,11 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
 
 void matrix_print(const struct matrix *matrix, struct doc *doc);
 void matrix_markdown(const struct matrix *matrix, FILE *out);
-/* Returns the study as JSON. The caller owns the result. */
+/* Returns the summary and the results of all parameter combinations as JSON, which the caller
+ * owns. */
 struct cJSON *matrix_to_json(const struct matrix *matrix);
-/* Writes index.html, the charts, results.csv and results.json. `matrix` points to a struct
- * matrix. */
+/* Writes index.html, the charts, results.csv and results.json. `matrix` points to a struct matrix.
+ * Returns how completely the charts were drawn, or DRAWN_FAILED on any error. */
 enum drawn matrix_web(const void *matrix, const char *folder, const char *name,
                       struct error *error);
 

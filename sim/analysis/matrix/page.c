@@ -12,22 +12,22 @@
 #include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
-/* ---- the parts of all formats ---- */
+/* ---- sections that the formats share ---- */
 
-/* Returns the row's result for the same objective as `wanted`, if both have the same state (met,
- * missed or undecided). Returns NULL otherwise. */
+/* Returns a parameter combination's result for the same objective as `wanted`, if both have the
+ * same state (met, missed or undecided). Returns NULL otherwise. */
 static const struct objective_answer *
 matching_objective_result(const struct matrix *matrix, uint32_t row,
                           const struct objective_answer *wanted)
 {
     const struct objective_answer *own =
-        find_matching_objective(&matrix_row_scenario(matrix, row)->objectives, wanted);
+        find_matching_objective(&matrix_row_variant(matrix, row)->objectives, wanted);
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* Prints one line for the objective and state (such as "missed") in `answer`. The line names all
- * parameter combinations in which the objective has that state. Prints nothing if a combination
- * before `first` has already produced the line. */
+/* Prints a line that lists the parameter combinations in which an objective has the same state,
+ * such as "missed", as in `answer`. `answer` belongs to combination `first`. To avoid duplicate
+ * lines, prints nothing if an earlier combination has that state too. */
 static void print_objective(const struct matrix *matrix, uint32_t first,
                             const struct objective_answer *answer, struct doc *doc)
 {
@@ -64,8 +64,8 @@ static void print_objectives(const struct matrix *matrix, struct doc *doc)
 {
     for (uint32_t i = 0; i < OBJECTIVES_MAX; i++)
         for (uint32_t row = 0; row < matrix->table.count; row++)
-            if (i < matrix_row_scenario(matrix, row)->objectives.count)
-                print_objective(matrix, row, &matrix_row_scenario(matrix, row)->objectives.items[i],
+            if (i < matrix_row_variant(matrix, row)->objectives.count)
+                print_objective(matrix, row, &matrix_row_variant(matrix, row)->objectives.items[i],
                                 doc);
 }
 
@@ -114,27 +114,28 @@ static void print_gate_result(const struct compare_report *report, struct doc *d
         compare_print_failures(report, doc);
 }
 
-static void print_result_per_row(const struct matrix *matrix, const struct result_series *result,
-                                 struct doc *doc)
+static void print_metric_table(const struct matrix *matrix, const struct metric_series *metric,
+                               struct doc *doc)
 {
-    int figures = 1;
+    int statistics = 1;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        figures = result->figures[row][FIGURE_TAIL].known ? TABLE_FIGURES : figures;
+        statistics = metric->values[row][FIGURE_TAIL].known ? TABLE_FIGURES : statistics;
     const struct doc_column columns[] = {
-        {result->title, .heading = true},
-        {result->names[0], .at = 44, .right = true},
-        {figures > 1 ? result->names[1] : NULL, .at = 60, .right = true},
+        {metric->title, .heading = true},
+        {metric->names[0], .at = 44, .right = true},
+        {statistics > 1 ? metric->names[1] : NULL, .at = 60, .right = true},
         {0}};
     doc_print(doc, "\n");
     doc_table(doc, columns);
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         doc_row(doc, matrix_row_name(matrix, row).text);
-        for (int figure = 0; figure < figures; figure++)
-            figure_cell(result->figures[row][figure], result->is_time, doc);
+        for (int statistic = 0; statistic < statistics; statistic++)
+            figure_cell(metric->values[row][statistic], metric->is_time, doc);
     }
 }
 
-/* Lists the runs with harm per row, because the terminal's table has no column for them. */
+/* For each harm, prints how many runs had it in each parameter combination. The results table has
+ * no column for this in the terminal. */
 static void print_harms(const struct matrix *matrix, struct doc *doc)
 {
     enum { ROWS_NAMED = 8 };
@@ -179,9 +180,10 @@ static void print_replay_command(const struct matrix *matrix, struct doc *doc)
     text_add(doc_command(doc, "", 2), "%s", text_of(command));
 }
 
-/* Prints the table with readable parameter values, and "not advised" instead of "vetoed". It
- * edits a copy, because JSON and CSV need the original text. */
-static void print_rows(const struct matrix *matrix, struct doc *doc)
+/* Prints the results table with readable parameter values. A combination whose timeouts are too
+ * short is shown as "not advised"; JSON and CSV call it "vetoed". Edits a copy of the table,
+ * because those formats need the original text. */
+static void print_results_table(const struct matrix *matrix, struct doc *doc)
 {
     struct results_table table = matrix->table;
     struct text advice = {0};
@@ -193,7 +195,7 @@ static void print_rows(const struct matrix *matrix, struct doc *doc)
             table.rows[row].change = advice;
         for (uint32_t i = 0; i < table.key_count; i++) {
             table.rows[row].keys[i] = (struct text){0};
-            parameter_plain_value(matrix_row_scenario(matrix, row)->values[i],
+            parameter_plain_value(matrix_row_variant(matrix, row)->values[i],
                                   &table.rows[row].keys[i]);
         }
     }
@@ -205,15 +207,17 @@ static void print_rows(const struct matrix *matrix, struct doc *doc)
     text_close(&advice);
 }
 
-static void print_table(const struct matrix *matrix, struct doc *doc)
+/* Prints the results table, preceded by tables for important metrics that it lacks, and followed by
+ * the harms and a command that replays the worst combination. */
+static void print_results_section(const struct matrix *matrix, struct doc *doc)
 {
-    for (uint32_t i = 0; i < matrix->result_count; i++) {
-        const struct result_series *result = &matrix->results[i];
-        if (result->named ||
-            (result == matrix->lead && !result->in_table && result->source != JUDGED_BY_HARM))
-            print_result_per_row(matrix, result, doc);
+    for (uint32_t i = 0; i < matrix->metric_count; i++) {
+        const struct metric_series *metric = &matrix->metrics[i];
+        if (metric->named || (metric == matrix->main_metric && !metric->in_table &&
+                              metric->source != JUDGED_BY_HARM))
+            print_metric_table(matrix, metric, doc);
     }
-    print_rows(matrix, doc);
+    print_results_table(matrix, doc);
     if (doc->format == DOC_TEXT)
         print_harms(matrix, doc);
     print_replay_command(matrix, doc);
@@ -226,10 +230,10 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "Each row ran the same %s (%" PRIu64 "..%" PRIu64 ").",
              short_counted(runs->done, "seed").text, runs->first, runs->last);
-    if (matrix->veto.count)
+    if (matrix->timeout_warning.count)
         text_add(text,
                  " \"Not advised\" marks a short timeout, which may depose healthy leaders. %s",
-                 text_of(&matrix->veto));
+                 text_of(&matrix->timeout_warning));
     compare_caveat(report, doc_paragraph(doc, "", 0));
     if (report->judged)
         compare_limits(report, doc);
@@ -254,7 +258,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     print_objectives(matrix, doc);
     print_gate_result(matrix->report, doc);
     print_notes(matrix->report, doc);
-    print_table(matrix, doc);
+    print_results_section(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
         compare_warnings(matrix->report, doc_paragraph(doc, "", 0));
@@ -282,17 +286,17 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
 {
     const struct row_outcome *outcome = &matrix->outcomes[row];
     cJSON *object = table_row_to_json(&matrix->table, &matrix->table.rows[row]);
-    objectives_add_json(object, &matrix_row_scenario(matrix, row)->objectives);
+    objectives_add_json(object, &matrix_row_variant(matrix, row)->objectives);
     cJSON *harms = cJSON_AddObjectToObject(object, "harm_runs");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
         if (outcome->with_harm[id].runs)
             tree_add_count(harms, harm_at(id)->name, outcome->with_harm[id].runs);
     cJSON *metrics = cJSON_AddObjectToObject(object, "metrics");
-    for (const struct result_series *result = matrix->results;
-         result < matrix->results + matrix->result_count && result->named; result++) {
-        cJSON *one = cJSON_AddObjectToObject(metrics, result->key);
-        for (int figure = 0; figure < TABLE_FIGURES; figure++)
-            tree_add_figure(one, result->names[figure], "", result->figures[row][figure]);
+    for (const struct metric_series *metric = matrix->metrics;
+         metric < matrix->metrics + matrix->metric_count && metric->named; metric++) {
+        cJSON *one = cJSON_AddObjectToObject(metrics, metric->key);
+        for (int statistic = 0; statistic < TABLE_FIGURES; statistic++)
+            tree_add_figure(one, metric->names[statistic], "", metric->values[row][statistic]);
     }
     cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
     for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
@@ -311,7 +315,7 @@ cJSON *matrix_to_json(const struct matrix *matrix)
     tree_add_text(object, "schema", "raftsim-study/1");
     tree_add_text(object, "headline", text_of(&headline));
     tree_add_text(object, "light", light_name(matrix_light(matrix)));
-    tree_add_text(object, "main_result", matrix->lead ? matrix->lead->key : "");
+    tree_add_text(object, "main_result", matrix->main_metric ? matrix->main_metric->key : "");
     tree_add_value(object, "best",
                    (struct value){matrix->extremes.best != 0, matrix_best_row(matrix)});
     tree_add_value(object, "worst",
@@ -325,20 +329,20 @@ cJSON *matrix_to_json(const struct matrix *matrix)
     return object;
 }
 
-/* ---- the page ---- */
+/* ---- the HTML page ---- */
 
-static void add_largest_change_tile(const struct matrix *matrix, const struct row_step *step,
+static void add_largest_change_tile(const struct matrix *matrix, const struct metric_delta *delta,
                                     uint32_t axis, struct doc *doc)
 {
     struct short_text values[2];
     struct text note = {0}, rows[2] = {{0}};
-    text_add(&note, "%s; the largest change with %s", step->statistic,
+    text_add(&note, "%s; the largest change with %s", delta->statistic,
              text_of(&matrix->report->axes[axis].title));
-    struct web_tile tile = {.title = step->result->title, .note = text_of(&note)};
+    struct web_tile tile = {.title = delta->metric->title, .note = text_of(&note)};
     for (int end = 0; end < 2; end++) {
-        values[end] = figure_text(step->figures[end], step->result->is_time);
-        uint64_t harmed = matrix->outcomes[step->rows[end]].harmed;
-        text_add(&rows[end], "%s", matrix_row_name(matrix, step->rows[end]).text);
+        values[end] = figure_text(delta->values[end], delta->metric->is_time);
+        uint64_t harmed = matrix->outcomes[delta->rows[end]].harmed;
+        text_add(&rows[end], "%s", matrix_row_name(matrix, delta->rows[end]).text);
         if (harmed)
             text_add(&rows[end], " (harm in %s)", short_counted(harmed, "run").text);
         tile.numbers[end] = (struct web_number){values[end].text, text_of(&rows[end])};
@@ -352,15 +356,16 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct ro
 static void add_tiles(const struct matrix *matrix, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
-    for (uint32_t i = 0; i < matrix->result_count; i++)
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
         for (uint32_t axis = 0; axis < matrix->report->axis_count; axis++)
-            if (matrix->trends[axis].step &&
-                matrix->trends[axis].step->result == &matrix->results[i])
-                add_largest_change_tile(matrix, matrix->trends[axis].step, axis, doc);
+            if (matrix->trends[axis].delta &&
+                matrix->trends[axis].delta->metric == &matrix->metrics[i])
+                add_largest_change_tile(matrix, matrix->trends[axis].delta, axis, doc);
     doc_print(doc, "</div>\n");
 }
 
-/* Writes the study's index.html, charts, results.csv and results.json into the folder. */
+/* Writes index.html, the charts, results.csv and results.json into the folder. `of` points to a
+ * struct matrix. */
 enum drawn matrix_web(const void *of, const char *folder, const char *name, struct error *error)
 {
     const struct matrix *matrix = of;
@@ -376,7 +381,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     print_notes(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     web_section(&doc, "results", "Results");
-    print_table(matrix, &doc);
+    print_results_section(matrix, &doc);
     table_legend(&matrix->table, &doc);
     web_table_links(&doc);
     web_section(&doc, "sides", "What was simulated");

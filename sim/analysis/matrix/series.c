@@ -1,47 +1,48 @@
-/* Collects the results that a study can report, ordered by their importance for a verdict. */
+/* Builds one series for each metric that a parameter study reports. A series holds the metric's
+ * value for every parameter combination. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/matrix/matrix.h"
 
-/* Initialises the next slot in matrix->results. The slot is kept only if the caller then
- * increments result_count. */
-static struct result_series *begin_series(struct matrix *matrix, const char *title,
+/* Initialises the next slot in matrix->metrics. The slot is kept only if the caller then increments
+ * metric_count. */
+static struct metric_series *begin_series(struct matrix *matrix, const char *title,
                                           enum judged_by source, uint32_t index)
 {
-    must(matrix->result_count < RESULT_SERIES_MAX);
-    struct result_series *result = &matrix->results[matrix->result_count];
-    *result = (struct result_series){.source = source, .index = index, .worse = WORSE_HIGHER};
-    snprintf(result->title, sizeof result->title, "%s", title);
-    return result;
+    must(matrix->metric_count < METRIC_SERIES_MAX);
+    struct metric_series *metric = &matrix->metrics[matrix->metric_count];
+    *metric = (struct metric_series){.source = source, .index = index, .worse = WORSE_HIGHER};
+    snprintf(metric->title, sizeof metric->title, "%s", title);
+    return metric;
 }
 
 static void keep_series_if_any_value(struct matrix *matrix)
 {
     for (size_t row = 0; row < matrix->table.count; row++)
-        if (matrix->results[matrix->result_count].figures[row][FIGURE_TYPICAL].known) {
-            matrix->result_count++;
+        if (matrix->metrics[matrix->metric_count].values[row][FIGURE_TYPICAL].known) {
+            matrix->metric_count++;
             return;
         }
 }
 
-/* Adds the series for a column of the table, unless it exists already. */
+/* Adds the series for a column of the results table, such as failover, unless it exists already. */
 static void add_column_series(struct matrix *matrix, enum quantity quantity, enum judged_by source,
                               uint32_t index)
 {
-    for (uint32_t i = 0; i < matrix->result_count; i++)
-        if (matrix->results[i].key == quantity_key(quantity))
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
+        if (matrix->metrics[i].key == quantity_key(quantity))
             return;
     bool of_producers = quantity == QUANTITY_WAIT && matrix->table.rows[0].of_producers;
-    struct result_series *result = begin_series(
+    struct metric_series *metric = begin_series(
         matrix, of_producers ? "producer wait" : quantity_title(quantity), source, index);
-    result->key = quantity_key(quantity);
-    result->is_time = quantity != QUANTITY_CHURN;
-    result->in_table = true;
-    for (int figure = 0; figure < TABLE_FIGURES; figure++) {
-        result->names[figure] = figure_name(quantity, figure);
+    metric->key = quantity_key(quantity);
+    metric->is_time = quantity != QUANTITY_CHURN;
+    metric->in_table = true;
+    for (int statistic = 0; statistic < TABLE_FIGURES; statistic++) {
+        metric->names[statistic] = figure_name(quantity, statistic);
         for (size_t row = 0; row < matrix->table.count; row++)
-            result->figures[row][figure] = matrix->table.rows[row].figures[quantity][figure];
+            metric->values[row][statistic] = matrix->table.rows[row].figures[quantity][statistic];
     }
     keep_series_if_any_value(matrix);
 }
@@ -59,28 +60,27 @@ static struct table_figure percentile_with_interval(const struct drawn_samples *
                                      result_quantile_bounds(sorted, samples->independent, percent)};
 }
 
-static void fill_series_from_metric(struct matrix *matrix, struct result_series *result,
+static void fill_series_from_metric(struct matrix *matrix, struct metric_series *metric,
                                     uint32_t position)
 {
     const struct compare_report *report = matrix->report;
-    const struct asked_metric *metric = &report->runs->metrics[position];
-    bool by_mean = result->source == JUDGED_BY_OUTAGES;
-    result->key = metric->name;
-    result->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
-    result->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
-    result->is_time = metric->ref.metric->unit == UNIT_MS;
-    result->worse = metric->ref.metric->worse;
+    const struct asked_metric *recorded = &report->runs->metrics[position];
+    bool by_mean = metric->source == JUDGED_BY_OUTAGES;
+    metric->key = recorded->name;
+    metric->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
+    metric->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
+    metric->is_time = recorded->ref.metric->unit == UNIT_MS;
+    metric->worse = recorded->ref.metric->worse;
     for (uint32_t side = report->first_row; side < report->side_count; side++) {
-        struct table_figure *figures = result->figures[side - report->first_row];
+        struct table_figure *values = metric->values[side - report->first_row];
         struct comparison own;
         compare_pairs(&own, report->runs, position, side, side);
         struct drawn_samples samples = samples_to_draw(own.samples);
         if (!by_mean) {
-            figures[FIGURE_TYPICAL] = percentile_with_interval(&samples, 50);
-            figures[FIGURE_TAIL] = percentile_with_interval(&samples, 99);
+            values[FIGURE_TYPICAL] = percentile_with_interval(&samples, 50);
+            values[FIGURE_TAIL] = percentile_with_interval(&samples, 99);
         } else if (samples.count) {
-            figures[FIGURE_TYPICAL] =
-                (struct table_figure){true, .value = sample_mean(own.samples)};
+            values[FIGURE_TYPICAL] = (struct table_figure){true, .value = sample_mean(own.samples)};
         }
         free(samples.items);
         compare_close(&own);
@@ -88,11 +88,12 @@ static void fill_series_from_metric(struct matrix *matrix, struct result_series 
     keep_series_if_any_value(matrix);
 }
 
-/* Returns the column of the table that a criterion judges, or QUANTITIES. */
+/* Returns the column of the results table that shows the metric of this criterion (a default metric
+ * from criteria.def). Returns QUANTITIES if no column shows it, or if `criterion` is NULL. */
 static enum quantity table_column_of_criterion(const struct matrix *matrix,
-                                               const struct criterion *row)
+                                               const struct criterion *criterion)
 {
-    const char *result = row && row->results[0] ? row->results[0] : "";
+    const char *json_path = criterion && criterion->results[0] ? criterion->results[0] : "";
     const char *names[QUANTITIES] = {
         [QUANTITY_WAIT] = "failover.client_wait",
         [QUANTITY_FAILOVER] = matrix->of_partitions ? "partitions.failover" : "failover",
@@ -100,11 +101,12 @@ static enum quantity table_column_of_criterion(const struct matrix *matrix,
                                  : matrix->of_cold_starts ? "convergence.cold_start"
                                                           : "convergence"};
     enum quantity quantity = 0;
-    while (quantity < QUANTITIES && !(names[quantity] && strcmp(names[quantity], result) == 0))
+    while (quantity < QUANTITIES && !(names[quantity] && strcmp(names[quantity], json_path) == 0))
         quantity++;
     return quantity;
 }
 
+/* Adds the series for the compared metric at `index` in report->criteria. */
 static void add_criterion_series(struct matrix *matrix, uint32_t index)
 {
     const struct compare_report *report = matrix->report;
@@ -115,15 +117,16 @@ static void add_criterion_series(struct matrix *matrix, uint32_t index)
                           JUDGED_BY_CRITERION, index);
         return;
     }
-    struct result_series *result =
+    struct metric_series *metric =
         begin_series(matrix, title ? title : report->runs->metrics[chosen->metric].name,
                      JUDGED_BY_CRITERION, index);
-    result->named = !chosen->row;
-    fill_series_from_metric(matrix, result, chosen->metric);
+    metric->named = !chosen->row;
+    fill_series_from_metric(matrix, metric, chosen->metric);
 }
 
-/* Adds the series for time without a leader and for term churn. Both are judged as part of
- * criterion `index`, which compares Raft elections. */
+/* Adds the series for time without a leader and for term churn. Neither is compared on its own:
+ * their ratings come from the comparison of Raft election times, which is at `index` in
+ * report->criteria. */
 static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
 {
     const struct runs *runs = matrix->report->runs;
@@ -135,8 +138,10 @@ static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
         add_column_series(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);
 }
 
-/* Adds a series for each compared metric. If some parameter combinations have no failover, failover
- * times are hard to compare, so they are added after the time without a leader. */
+/* Adds a series for each compared metric. The order sets the priority: the summary reports the
+ * first metric that changes. Startup times are added last. So are failover times if some parameter
+ * combinations have no failover, because only the total time without a leader can then be compared
+ * across all of them. */
 static void add_all_criterion_series(struct matrix *matrix)
 {
     const struct criteria *criteria = &matrix->report->criteria;
@@ -145,42 +150,44 @@ static void add_all_criterion_series(struct matrix *matrix)
         all_fail_over &= matrix->table.rows[row].cause != NULL;
     for (int late = 0; late < 2; late++)
         for (uint32_t i = 0; i < criteria->count; i++) {
-            const struct criterion *row = criteria->items[i].row;
-            enum episode_set episodes = row ? row->episodes : EPISODES_NONE;
+            const struct criterion *criterion = criteria->items[i].row;
+            enum episode_set outages = criterion ? criterion->episodes : EPISODES_NONE;
             if (late ==
-                (episodes == EPISODES_OF_START || (episodes != EPISODES_NONE && !all_fail_over)))
+                (outages == EPISODES_OF_START || (outages != EPISODES_NONE && !all_fail_over)))
                 add_criterion_series(matrix, i);
-            if (!late && row && row->with_churn)
+            if (!late && criterion && criterion->with_churn)
                 add_outages_and_churn(matrix, i);
         }
 }
 
-/* Adds a series that counts the affected runs for each harm that occurs. `events` selects harms
- * such as lost data (true) or all other harms (false). */
-static void add_harm_series(struct matrix *matrix, bool events)
+/* Adds a series for each harm that occurs, with the number of affected runs. If `irreversible` is
+ * true, adds only the damage that time cannot undo: lost data and broken safety rules. Otherwise
+ * adds only the other harms. */
+static void add_harm_series(struct matrix *matrix, bool irreversible)
 {
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        if (events != (harm_at(id)->kind == HARM_EVENT && !harms_have(HARMS_OF_SCENARIO, id)))
+        if (irreversible != (harm_at(id)->kind == HARM_EVENT && !harms_have(HARMS_OF_SCENARIO, id)))
             continue;
-        struct result_series *result = begin_series(matrix, "", JUDGED_BY_HARM, id);
+        struct metric_series *metric = begin_series(matrix, "", JUDGED_BY_HARM, id);
         bool occurs = false;
-        snprintf(result->title, sizeof result->title, "number of runs that %s",
+        snprintf(metric->title, sizeof metric->title, "number of runs that %s",
                  harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
-        result->key = harm_at(id)->name;
-        result->names[FIGURE_TYPICAL] = "count";
+        metric->key = harm_at(id)->name;
+        metric->names[FIGURE_TYPICAL] = "count";
         for (size_t row = 0; row < matrix->table.count; row++) {
             uint64_t runs = matrix->outcomes[row].with_harm[id].runs;
-            result->figures[row][FIGURE_TYPICAL] =
+            metric->values[row][FIGURE_TYPICAL] =
                 (struct table_figure){true, .value = (double)runs};
             occurs |= runs > 0;
         }
-        matrix->result_count += occurs;
+        matrix->metric_count += occurs;
     }
 }
 
-/* Collects all results that the study can report, most important first. Harms such as lost data or
- * broken safety come before the times, because times do not reveal them. Other harms come last,
- * because the times describe them better than a count of runs does. */
+/* Fills matrix->metrics, most important first. Lost data and broken safety rules come before
+ * durations such as failover time, which do not reveal them; only metrics chosen with --metric rank
+ * higher. Other harms, such as a long outage, come after the durations, which describe them better
+ * than a count of runs does. The remaining table columns come last. */
 void matrix_add_series(struct matrix *matrix)
 {
     static const enum quantity columns[] = {QUANTITY_WAIT, QUANTITY_FAILOVER, QUANTITY_CONVERGENCE,

@@ -1,5 +1,5 @@
-/* Compares pairs of parameter combinations (rows), and finds the most important result that each
- * parameter changes. */
+/* Compares pairs of parameter combinations (rows), to find which metrics change with each
+ * parameter. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,78 +8,85 @@
 
 /* ---- two rows ---- */
 
-/* Stores `step`, a change between two parameter combinations, only if the output would show it: the
- * two rounded values must differ, and in the direction of its rating. */
-static void store_change_if_visible(struct row_step *steps, struct row_step step)
+/* Copies `delta`, a change between two parameter combinations, to `slot` only if the output would
+ * show it: the two rounded values must differ, and in the direction of its rating. */
+static void store_change_if_visible(struct metric_delta *slot, struct metric_delta delta)
 {
-    const struct result_series *result = step.result;
-    const struct table_figure *ends = step.figures;
-    bool rises = step_rises(&step);
-    enum rating seen = result->worse == WORSE_NEITHER             ? RATING_DIFFERS
-                       : rises == (result->worse == WORSE_HIGHER) ? RATING_WORSE
+    const struct metric_series *metric = delta.metric;
+    const struct table_figure *ends = delta.values;
+    bool rises = is_increase(&delta);
+    enum rating seen = metric->worse == WORSE_NEITHER             ? RATING_DIFFERS
+                       : rises == (metric->worse == WORSE_HIGHER) ? RATING_WORSE
                                                                   : RATING_BETTER;
-    if (ends[0].known && ends[1].known && step.rating == seen &&
-        strcmp(figure_text(ends[0], result->is_time).text,
-               figure_text(ends[1], result->is_time).text) != 0)
-        *steps = step;
+    if (ends[0].known && ends[1].known && delta.rating == seen &&
+        strcmp(figure_text(ends[0], metric->is_time).text,
+               figure_text(ends[1], metric->is_time).text) != 0)
+        *slot = delta;
 }
 
-/* Stores the change in one statistic of the study's table, such as p50, between two parameter
- * combinations. */
-static void store_table_value_change(struct row_step *steps, struct row_step step, int figure,
-                                     enum rating rating)
+/* Stores the change in a metric's typical value (p50 or mean) or its p99 in deltas[statistic],
+ * unless rounding hides the change. The two values come from the metric's series. */
+static void store_typical_or_p99_change(struct metric_delta *deltas, struct metric_delta delta,
+                                        int statistic, enum rating rating)
 {
-    step.rating = rating;
-    step.statistic = step.result->names[figure];
+    delta.rating = rating;
+    delta.statistic = delta.metric->names[statistic];
     for (int end = 0; end < 2; end++)
-        step.figures[end] = step.result->figures[step.rows[end]][figure];
-    store_change_if_visible(&steps[figure], step);
+        delta.values[end] = delta.metric->values[delta.rows[end]][statistic];
+    store_change_if_visible(&deltas[statistic], delta);
 }
 
-static void store_statistic_change(struct row_step *kept, struct row_step step,
-                                   const struct change *change)
+/* Stores the change in p90 or the mean in `slot`, unless rounding hides the change. A metric's
+ * series lacks these statistics, so the two values come from `change`. */
+static void store_p90_or_mean_change(struct metric_delta *slot, struct metric_delta delta,
+                                     const struct change *change)
 {
-    step.rating = change->judged;
-    step.statistic = change->name;
-    step.figures[0] = (struct table_figure){change->a.known, .value = change->a.number};
-    step.figures[1] = (struct table_figure){change->b.known, .value = change->b.number};
-    store_change_if_visible(kept, step);
+    delta.rating = change->judged;
+    delta.statistic = change->name;
+    delta.values[0] = (struct table_figure){change->a.known, .value = change->a.number};
+    delta.values[1] = (struct table_figure){change->b.known, .value = change->b.number};
+    store_change_if_visible(slot, delta);
 }
 
-static void store_criterion_changes(struct row_step *steps, struct row_step step,
-                                    const struct comparison *c)
+/* Stores the changes in one metric's p50, p99, p90 and mean in `deltas`. Stores nothing if safety
+ * was broken. Also stores nothing if the total outage time decided the comparison, unless exactly
+ * one of the two medians is a lower bound. */
+static void store_percentile_and_mean_changes(struct metric_delta *deltas,
+                                              struct metric_delta delta, const struct comparison *c)
 {
     const struct change *changes = c->changes;
     enum rating typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
-    bool is_open = step.result->figures[step.rows[0]][FIGURE_TYPICAL].at_least !=
-                   step.result->figures[step.rows[1]][FIGURE_TYPICAL].at_least;
+    bool is_open = delta.metric->values[delta.rows[0]][FIGURE_TYPICAL].at_least !=
+                   delta.metric->values[delta.rows[1]][FIGURE_TYPICAL].at_least;
     if (c->verdict == RATING_UNSAFE || (c->by_outages && !is_open))
         return;
-    store_table_value_change(steps, step, FIGURE_TYPICAL, is_open ? c->verdict : typical);
-    store_table_value_change(steps, step, FIGURE_TAIL, changes[CHANGE_P99].judged);
-    store_statistic_change(&steps[STEP_P90], step, &changes[CHANGE_P90]);
-    store_statistic_change(&steps[STEP_MEAN], step, &changes[CHANGE_MEAN]);
+    store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL, is_open ? c->verdict : typical);
+    store_typical_or_p99_change(deltas, delta, FIGURE_TAIL, changes[CHANGE_P99].judged);
+    store_p90_or_mean_change(&deltas[STATISTIC_P90], delta, &changes[CHANGE_P90]);
+    store_p90_or_mean_change(&deltas[STATISTIC_MEAN], delta, &changes[CHANGE_MEAN]);
 }
 
-static void store_result_changes(struct row_step *steps, struct row_step step,
-                                 const struct change_verdict *verdict)
+/* Stores in `deltas` how each statistic of one metric changes between two parameter combinations.
+ * `delta` names the metric and the combinations; `verdict` is their comparison. */
+static void store_changes_of_metric(struct metric_delta *deltas, struct metric_delta delta,
+                                    const struct change_verdict *verdict)
 {
-    uint32_t at = step.result->index;
-    switch (step.result->source) {
+    uint32_t at = delta.metric->index;
+    switch (delta.metric->source) {
     case JUDGED_BY_CRITERION:
-        store_criterion_changes(steps, step, &verdict->comparisons[at]);
+        store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
         break;
     case JUDGED_BY_OUTAGES:
-        store_table_value_change(steps, step, FIGURE_TYPICAL,
-                                 verdict->comparisons[at].outage.judged);
+        store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL,
+                                    verdict->comparisons[at].outage.judged);
         break;
     case JUDGED_BY_CHURN:
         for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
-            store_table_value_change(steps, step, FIGURE_TYPICAL,
-                                     verdict->comparisons[at].rates[rate].judged);
+            store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL,
+                                        verdict->comparisons[at].rates[rate].judged);
         break;
     case JUDGED_BY_HARM:
-        store_table_value_change(steps, step, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
+        store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
         break;
     case JUDGED_BY_NOTHING:
         break;
@@ -95,35 +102,36 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
     if (*kept)
         return *kept;
     struct row_change *change = *kept =
-        allocate(1, sizeof *change + matrix->result_count * sizeof *change->steps);
+        allocate(1, sizeof *change + matrix->metric_count * sizeof *change->deltas);
     if (from == to)
         return change;
     struct change_verdict verdict = change_judge_combinations(
         report->runs, &report->criteria, report->first_row + from, report->first_row + to,
         report->judged ? report->variants[1].change.deciding->tolerance.share : 0);
-    change_weigh_objectives(&verdict, &matrix_row_scenario(matrix, from)->objectives,
-                            &matrix_row_scenario(matrix, to)->objectives);
+    change_weigh_objectives(&verdict, &matrix_row_variant(matrix, from)->objectives,
+                            &matrix_row_variant(matrix, to)->objectives);
     change->rating = verdict.rating;
     change->weaker_acks = verdict.harms.acks.rating == RATING_WORSE;
     change->fails_checks = verdict.harms.rows[ROW_MISSED].rating == RATING_WORSE;
-    for (uint32_t i = 0; i < matrix->result_count; i++)
-        store_result_changes(change->steps[i],
-                             (struct row_step){&matrix->results[i], .rows = {from, to}}, &verdict);
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
+        store_changes_of_metric(change->deltas[i],
+                                (struct metric_delta){&matrix->metrics[i], .rows = {from, to}},
+                                &verdict);
     change_close(&verdict);
     return change;
 }
 
-/* Returns the most important change with this rating between two parameter combinations, or
- * NULL. */
-const struct row_step *matrix_main_change(const struct matrix *matrix, uint32_t from, uint32_t to,
-                                          enum rating rating)
+/* Returns the change in the most important metric that is rated `rating`, such as RATING_WORSE,
+ * between two parameter combinations; or NULL. */
+const struct metric_delta *matrix_main_change(const struct matrix *matrix, uint32_t from,
+                                              uint32_t to, enum rating rating)
 {
     const struct row_change *change = matrix_compare_rows(matrix, from, to);
-    for (uint32_t i = 0; i < matrix->result_count; i++)
-        for (const struct row_step *step = change->steps[i]; step < change->steps[i] + STEPS;
-             step++)
-            if (step->rating == rating)
-                return step;
+    for (uint32_t i = 0; i < matrix->metric_count; i++)
+        for (const struct metric_delta *delta = change->deltas[i];
+             delta < change->deltas[i] + STATISTIC_COUNT; delta++)
+            if (delta->rating == rating)
+                return delta;
     return NULL;
 }
 
@@ -153,55 +161,62 @@ static bool should_compare_rows(const struct matrix *matrix, uint32_t from, uint
             !matrix->scales[axis].numeric);
 }
 
-static double absolute_change(const struct row_step *step)
+static double absolute_change(const struct metric_delta *delta)
 {
-    return step ? fabs(step->figures[1].value - step->figures[0].value) : -1;
+    return delta ? fabs(delta->values[1].value - delta->values[0].value) : -1;
 }
 
-/* Returns another duration that changes the same way as `step`, but by far more; or NULL. */
-const struct row_step *matrix_much_larger_change(const struct matrix *matrix,
-                                                 const struct row_step *step)
+/* `delta` is a change in one duration, such as the client wait, between two parameter combinations.
+ * Returns the change in another duration, such as the failover time, that moves the same way but
+ * more than 3 times as far; or NULL. */
+const struct metric_delta *matrix_much_larger_change(const struct matrix *matrix,
+                                                     const struct metric_delta *delta)
 {
     enum { FAR_LARGER = 3 };
-    const struct row_change *change = matrix_compare_rows(matrix, step->rows[0], step->rows[1]);
-    for (uint32_t i = 0; step->result->is_time && i < matrix->result_count; i++) {
-        const struct row_step *median = change->steps[i];
-        if (median->result && median->result->is_time && median->rating == step->rating &&
-            absolute_change(median) > FAR_LARGER * absolute_change(step))
+    const struct row_change *change = matrix_compare_rows(matrix, delta->rows[0], delta->rows[1]);
+    for (uint32_t i = 0; delta->metric->is_time && i < matrix->metric_count; i++) {
+        const struct metric_delta *median = change->deltas[i];
+        if (median->metric && median->metric->is_time && median->rating == delta->rating &&
+            absolute_change(median) > FAR_LARGER * absolute_change(delta))
             return median;
     }
     return NULL;
 }
 
-static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axis, uint32_t result,
+/* Finds the largest rise and the largest fall in one statistic of one metric, such as the p50 of
+ * the failover time, as parameter `axis` varies. */
+static struct trend trend_of_statistic(const struct matrix *matrix, uint32_t axis, uint32_t metric,
                                        int statistic)
 {
     /* [0] is the largest fall, [1] the largest rise. */
-    const struct row_step *largest[2] = {NULL, NULL};
+    const struct metric_delta *largest[2] = {NULL, NULL};
     struct trend trend = {.rating = RATING_SAME};
     for (uint32_t from = 0; from < matrix->table.count; from++)
         for (uint32_t to = 0; to < matrix->table.count; to++) {
             if (!should_compare_rows(matrix, from, to, axis))
                 continue;
             const struct row_change *change = matrix_compare_rows(matrix, from, to);
-            const struct row_step *step = &change->steps[result][statistic];
+            const struct metric_delta *delta = &change->deltas[metric][statistic];
             trend.rating = rating_worst(trend.rating, change->rating);
-            if (step->result && absolute_change(step) > absolute_change(largest[step_rises(step)]))
-                largest[step_rises(step)] = step;
+            if (delta->metric &&
+                absolute_change(delta) > absolute_change(largest[is_increase(delta)]))
+                largest[is_increase(delta)] = delta;
         }
     bool rises = absolute_change(largest[1]) >= absolute_change(largest[0]);
-    trend.step = largest[rises];
+    trend.delta = largest[rises];
     trend.reverse = largest[!rises];
     return trend;
 }
 
-/* Returns the most important result that parameter `axis` changes, with its largest changes. */
+/* Finds the first metric in matrix->metrics (the most important one) that changes significantly as
+ * parameter `axis` varies. Returns that metric's largest rise and largest fall. If the user gave
+ * --metric, only those metrics are searched. */
 struct trend matrix_trend(const struct matrix *matrix, uint32_t axis)
 {
     struct trend trend = {.rating = RATING_SAME};
-    for (uint32_t i = 0; i < matrix->result_count && matrix->results[i].named == matrix->has_named;
+    for (uint32_t i = 0; i < matrix->metric_count && matrix->metrics[i].named == matrix->has_named;
          i++)
-        for (int statistic = 0; !trend.step && statistic < STEPS; statistic++)
+        for (int statistic = 0; !trend.delta && statistic < STATISTIC_COUNT; statistic++)
             trend = trend_of_statistic(matrix, axis, i, statistic);
     return trend;
 }

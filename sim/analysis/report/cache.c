@@ -7,8 +7,9 @@
 
 #include "sim/base/file.h"
 
-/* Returns true if the folder's index.html contains the hash of this store's runs. That identifies a
- * store written by a report up to version 0.5.0, which wrote no manifest. */
+/* Returns true if the folder's index.html contains the hash of the runs in the results file at
+ * `path`. Up to version 0.5.0, `raftsim report` wrote no manifest, so only this hash shows that the
+ * file is its own. */
 static bool is_store_named_in_page(const char *folder, const char *path)
 {
     char *page = file_text(path_join(folder, "index.html").text), stated[32];
@@ -18,12 +19,15 @@ static bool is_store_named_in_page(const char *folder, const char *path)
     return belongs;
 }
 
-/* The writer of a store. PROBABLY_BY_REPORT means that a sweep may also have written to it. */
+/* Who wrote a results file (store): the user or `raftsim report`. PROBABLY_BY_REPORT means that
+ * `raftsim sweep` may also have written to it. */
 enum store_owner { OWNED_BY_USER, PROBABLY_BY_REPORT, OWNED_BY_REPORT };
 
-/* Determines from the folder's manifest whether a report wrote the store. A finished report lists
- * the store file's hash in the manifest. A running or killed report lists the scenario's digest
- * instead. store_plan_read is called first, because it waits for a running report to finish. */
+/* Determines whether `raftsim report` wrote the results file at `path`, from the folder's manifest
+ * (the list of files that raftsim wrote). While that command runs, or if it was killed, the
+ * manifest lists the file with the scenario's hash. Once the command has finished, it lists the
+ * hash of the file itself. store_plan_read is called first, because it waits for a running command
+ * to finish. */
 static enum store_owner find_store_owner(const char *folder, const char *path)
 {
     struct store_plan plan;
@@ -44,8 +48,8 @@ static enum store_owner find_store_owner(const char *folder, const char *path)
     return owner;
 }
 
-/* Returns true if the file is missing or empty. A report that is killed at its start leaves an
- * empty file. */
+/* Returns true if the file is missing or empty. `raftsim report` leaves an empty file if it is
+ * killed at its start. */
 static bool is_missing_or_empty(const char *path)
 {
     struct stat file;
@@ -69,8 +73,8 @@ static enum store_end refuse_to_replace(const char *path, const char *reason, st
     return STORE_REFUSED;
 }
 
-static bool record_digest_in_manifest(struct run_cache *cache, const struct columns *columns,
-                                      struct error *error)
+static bool record_scenario_hash(struct run_cache *cache, const struct columns *columns,
+                                 struct error *error)
 {
     return out_folder_record(cache->folder, RUN_CACHE_NAME, columns->scenario->digest, error);
 }
@@ -110,7 +114,7 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
             return end;
         if (end == STORE_OPEN && !store_is_older(*store)) {
             cache->is_own = owner == OWNED_BY_REPORT;
-            return owner == OWNED_BY_USER || record_digest_in_manifest(cache, columns, error)
+            return owner == OWNED_BY_USER || record_scenario_hash(cache, columns, error)
                        ? end
                        : STORE_FAILED;
         }
@@ -126,13 +130,15 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
             return STORE_FAILED;
     }
     cache->is_own = true;
-    return record_digest_in_manifest(cache, columns, error)
+    return record_scenario_hash(cache, columns, error)
                ? store_open(store, path.text, columns, settings, error)
                : STORE_FAILED;
 }
 
-/* Writes the finished store's hash to the folder's manifest. Errors are ignored, because the
- * scenario's digest then stays in the manifest and still identifies the store. */
+/* Records the hash of the finished results file in the folder's manifest, so that the next `raftsim
+ * report` recognises the file as its own. Errors are ignored: the manifest then keeps the
+ * scenario's hash that run_cache_open recorded, which marks the file as probably written by that
+ * command. */
 void run_cache_close(struct run_cache *cache)
 {
     uint64_t hash;

@@ -1,6 +1,7 @@
-/* Manages a report's default results store, FOLDER/runs.db. The store is written in place, so that
- * an interrupted report can resume. It is replaced when the scenario changes, but only if a report
- * was the last to write it. */
+/* Manages FOLDER/runs.db, the SQLite results file (store) in which `raftsim report` keeps its runs
+ * by default. The file is written in place, so that an interrupted command can resume. When the
+ * scenario changes, the file is replaced only if no other command wrote to it, so that the user's
+ * own data is never lost. */
 #ifndef SIM_ANALYSIS_REPORT_CACHE_H
 #define SIM_ANALYSIS_REPORT_CACHE_H
 
@@ -11,15 +12,16 @@
 
 struct run_cache {
     struct out_folder *folder; /* must have passed out_folder_check */
-    bool is_own;               /* only reports have written to the open store */
+    bool is_own;               /* only `raftsim report` has written to the open file */
 };
 
-/* Opens or creates FOLDER/runs.db. If `sweep` created that store for the same scenario, the
- * report adds its runs to it. */
+/* Opens or creates FOLDER/runs.db. If `raftsim sweep` created that file for the same scenario, the
+ * new runs are added to it. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error);
-/* Records the finished file in the folder's manifest. Call it after store_close. */
+/* Records the finished file's hash in the folder's manifest (the list of files that raftsim wrote).
+ * Call it after store_close. */
 void run_cache_close(struct run_cache *cache);
 
 #endif

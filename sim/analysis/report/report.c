@@ -2,9 +2,10 @@
 
 #include "sim/analysis/report/parts.h"
 
+/* The functions that write the report's HTML page, in page order. */
 static const struct part {
     void (*add)(const struct report_page *report_page, struct doc *doc);
-    const char *id, *title; /* the section that this part begins, or NULL */
+    const char *id, *title; /* the page section that this entry begins, or NULL */
 } parts[] = {
     {.add = part_cluster},
     {.add = part_verdict},
@@ -39,7 +40,7 @@ static bool write_page(const struct report_page *report_page, struct error *erro
     return ok;
 }
 
-/* Returns false and sets `error` if a query on any store failed. */
+/* Returns false and sets `error` if a query on any results file failed. */
 static bool check_store_errors(const struct study *study, struct error *error)
 {
     const char *why = store_error(study->own.store);
@@ -48,6 +49,9 @@ static bool check_store_errors(const struct study *study, struct error *error)
     return !*why || refuse(error, "%s", why);
 }
 
+/* Registers the names of the report's files with `folder`, so that clashes with existing files are
+ * found before the runs. Also lists as `retired` the charts that only older versions wrote, so that
+ * they are deleted. */
 void report_declare_files(struct out_folder *folder, const struct scenario *scenario)
 {
     struct text name = {0};

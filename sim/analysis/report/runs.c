@@ -15,6 +15,7 @@ static const struct run_page *find_page(const struct run_pages *pages, uint64_t 
     return NULL;
 }
 
+/* Writes a timeline page for each selected run (study->kept) into PARENT/runs. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
                      struct error *error)
 {
@@ -52,7 +53,7 @@ void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *
         doc_print(doc, "seed %" PRIu64, seed);
 }
 
-/* ---- the scatter ---- */
+/* ---- the scatter plot ---- */
 
 /* Appends the JSON that reports/pages/report/page.js needs to locate the dots. */
 static void add_scatter_json(const struct scatter *scatter, struct text *html)
@@ -91,7 +92,8 @@ static void add_outage_length(const struct worst *worst, struct doc *doc)
               worst->of_partition ? "an acknowledgement" : "a working leader");
 }
 
-/* Writes the report's section on individual runs. */
+/* Writes the report's section on individual runs: the scatter plot, links to the runs that have a
+ * timeline, and a command that explains the worst run. */
 void part_runs(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;

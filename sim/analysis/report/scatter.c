@@ -73,6 +73,7 @@ static void fit_axes(struct scatter *scatter, const char *label)
         .label = "run (seed)", .whole = true, .from = first - margin, .to = last + margin};
 }
 
+/* Loads the scatter plot's dots, one per run, from the results file. The caller frees the dots. */
 struct scatter scatter_read(const struct study *study)
 {
     const struct source *own = &study->own;

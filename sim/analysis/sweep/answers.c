@@ -7,7 +7,8 @@
 
 #include "sim/analysis/sweep/parts.h"
 
-/* Appends a pool's values to `items`, which must have room for them. Returns the new count. */
+/* Appends the sample values collected in `pool` to `items`, which must have room for them. Returns
+ * the new count. */
 static size_t append_pool_values(double *items, size_t count, const struct totals *totals,
                                  const struct pool *pool)
 {
@@ -36,26 +37,30 @@ static size_t copy_unreplaced_samples(double *items, const struct samples *sampl
     return count;
 }
 
-static bool has_sample_corrections(const struct asked_pools *asked)
+/* Returns true if any run reported a value for this check, to add to the metric's stored samples or
+ * to replace one of them. */
+static bool has_added_or_replaced_samples(const struct asked_pools *corrections)
 {
     for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
-        if (spool_count(&asked->kinds[kind].values) + asked->kinds[kind].unended > 0)
+        if (spool_count(&corrections->kinds[kind].values) + corrections->kinds[kind].unended > 0)
             return true;
     return false;
 }
 
-/* Computes the statistic for one check in sweep.expect. `asked` holds this check's corrections to
- * `samples`: values to add, and values to leave out. */
+/* Computes the statistic, such as p99, for one check in sweep.expect. `samples` are the metric's
+ * values as measured up to the scenario's duration. `corrections` lists values to leave out and
+ * values to add. For example, if a run was continued past its duration to see how an outage ends,
+ * the outage's full length replaces its partial length. */
 static struct answer compute_checked_statistic(const struct totals *totals,
-                                               const struct asked_pools *asked,
+                                               const struct asked_pools *corrections,
                                                const struct samples *samples, const char *statistic)
 {
-    if (!has_sample_corrections(asked))
+    if (!has_added_or_replaced_samples(corrections))
         return (struct answer){.got = sample_statistic(samples, statistic),
                                .samples = (uint64_t)samples->count + samples->unended};
-    const struct pool *added = &asked->kinds[SAMPLE_MEASURED],
-                      *open = &asked->kinds[SAMPLE_AT_LEAST];
-    const struct pool *replaced = &asked->kinds[SAMPLE_REPLACED];
+    const struct pool *added = &corrections->kinds[SAMPLE_MEASURED],
+                      *open = &corrections->kinds[SAMPLE_AT_LEAST];
+    const struct pool *replaced = &corrections->kinds[SAMPLE_REPLACED];
     uint64_t unended =
         samples->unended - min_u64(samples->unended, replaced->unended) + added->unended;
     size_t room =
@@ -72,13 +77,14 @@ static struct answer compute_checked_statistic(const struct totals *totals,
     free(least);
     return (struct answer){.got = range.least,
                            .at_least = range.can_grow,
-                           .at_most = asked->must_end ? range.most : range.least,
+                           .at_most = corrections->must_end ? range.most : range.least,
                            .unended = added->unended > 0,
                            .samples = count};
 }
 
-/* Sets a provisional value for each check in sweep.expect, using only the samples that were
- * collected for that check. */
+/* Gives each numeric check in sweep.expect an initial value, as if its metric had no stored
+ * samples. sweep_compute_check_values later overwrites the value if the metric has samples. A check
+ * on a time window keeps the initial value, because the runs report its samples separately. */
 void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
 {
     const struct expectations *expect = &sweep->scenario->sweep_expect;

@@ -53,24 +53,24 @@ static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighe
     text_close(&names);
 }
 
-/* Reads the run's outages, of which there are `episodes`, and writes each metric's maximum to the
- * CSV row. */
-static void write_outage_maxima(struct writing *writing, enum metric_kind kind, uint32_t episodes)
+/* Reads the run's next `outage_count` outages, and writes each metric's maximum to the CSV row. */
+static void write_outage_maxima(struct writing *writing, enum metric_kind kind,
+                                uint32_t outage_count)
 {
     bool raft = kind == METRIC_EPISODE;
     uint32_t count = raft ? writing->columns->episode_count : writing->columns->partition_count;
     for (uint32_t i = 0; i < count; i++)
         writing->largest[i] = NAN;
-    for (uint32_t number = 0; number < episodes; number++) {
-        struct episode_result episode =
+    for (uint32_t number = 0; number < outage_count; number++) {
+        struct episode_result outage =
             raft ? unpack_episode(&writing->unpacking) : unpack_partition(&writing->unpacking);
-        bool open = episode.outcome == (raft ? (uint32_t)OUTCOME_OPEN : (uint32_t)PARTITION_OPEN);
-        if (!raft && episode.cause == PARTITION_LOST_START)
+        bool open = outage.outcome == (raft ? (uint32_t)OUTCOME_OPEN : (uint32_t)PARTITION_OPEN);
+        if (!raft && outage.cause == PARTITION_LOST_START)
             continue;
         for (uint32_t i = 0; i < count; i++) {
-            bool unended = open && isnan(episode.values[i]);
+            bool unended = open && isnan(outage.values[i]);
             writing->largest[i] =
-                fmax(writing->largest[i], unended ? (double)INFINITY : episode.values[i]);
+                fmax(writing->largest[i], unended ? (double)INFINITY : outage.values[i]);
         }
     }
     for (uint32_t i = 0; i < count; i++)
@@ -102,6 +102,7 @@ static void write_run_row(void *context, const struct bytes *packed)
     csv_end_row(csv);
 }
 
+/* Writes a header and one CSV row for each stored run in the range of seeds. */
 void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
                FILE *out)
 {

@@ -31,7 +31,8 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
     return harms;
 }
 
-/* Counts the runs that failed because "strict" forbids one of their harms. */
+/* Returns the number of runs that failed because the scenario's "strict" option forbids one of
+ * their harms. */
 uint64_t sweep_failed_by_harm(const struct sweep *sweep)
 {
     uint64_t runs = 0;
@@ -54,17 +55,19 @@ static bool are_all_harms_expected(const struct sweep *sweep)
     return sweep->runs > 0 && !sweep->harms_unknown && !sweep_unexpected_harms(sweep);
 }
 
-/* Returns why a sweep without any harm is amber, or NULL. */
-static const char *amber_reason_without_harm(const struct sweep *sweep)
+/* Returns the warning for a sweep that has runs and no harms, such as "an objective is undecided".
+ * Returns NULL if there is no such warning. */
+static const char *warning_about_objectives(const struct sweep *sweep)
 {
     bool other_reason = !sweep->runs || sweep_harms(sweep) || sweep->harms_unknown;
     return other_reason ? NULL : objectives_amber_reason(&sweep->objectives);
 }
 
-/* Returns the words that follow "PASS" when the sweep passes with a warning. */
+/* Returns the words between "PASS" and the warning of a sweep that passes with a warning: ", but "
+ * or ", with expected harm: ". */
 const char *sweep_amber_separator(const struct sweep *sweep)
 {
-    return amber_separator(!are_all_harms_expected(sweep) || amber_reason_without_harm(sweep));
+    return amber_separator(!are_all_harms_expected(sweep) || warning_about_objectives(sweep));
 }
 
 /* Adds a phrase such as " in 3 of 20 runs". */
@@ -140,8 +143,8 @@ void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char 
     const char *further = further_harm_prefix(are_all_harms_expected(sweep));
     if (!opening)
         opening = are_all_harms_expected(sweep) ? "Expected harm: " : further;
-    if (paint == PAINT_WARN && amber_reason_without_harm(sweep)) {
-        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, amber_reason_without_harm(sweep));
+    if (paint == PAINT_WARN && warning_about_objectives(sweep)) {
+        text_add(doc_paragraph(doc, "", 0), "%s%s.", opening, warning_about_objectives(sweep));
         doc_paint(doc, paint);
     }
     for (uint32_t left = with_unknown_harms_bit(sweep, harms); left; opening = further) {
@@ -166,11 +169,12 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     }
 }
 
-/* Adds why the sweep passes only with a warning: its harms, or a doubtful objective. */
+/* Appends to `text` why the sweep passes only with a warning: its harms, or an objective that is
+ * undecided or has a value outside its limit. */
 void sweep_amber_text(const struct sweep *sweep, struct text *text)
 {
-    if (amber_reason_without_harm(sweep))
-        text_add(text, "%s", amber_reason_without_harm(sweep));
+    if (warning_about_objectives(sweep))
+        text_add(text, "%s", warning_about_objectives(sweep));
     sweep_harms_text(sweep, text);
 }
 
@@ -188,7 +192,8 @@ void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text
     text_add(text, ", which ended in conditions that do not guarantee a leader.");
 }
 
-/* Adds the sweep's traffic-light colour and its harms to the JSON object. */
+/* Adds to the JSON object the sweep's traffic-light colour, its harms, and the number of runs whose
+ * liveness was checked. */
 void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
 {
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));

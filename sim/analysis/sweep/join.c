@@ -8,30 +8,32 @@
 /* A seed's state is one of these constants, or else the trace hash of the seed's run. The hash has
  * its lowest bit set, so that it never equals a constant. */
 enum { SEED_UNSEEN = 0, SEED_DIED = 2 };
-enum { PAGE_SEEDS = 512 };
+enum { BLOCK_SEEDS = 512 };
 
 struct joining {
     struct totals *totals;
     struct unpacking unpacking;
     const struct columns *columns;
-    /* Seeds may lie far apart, so their states are kept in pages. */
-    struct map pages; /* maps seed / PAGE_SEEDS to the page's index in `seen` */
+    /* Seeds may lie far apart, so their states are kept in blocks of BLOCK_SEEDS seeds. */
+    struct map blocks; /* maps seed / BLOCK_SEEDS to the block's index in `seen` */
     uint64_t **seen;
-    size_t page_room;
+    size_t block_room;
     bool two_runs;
     uint64_t seed; /* the first seed that gave two different runs */
 };
 
-static uint64_t *seed_state(struct joining *joining, uint64_t seed)
+/* Returns the slot that records whether this seed was seen, and with which trace hash. Allocates
+ * the slot's block on first use. */
+static uint64_t *find_or_add_slot_for_seed(struct joining *joining, uint64_t seed)
 {
-    size_t count = joining->pages.count;
-    uint64_t page = *map_put(&joining->pages, seed / PAGE_SEEDS, 0, count);
-    if (page == count) {
+    size_t count = joining->blocks.count;
+    uint64_t block = *map_put(&joining->blocks, seed / BLOCK_SEEDS, 0, count);
+    if (block == count) {
         joining->seen =
-            make_room(joining->seen, &joining->page_room, count + 1, sizeof *joining->seen);
-        joining->seen[page] = allocate(PAGE_SEEDS, sizeof **joining->seen);
+            make_room(joining->seen, &joining->block_room, count + 1, sizeof *joining->seen);
+        joining->seen[block] = allocate(BLOCK_SEEDS, sizeof **joining->seen);
     }
-    return &joining->seen[page][seed % PAGE_SEEDS];
+    return &joining->seen[block][seed % BLOCK_SEEDS];
 }
 
 /* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
@@ -41,7 +43,7 @@ static void add_run_once(void *context, const struct bytes *packed)
     struct joining *joining = context;
     unpack_begin(&joining->unpacking, joining->columns, packed);
     struct result run = unpack_head(&joining->unpacking);
-    uint64_t *seen = seed_state(joining, run.seed);
+    uint64_t *seen = find_or_add_slot_for_seed(joining, run.seed);
     uint64_t now = run.verdict == VERDICT_DIED ? SEED_DIED : run.trace_hash | 1;
     if (*seen == SEED_UNSEEN) {
         *seen = now;
@@ -76,10 +78,10 @@ enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
     enum join_end end = JOINED;
     for (int i = 0; i < shards->count && end == JOINED; i++)
         end = add_shard(&joining, shards->paths[i], range_where(&shards->range, &where), error);
-    for (size_t i = 0; i < joining.pages.count; i++)
+    for (size_t i = 0; i < joining.blocks.count; i++)
         free(joining.seen[i]);
     free(joining.seen);
-    map_close(&joining.pages);
+    map_close(&joining.blocks);
     unpack_close(&joining.unpacking);
     text_close(&where);
     totals_finish(joining.totals, sweep);

@@ -6,8 +6,10 @@
 struct outages {
     bool known; /* false if the results file is too old to record outages */
     uint64_t count, open;
-    struct value median, p99, longest; /* in ms; unknown if that outage is unfinished */
-    struct value share;                /* share of the simulated time */
+    /* Outage lengths in ms. A percentile is unknown if it falls on an outage that had not ended
+     * when its run did. */
+    struct value median, p99, longest;
+    struct value share; /* share of the simulated time */
 };
 
 static struct outages summarise_outages(const struct sweep *sweep)

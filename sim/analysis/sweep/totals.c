@@ -55,7 +55,8 @@ void totals_keep_curves(struct totals *totals, struct result_curves *curves)
     results_keep_curves(totals->results.tally, curves);
 }
 
-/* Excludes the partitions' startup elections from the statistics, unless they are needed. */
+/* Excludes each partition's first election, at startup, from the statistics, unless an objective or
+ * a check in sweep.expect refers to those elections. */
 void totals_leave_out_starts(struct totals *totals)
 {
     totals->without_starts = !columns_need_starts(totals->columns);
@@ -63,8 +64,9 @@ void totals_leave_out_starts(struct totals *totals)
 
 /* ---- one run ---- */
 
-/* Returns the harm that failed this run under "strict", or HARM_COUNT. "strict" is checked last, so
- * it is a run's reported failure only if all other expectations were met. */
+/* The scenario's "strict" option fails a run on any unexpected harm. Returns the most serious such
+ * harm if the run failed for that reason, and otherwise HARM_COUNT (no harm). "strict" is checked
+ * last, so it is a run's reported failure only if all other expectations were met. */
 static enum harm_id harm_failing_strict(const struct result *run)
 {
     bool strict = run->verdict == VERDICT_EXPECTATION && strcmp(run->detail, STRICT_KEY) == 0;
@@ -100,7 +102,7 @@ static void add_to_failure_group(struct sweep *sweep, const struct result *run)
 }
 
 /* Counts a run that violated this safety rule after it had already violated another rule. */
-static void count_later_violation(struct sweep *sweep, const char *rule, uint64_t seed)
+static void count_subsequent_violation(struct sweep *sweep, const char *rule, uint64_t seed)
 {
     size_t at = 0;
     while (at < sweep->later_count && strcmp(sweep->later[at].rule, rule) != 0)
@@ -113,11 +115,12 @@ static void count_later_violation(struct sweep *sweep, const char *rule, uint64_
     sweep->later[at].runs++;
 }
 
-static void count_later_violations(struct sweep *sweep, const struct result *run)
+/* Counts the safety rules that a run violated after its first violation (see continue_after). */
+static void count_violations_after_first(struct sweep *sweep, const struct result *run)
 {
     char *rules = copy_text(run->later), *rest = NULL;
     for (char *rule = strtok_r(rules, " ", &rest); rule; rule = strtok_r(NULL, " ", &rest))
-        count_later_violation(sweep, rule, run->seed);
+        count_subsequent_violation(sweep, rule, run->seed);
     free(rules);
 }
 
@@ -140,7 +143,8 @@ static void insert_into_ranking(struct ranking *ranking, double by, struct worst
     }
 }
 
-static void count_unfinished_metrics(struct totals *totals, const struct result *run)
+/* Counts the run's durations, such as its longest outage, that were still growing when it ended. */
+static void count_durations_cut_short(struct totals *totals, const struct result *run)
 {
     const struct columns *columns = totals->columns;
     for (uint32_t i = 0; i < columns->run_count; i++) {
@@ -167,7 +171,7 @@ static void add_run_metrics(struct totals *totals, const struct result *run)
     double unplanned = run->values[totals->at.unplanned];
     run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
     if (run->open)
-        count_unfinished_metrics(totals, run);
+        count_durations_cut_short(totals, run);
     if (totals->at.partition_longest < pools->count &&
         run->values[totals->at.partition_longest] > 0) {
         double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
@@ -179,13 +183,15 @@ static void add_run_metrics(struct totals *totals, const struct result *run)
     }
 }
 
-/* Notes that the current run has another outage, and returns the sample pools (one per metric)
- * to which that outage's values go. */
+/* Records that the next outage belongs to the current run, and returns the lists of samples (one
+ * per metric) for that outage's values. `scope` selects the lists: startup elections and each cause
+ * of outage have their own. `is_startup` marks the run's first election, which is ignored when
+ * detecting runs with several outages. */
 static struct pool *begin_outage_samples(struct totals *totals, struct pools *pools, size_t scope,
-                                         bool first)
+                                         bool is_startup)
 {
     spool_add(&pools->runs[scope], &totals->file, (double)(totals->sweep.runs - 1));
-    if (!first) {
+    if (!is_startup) {
         pools->shared |= pools->last_run == totals->sweep.runs;
         pools->last_run = totals->sweep.runs;
     }
@@ -204,27 +210,30 @@ static void add_raft_outage(struct totals *totals, const struct result *run, uin
                             struct worst *worst)
 {
     struct pools *pools = &totals->pools[METRIC_EPISODE];
-    struct episode_result episode = unpack_episode(&totals->unpacking);
-    size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + episode.cause;
-    struct pool *row = begin_outage_samples(totals, pools, scope, number == 0);
-    bool open = episode.outcome == OUTCOME_OPEN;
-    packed_results_add_episode(&totals->results, &episode);
+    struct episode_result election = unpack_episode(&totals->unpacking);
+    size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + election.cause;
+    struct pool *metric_pools = begin_outage_samples(totals, pools, scope, number == 0);
+    bool open = election.outcome == OUTCOME_OPEN;
+    packed_results_add_episode(&totals->results, &election);
     for (uint32_t i = 0; i < pools->count; i++)
-        add_sample_to_pool(totals, &row[i], episode.values[i], open);
+        add_sample_to_pool(totals, &metric_pools[i], election.values[i], open);
     if (number == 0 && !open)
         return;
-    double ms = episode.values[totals->at.outage], terms = episode.values[totals->at.terms];
+    double ms = election.values[totals->at.outage], terms = election.values[totals->at.terms];
     struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
                            .open = isnan(ms)};
     if (outage.open)
-        outage.ms = value_ms(run->simulated_ns).number - value_ms(episode.begin_ns).number;
+        outage.ms = value_ms(run->simulated_ns).number - value_ms(election.begin_ns).number;
     if (outage.ms > worst->ms)
         *worst = outage;
-    if (episode.outcome == OUTCOME_ELECTED)
+    if (election.outcome == OUTCOME_ELECTED)
         spool_add(&totals->terms.values, &totals->file, outage.terms);
 }
 
-static void count_harms(struct harm_runs *counts, uint32_t harms, const struct result *run)
+/* Counts the run under each of `harms`. Also keeps an example seed for each harm: the lowest,
+ * preferring runs in which the harm was unexpected. */
+static void count_harms_and_pick_seeds(struct harm_runs *counts, uint32_t harms,
+                                       const struct result *run)
 {
     for (; harms; harms &= harms - 1) {
         struct harm_runs *harm = &counts[harms_first_in_table(harms)];
@@ -259,8 +268,8 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
     if (!run->harms)
         return;
     sweep->outweighed |= run->outweighed;
-    count_harms(sweep->harms, run->harms, run);
-    count_harms(sweep->news, run->harms & ~harms_implied(run->harms), run);
+    count_harms_and_pick_seeds(sweep->harms, run->harms, run);
+    count_harms_and_pick_seeds(sweep->news, run->harms & ~harms_implied(run->harms), run);
     sweep->liveness_in_doubt +=
         !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
 }
@@ -270,21 +279,23 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
 static void add_partition_outage(struct totals *totals)
 {
     struct pools *pools = &totals->pools[METRIC_PARTITION];
-    struct episode_result episode = unpack_partition(&totals->unpacking);
-    bool open = episode.outcome == PARTITION_OPEN;
-    packed_results_add_partition(&totals->results, &episode);
-    if (totals->without_starts && episode.cause == PARTITION_LOST_START)
+    struct episode_result outage = unpack_partition(&totals->unpacking);
+    bool open = outage.outcome == PARTITION_OPEN;
+    packed_results_add_partition(&totals->results, &outage);
+    if (totals->without_starts && outage.cause == PARTITION_LOST_START)
         return;
-    struct pool *row = begin_outage_samples(totals, pools, SCOPE_OF_CAUSE + episode.cause, false);
+    struct pool *metric_pools =
+        begin_outage_samples(totals, pools, SCOPE_OF_CAUSE + outage.cause, false);
     for (uint32_t i = 0; i < pools->count; i++)
-        add_sample_to_pool(totals, &row[i], episode.values[i], open && isnan(episode.values[i]));
+        add_sample_to_pool(totals, &metric_pools[i], outage.values[i],
+                           open && isnan(outage.values[i]));
 }
 
 static void add_expectation_sample(struct totals *totals, const struct result *run)
 {
     struct expectation_sample sample = unpack_asked(&totals->unpacking);
     if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
-        return; /* the sample belongs to an objective */
+        return; /* an objective's sample: stored_objectives_add has already counted it */
     struct asked_pools *asked = &totals->asked[sample.expectation];
     if (isnan(sample.value))
         asked->kinds[sample.kind].unended++;
@@ -319,7 +330,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
                                    predates_metric(totals, &run, totals->at.wrong_model);
     packed_results_add_head(&totals->results, &run);
     if (run.later[0])
-        count_later_violations(&totals->sweep, &run);
+        count_violations_after_first(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];
     struct worst worst = {.ms = -1};
     for (uint32_t i = 0; i < run.episode_count; i++)
@@ -367,9 +378,10 @@ static char *escape_and_free(char *raw)
     return words.data;
 }
 
-/* Decides the verdict of the runs that passed without a liveness check. These runs form a failure
- * group with VERDICT_PASS. If the group holds every run of the sweep, the runs become undecided.
- * Otherwise they still count as passed, and the group is removed. */
+/* Decides the verdict of the runs that passed although their liveness could not be checked. Until
+ * now they are kept among the failure groups, as the only group with VERDICT_PASS. If every run of
+ * the sweep is in that group, the runs become undecided. Otherwise they count as passed, and the
+ * group is removed. */
 static void resolve_unchecked_liveness(struct sweep *sweep)
 {
     size_t at = 0;
@@ -410,7 +422,9 @@ static int compare_run_counts(const void *a, const void *b)
     return x->runs != y->runs ? compare_numbers(&y->runs, &x->runs) : strcmp(x->rule, y->rule);
 }
 
-static void sort_later_violations(struct sweep *sweep)
+/* Sorts the safety rules that runs violated after their first violation, most frequent first. Also
+ * escapes the rules' names for output. */
+static void sort_and_escape_violations(struct sweep *sweep)
 {
     stable_sort(sweep->later, sweep->later_count, sizeof *sweep->later, compare_run_counts);
     for (size_t i = 0; i < sweep->later_count; i++)
@@ -460,7 +474,7 @@ void totals_finish(struct totals *totals, struct sweep *sweep)
     memcpy(sweep->worst, worst->items, sizeof sweep->worst);
     sweep->worst_count = worst->count;
     finish_failure_groups(sweep);
-    sort_later_violations(sweep);
+    sort_and_escape_violations(sweep);
     sweep_summarise(sweep, totals);
     free_totals(totals);
 }

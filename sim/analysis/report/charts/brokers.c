@@ -32,7 +32,7 @@ static void add_broker_lanes(const struct study *study, const struct led *led,
     }
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_partitions_per_broker_chart(const struct study *study, struct diagram *diagram)
 {
     struct led led = compute_led_partitions(study->worst, study->strip, LANES_MAX);
     if (led.count) {
@@ -56,5 +56,5 @@ const struct chart chart_brokers = {
     .caption = "The height of a bar is the number of partitions that the broker leads. A broker "
                "that restarts leads no partitions until leadership is moved back to it.",
     .place = PLACE_TIMES,
-    .fill = fill_diagram,
+    .fill = fill_partitions_per_broker_chart,
 };

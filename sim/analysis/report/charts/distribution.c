@@ -75,7 +75,7 @@ static void add_curves(const struct study *study, const struct latency *latency,
                            samples->items[samples->count / 2], most);
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_latency_percentile_chart(const struct study *study, struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
@@ -98,5 +98,5 @@ const struct chart chart_distribution = {
     .caption = "The steeper the curve, the more predictable the time. The marks refer to the blue "
                "curve. If there is a wait curve, it shows the longest wait in each run.",
     .place = PLACE_LEAD,
-    .fill = fill_diagram,
+    .fill = fill_latency_percentile_chart,
 };

@@ -21,7 +21,7 @@ static uint32_t rank_reasons(const struct sweep *sweep, struct reason *reasons)
     return count;
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_failed_terms_chart(const struct study *study, struct diagram *diagram)
 {
     struct reason reasons[FAILURE_COUNT] = {{0}};
     uint32_t count = rank_reasons(&study->sweep, reasons);
@@ -53,5 +53,5 @@ const struct chart chart_failed_terms = {
     .name = "failed-terms",
     .caption = "A term fails if a candidate sends RequestVote and no candidate wins.",
     .place = PLACE_TERMS,
-    .fill = fill_diagram,
+    .fill = fill_failed_terms_chart,
 };

@@ -1,4 +1,5 @@
-/* Charts the times of the latency curve as a histogram. */
+/* Charts a histogram of the failover times or, if no run had a failover, of the times to elect the
+ * first leader. */
 #include <math.h>
 #include <stdlib.h>
 
@@ -41,7 +42,7 @@ static void add_bins(struct diagram *diagram, const struct latency *latency)
     diagram->y = (struct axis){.label = "cases (count)", .whole = true, .to = most * 1.05};
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_latency_histogram(const struct study *study, struct diagram *diagram)
 {
     struct latency latency = chart_latency(study);
     const struct drawn_samples *samples = &latency.samples;
@@ -67,5 +68,5 @@ const struct chart chart_histogram = {
                "that some runs recovered "
                "differently, for example after an extra election.",
     .place = PLACE_LEAD,
-    .fill = fill_diagram,
+    .fill = fill_latency_histogram,
 };

@@ -13,9 +13,11 @@ static const char *curve_name(const struct expectation *objective)
     return objective->window ? objective->text : objective->metric;
 }
 
-/* Adds the curve and returns its longest time, or -1 if the store has no samples for it. */
-static double add_curve(const struct study *study, const struct objective_answer *answer,
-                        enum colour colour, struct diagram *diagram)
+/* Adds the percentile curve of the durations that an objective limits. Returns the longest of those
+ * durations in ms, or -1 if the results file has none. */
+static double add_curve_and_return_max_ms(const struct study *study,
+                                          const struct objective_answer *answer, enum colour colour,
+                                          struct diagram *diagram)
 {
     struct drawn_samples samples = source_objective_samples(&study->own, answer->objective);
     if (!samples.count)
@@ -48,7 +50,7 @@ static void add_limit_mark(const struct objective_answer *answer, enum colour co
     text_close(&words);
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_objective_curves_and_limits(const struct study *study, struct diagram *diagram)
 {
     struct objective_answers answers = study->sweep.objectives;
     const char *drawn[COLOURS];
@@ -62,7 +64,8 @@ static void fill_diagram(const struct study *study, struct diagram *diagram)
             at++;
         if (!answer->limit->time || !answer->has_seed)
             continue;
-        double longest = at < count ? 0 : add_curve(study, answer, (enum colour)at, diagram);
+        double longest =
+            at < count ? 0 : add_curve_and_return_max_ms(study, answer, (enum colour)at, diagram);
         if (longest < 0)
             continue;
         drawn[at] = curve_name(answer->objective);
@@ -81,5 +84,5 @@ const struct chart chart_objectives = {
     .caption = "Each vertical line is a limit. A curve meets an upper limit on its maximum or a "
                "percentile if it passes to the left of the dot in its colour.",
     .place = PLACE_LEAD,
-    .fill = fill_diagram,
+    .fill = fill_objective_curves_and_limits,
 };

@@ -25,7 +25,7 @@ static void add_layer(struct diagram *diagram, const struct scatter *scatter,
     }
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_scatter_plot_of_runs(const struct study *study, struct diagram *diagram)
 {
     struct scatter scatter = scatter_read(study);
     text_add(&diagram->title, "Every run");
@@ -45,5 +45,5 @@ const struct chart chart_runs = {
         "Click a ring to open the picture of that run, or a dot to copy the command that plots it. "
         "Use the arrow keys to step from the slowest run to the fastest, and Enter to select.",
     .place = PLACE_SCATTER,
-    .fill = fill_diagram,
+    .fill = fill_scatter_plot_of_runs,
 };

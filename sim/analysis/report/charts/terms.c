@@ -1,5 +1,5 @@
-/* Charts the highest term over time for many runs at once. The store has no such history, so the
- * first seeds are run again. */
+/* Charts the highest term over time for many runs at once. The results file has no such history, so
+ * the first seeds are run again. */
 #include <inttypes.h>
 #include <math.h>
 
@@ -54,7 +54,7 @@ static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct dia
     return count;
 }
 
-static void fill_diagram(const struct study *study, struct diagram *diagram)
+static void fill_terms_over_time_chart(const struct study *study, struct diagram *diagram)
 {
     bool epochs = study->sweep.results.epochs;
     struct text name = {0};
@@ -80,5 +80,5 @@ const struct chart chart_terms = {
         "Each step is an election. A flat line is a stable cluster and a staircase is churn. Lines "
         "are darker where runs overlap. The faults of the highlighted run are shaded.",
     .place = PLACE_TERMS,
-    .fill = fill_diagram,
+    .fill = fill_terms_over_time_chart,
 };
