@@ -1,8 +1,8 @@
-/* Computes lower and upper bounds on an outage when no line gives the time of the loss or of the
- * next election.
+/* Computes lower and upper bounds on an outage when no log line says when the leader was lost, or
+ * when the next leader was elected.
  *
- * An idle cluster logs nothing, so the evidence is silence: a follower that ran and did not
- * campaign still heard its leader. A member that was down proves nothing about that time. */
+ * An idle cluster logs nothing, so the evidence is silence: a follower that was running and did not
+ * campaign still heard its leader. The silence of a member that was down proves nothing. */
 #include "sim/analysis/diagnose/infer/parts.h"
 
 #define BIT(cause) (UINT32_C(1) << LOST_##cause)
@@ -18,8 +18,8 @@ static const struct fact *line_before_start(const struct logs *logs,
     return NULL;
 }
 
-/* Returns the line up to which the member's log shows that it was running and accepted the old
- * leader, or NULL if the log does not show that. */
+/* Returns the line up to which the member's log shows that the member was running and still
+ * regarded the old leader as its leader. Returns NULL if the log does not show that. */
 static const struct fact *followed_leader_until(const struct incident *incident,
                                                 const struct logged_outage *outage, uint64_t member)
 {
@@ -34,7 +34,7 @@ static const struct fact *followed_leader_until(const struct incident *incident,
                                  .to = end};
     const bool leads = member == outage->before->leader;
     const struct fact *until = NULL;
-    bool keeps =
+    bool still_follows =
         member_log_covers(logs, member, logs->facts[outage->before->at].high_ns + NS_PER_S, 0);
     for (const struct fact *fact = search_first(logs, &signs); fact;
          fact = search_next(logs, &signs, fact)) {
@@ -44,20 +44,21 @@ static const struct fact *followed_leader_until(const struct incident *incident,
                       fact->term <= outage->before->term;
         if (is_old)
             continue;
-        if (keeps && fact->kind == FACT_START) {
+        if (still_follows && fact->kind == FACT_START) {
             const struct fact *last = line_before_start(logs, outage, fact);
             until = last ? last : until;
-        } else if (follows || fact->old == outage->before->leader || (keeps && !leads) ||
+        } else if (follows || fact->old == outage->before->leader || (still_follows && !leads) ||
                    (leads && fact->kind == FACT_QUORUM_LOST)) {
             until = fact;
         }
-        keeps = follows;
+        still_follows = follows;
     }
     return until;
 }
 
-/* Returns the latest time at which some member is known to have heard from the leader. That is when
- * the member last accepted the leader, minus the longest time that it needs to notice a loss. */
+/* Returns the latest time at which some member is known to have heard from the old leader, or 0. A
+ * member notices a silent leader within `notice_ns`. So a member that still followed the leader at
+ * time T had heard from it at T - notice_ns or later. */
 static uint64_t leader_last_heard_ns(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
@@ -89,7 +90,8 @@ static bool may_have_kept_leading(const struct incident *incident,
 /* Returns the time by which the leader was certainly lost. That is when its own log shows that it
  * no longer leads. Without such a line, it is when the successor was elected. Without a successor,
  * it is the end of the logs. */
-static uint64_t latest_loss_ns(const struct incident *incident, const struct logged_outage *outage)
+static uint64_t latest_leader_loss_ns(const struct incident *incident,
+                                      const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct search ends = {.kinds = KIND(QUORUM_LOST) | KIND(START) | KIND(FOLLOWER) |
@@ -101,7 +103,9 @@ static uint64_t latest_loss_ns(const struct incident *incident, const struct log
     return (end ? end : &logs->facts[ends.to])->high_ns;
 }
 
-static void set_bounds_on_loss_time(const struct incident *incident, struct logged_outage *outage)
+/* Sets the earliest and the latest time at which the outage's old leader can have been lost. */
+static void set_bounds_on_leader_loss_time(const struct incident *incident,
+                                           struct logged_outage *outage)
 {
     const struct fact *facts = incident->logs->facts;
     const uint32_t possible = outage->possible ? outage->possible : UINT32_MAX;
@@ -111,16 +115,16 @@ static void set_bounds_on_loss_time(const struct incident *incident, struct logg
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))
         return;
     uint64_t heard_ns = leader_last_heard_ns(incident, outage);
-    /* If the leader may have lost its quorum, move the bound two election timeouts earlier. Such
-     * a leader keeps sending heartbeats until it notices the loss, so it is still heard after
-     * the outage has begun. */
+    /* `heard_ns` is the lower bound on the start of the outage. If the leader may have lost its
+     * quorum, move that bound two election timeouts earlier. Such a leader keeps sending heartbeats
+     * until it notices that the quorum is gone, so it is still heard after the outage has begun. */
     if (possible & (BIT(QUORUM) | BIT(LATE)))
         heard_ns -= min_u64(heard_ns, 2 * incident->election_ns);
     heard_ns = max_u64(heard_ns, facts[outage->before->at].low_ns);
     if (heard_ns < outage->low_ns && (!has_cause || heard_ns + NS_PER_S < outage->low_ns))
         outage->earliest_ns = heard_ns;
     if (!has_cause && may_have_kept_leading(incident, outage, possible))
-        outage->latest_ns = max_u64(outage->high_ns, latest_loss_ns(incident, outage));
+        outage->latest_ns = max_u64(outage->high_ns, latest_leader_loss_ns(incident, outage));
 }
 
 /* Returns true if members whose logs are missing could have elected a leader in a term between the
@@ -158,7 +162,7 @@ static uint64_t earliest_election_ns(const struct incident *incident,
 
 void compute_outage_bounds(const struct incident *incident, struct logged_outage *outage)
 {
-    set_bounds_on_loss_time(incident, outage);
+    set_bounds_on_leader_loss_time(incident, outage);
     if (!outage->before || !outage->after)
         return;
     const struct fact *known = &incident->logs->facts[outage->after->at];

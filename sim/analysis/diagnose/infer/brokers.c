@@ -1,4 +1,7 @@
-/* Reconstructs the history and last state of brokers and partitions from Kafka's log lines. */
+/* Reconstructs the history and last state of brokers and partitions from Kafka's log lines.
+ *
+ * The lines are read twice: first for the fencings, then for the partitions. A handover is one
+ * occasion on which a broker stopped leading partitions, because it was fenced or otherwise. */
 #include "sim/analysis/diagnose/infer/brokers.h"
 
 #include <stdlib.h>
@@ -12,17 +15,24 @@
 
 /* What is known of a broker up to the line that is being read. */
 struct broker {
-    /* This field and the next three hold 1 + the index of a handover (a loss of the broker's
-     * partitions), or 0. `latest` is the broker's latest fencing. */
-    size_t latest;
-    size_t current;     /* the fencing that the pass over partition lines has reached */
-    size_t moves;       /* its latest handover without a fencing */
-    size_t unexplained; /* equals `moves` until the broker logs another line, then 0 */
-    bool out;
+    /* The next four fields refer to handovers, the occasions on which this broker stopped leading
+     * partitions. Each holds 1 + an index into logged_brokers.handovers, or 0 for none. */
+    size_t latest_fencing;
+    /* The fencing that belongs to the partition line being read. All fencings are found first, and
+     * the partition lines are read afterwards. */
+    size_t current_fencing;
+    /* The latest handover in which the broker's partitions got new leaders with no fencing
+     * logged. */
+    size_t latest_move;
+    /* Equals `latest_move` until the broker logs its next line, and is then 0. If that next line is
+     * a start, a crash may explain the move. */
+    size_t unexplained_move;
+    bool is_fenced; /* fenced, or shutting down */
     /* Its latest line of each kind since it was last unfenced or became a leader, or NULL. */
     const struct fact *started, *stopped, *disk_failed, *heartbeat_failed;
 };
 
+/* The working state while Kafka's log lines are read. */
 struct reading {
     struct logged_brokers *brokers;
     const struct logs *logs;
@@ -35,12 +45,18 @@ struct reading {
     struct map topic_ids;
     struct map min_isrs; /* min.insync.replicas by topic; key 0 is the cluster's default */
     struct map starts;   /* maps a controller to the time of its last start */
-    struct map deciders; /* the controllers that logged decisions or records */
+    /* The set of controllers whose logs contain controller events, such as the decision to fence a
+     * broker or a replayed metadata record. */
+    struct map logging_controllers;
     int32_t static_min_isr;
     const struct fact *last_resignation; /* the last active controller's resignation, or NULL */
-    uint64_t witness; /* the standby whose log is used if the active controller's is missing */
-    uint64_t decider; /* the controller that logged the latest decision */
-    size_t decided;   /* 1 + index of the fencing that the latest decision began, or 0 */
+    /* The standby controller whose log is used if the active controller's is missing. */
+    uint64_t standby;
+    /* The controller that last logged a decision, such as to fence or unfence a broker. */
+    uint64_t deciding_controller;
+    /* 1 + the index of the fencing that was just read, or 0. The controller's next line may say how
+     * many partitions that fencing changed. */
+    size_t new_fencing;
 };
 
 static struct broker *find_or_add_broker(struct reading *reading, int32_t id)
@@ -54,12 +70,16 @@ static struct broker *find_or_add_broker(struct reading *reading, int32_t id)
     return &reading->items[position];
 }
 
+/* Returns the handover (a broker's loss of its partitions) at index `number` - 1, or NULL for 0. */
 static struct handover *handover_by_number(const struct reading *reading, size_t number)
 {
     return number ? &reading->brokers->handovers[number - 1] : NULL;
 }
 
-static size_t add_handover(struct logged_brokers *brokers, int32_t broker, const struct fact *fact)
+/* Records that `broker` stopped leading partitions, as the log line `fact` shows. Returns 1 + the
+ * index of the new handover. */
+static size_t add_partition_handover(struct logged_brokers *brokers, int32_t broker,
+                                     const struct fact *fact)
 {
     brokers->handovers = make_room(brokers->handovers, &brokers->handover_room,
                                    brokers->handover_count + 1, sizeof *brokers->handovers);
@@ -83,7 +103,9 @@ uint64_t active_controller(const struct incident *incident, uint64_t at_ns)
 
 /* ---- fencing ---- */
 
-static void set_cause(struct handover *handover, enum handover_cause cause, const struct fact *sign)
+/* Stores why the broker lost its partitions. `sign` is the log line that shows it, or NULL. */
+static void set_handover_cause(struct handover *handover, enum handover_cause cause,
+                               const struct fact *sign)
 {
     handover->cause = cause;
     handover->sign = sign;
@@ -104,40 +126,42 @@ static void set_cause_from_broker_log(const struct broker *broker, struct handov
     enum { HEARTBEAT_FAILS_S = 15 }; /* an isolated broker logs the failure at least this often */
     const struct fact *failed = broker->heartbeat_failed;
     if (is_shortly_before(broker->disk_failed, handover->at))
-        set_cause(handover, HANDOVER_DISK, broker->disk_failed);
+        set_handover_cause(handover, HANDOVER_DISK, broker->disk_failed);
     else if (is_shortly_before(broker->stopped, handover->at))
-        set_cause(handover, HANDOVER_STOP, broker->stopped);
+        set_handover_cause(handover, HANDOVER_STOP, broker->stopped);
     else if (is_shortly_before(broker->started, handover->at))
-        set_cause(handover, HANDOVER_EXIT, broker->started);
+        set_handover_cause(handover, HANDOVER_EXIT, broker->started);
     else if (failed && failed->low_ns + HEARTBEAT_FAILS_S * NS_PER_S > handover->at->low_ns)
-        set_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
+        set_handover_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
 }
 
 static void apply_broker_fencing(struct reading *reading, const struct fact *fact,
                                  const struct kafka_line *line)
 {
     struct broker *broker = find_or_add_broker(reading, line->broker);
-    if (broker->out)
+    if (broker->is_fenced)
         return;
-    size_t number = add_handover(reading->brokers, line->broker, fact);
+    size_t number = add_partition_handover(reading->brokers, line->broker, fact);
     struct handover *handover = handover_by_number(reading, number);
-    if (broker->latest)
-        handover_by_number(reading, broker->latest)->next = number;
+    if (broker->latest_fencing)
+        handover_by_number(reading, broker->latest_fencing)->next = number;
     else
-        broker->current = number;
-    reading->decided = broker->latest = number;
-    broker->out = handover->fenced = true;
+        broker->current_fencing = number;
+    reading->new_fencing = broker->latest_fencing = number;
+    broker->is_fenced = handover->fenced = true;
     handover->timed_out = line->event == KAFKA_SESSION_ENDED;
     if (line->event == KAFKA_SHUTDOWN_GRANTED || line->event == KAFKA_EXIT_GRANTED ||
         line->event == KAFKA_SHUTTING_DOWN)
-        set_cause(handover, HANDOVER_STOP, NULL);
+        set_handover_cause(handover, HANDOVER_STOP, NULL);
     else if (line->event == KAFKA_FENCING_GRANTED)
-        set_cause(handover, HANDOVER_REQUEST, NULL);
+        set_handover_cause(handover, HANDOVER_REQUEST, NULL);
     else
         set_cause_from_broker_log(broker, handover);
 }
 
-static void forget_broker_lifecycle_lines(struct broker *broker)
+/* Forgets the broker's lines about its start, stop and failures, so that they are not taken as the
+ * cause if it loses its partitions later. */
+static void forget_start_stop_failure_lines(struct broker *broker)
 {
     broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
@@ -145,9 +169,10 @@ static void forget_broker_lifecycle_lines(struct broker *broker)
 static void apply_broker_unfencing(struct reading *reading, const struct fact *fact, int32_t id)
 {
     struct broker *broker = find_or_add_broker(reading, id);
-    struct handover *handover = broker->out ? handover_by_number(reading, broker->latest) : NULL;
-    broker->out = false;
-    forget_broker_lifecycle_lines(broker);
+    struct handover *handover =
+        broker->is_fenced ? handover_by_number(reading, broker->latest_fencing) : NULL;
+    broker->is_fenced = false;
+    forget_start_stop_failure_lines(broker);
     if (!handover)
         return;
     handover->back = fact;
@@ -198,22 +223,23 @@ static void apply_controller_decision(struct reading *reading, const struct fact
         active_controller(reading->brokers->incident, fact->low_ns + NEAR_NS) != fact->node &&
         member_log_covers(reading->logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
-    struct handover *decided = handover_by_number(reading, reading->decided);
-    reading->decider = fact->node;
-    reading->decided = 0;
+    struct handover *new_fencing = handover_by_number(reading, reading->new_fencing);
+    reading->deciding_controller = fact->node;
+    reading->new_fencing = 0;
     if (line->event == KAFKA_PARTITIONS_CHANGE) {
-        if (decided && fact->low_ns < decided->at->high_ns + NEAR_NS)
-            decided->changed = line->number;
+        if (new_fencing && fact->low_ns < new_fencing->at->high_ns + NEAR_NS)
+            new_fencing->changed = line->number;
     } else if (line->event == KAFKA_UNFENCING_GRANTED) {
         apply_broker_unfencing(reading, fact, line->broker);
     } else if (line->event == KAFKA_EXIT_GRANTED) {
         apply_broker_fencing(reading, fact, line);
-        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest)->exit = fact;
+        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest_fencing)
+            ->exit = fact;
     } else if (line->event != KAFKA_REGISTERED_AGAIN) {
         apply_broker_fencing(reading, fact, line);
-    } else if (find_or_add_broker(reading, line->broker)->out) {
-        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest)->registered =
-            true;
+    } else if (find_or_add_broker(reading, line->broker)->is_fenced) {
+        handover_by_number(reading, find_or_add_broker(reading, line->broker)->latest_fencing)
+            ->registered = true;
     }
 }
 
@@ -227,15 +253,15 @@ static void apply_metadata_record(struct reading *reading, const struct fact *fa
     const struct logs *logs = reading->logs;
     uint64_t active = active_controller(reading->brokers->incident, fact->low_ns);
     const uint64_t *started_ns = map_find(&reading->starts, fact->node, 0);
-    active = active ? active : reading->decider;
-    if (map_find(&reading->deciders, active, 0) &&
+    active = active ? active : reading->deciding_controller;
+    if (map_find(&reading->logging_controllers, active, 0) &&
         member_log_covers(logs, active, fact->low_ns - NEAR_NS, fact->low_ns - NEAR_NS))
         return;
-    if (!reading->witness || !member_log_covers(logs, reading->witness, fact->low_ns, fact->low_ns))
-        reading->witness = fact->node;
-    if (line->event == KAFKA_UNFENCED && fact->node == reading->witness)
+    if (!reading->standby || !member_log_covers(logs, reading->standby, fact->low_ns, fact->low_ns))
+        reading->standby = fact->node;
+    if (line->event == KAFKA_UNFENCED && fact->node == reading->standby)
         apply_broker_unfencing(reading, fact, line->broker);
-    else if (fact->node == reading->witness &&
+    else if (fact->node == reading->standby &&
              (!started_ns || *started_ns + CATCH_UP_S * NS_PER_S < fact->low_ns))
         apply_broker_fencing(reading, fact, line);
 }
@@ -250,13 +276,14 @@ static struct broker *broker_that_logged(struct reading *reading, const struct f
     return find_or_add_broker(reading, (int32_t)(fact->node - 1));
 }
 
-/* Stores a broker's own log line about a stop, a failure or a start. A restart can explain why the
- * broker lost its partitions earlier: `lost` is 1 + the index of that handover, or 0. */
+/* Stores a broker's own log line about a stop, a failure or a start. A start can show that the
+ * broker lost its partitions earlier because it had crashed. `handover_number` is 1 + the index of
+ * the handover that records this earlier loss, or 0 if there is none. */
 static void apply_broker_event(struct reading *reading, const struct fact *fact,
-                               enum kafka_event event, size_t lost)
+                               enum kafka_event event, size_t handover_number)
 {
     struct broker *broker = broker_that_logged(reading, fact);
-    struct handover *handover = handover_by_number(reading, lost);
+    struct handover *handover = handover_by_number(reading, handover_number);
     if (event == KAFKA_STOPS)
         broker->stopped = fact;
     if (event == KAFKA_DISK_FAILED)
@@ -271,14 +298,15 @@ static void apply_broker_event(struct reading *reading, const struct fact *fact,
     broker->started = fact;
     if (handover && handover->cause == HANDOVER_UNKNOWN && !broker->stopped &&
         member_log_covers(reading->logs, fact->node, handover->at->low_ns, fact->low_ns))
-        set_cause(handover, HANDOVER_EXIT, fact);
+        set_handover_cause(handover, HANDOVER_EXIT, fact);
 }
 
+/* First pass: applies a log line about a broker's fencing, unfencing, start, stop or failure. */
 static void read_broker_line(struct reading *reading, const struct fact *fact)
 {
     const struct kafka_line line = kafka_fact_read(fact);
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_TOPIC_REMOVED)
-        map_put(&reading->deciders, fact->node, 0, 1);
+        map_put(&reading->logging_controllers, fact->node, 0, 1);
     if (fact->kind == FACT_START && fact->count)
         *map_put(&reading->starts, fact->node, 0, 0) = fact->low_ns;
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_PARTITIONS_CHANGE)
@@ -286,9 +314,10 @@ static void read_broker_line(struct reading *reading, const struct fact *fact)
     else if (line.event >= KAFKA_FENCED && line.event <= KAFKA_SHUTTING_DOWN)
         apply_metadata_record(reading, fact, &line);
     else if (is_broker_lifecycle_event(line.event))
-        apply_broker_event(
-            reading, fact, line.event,
-            broker_that_logged(reading, fact)->out ? broker_that_logged(reading, fact)->latest : 0);
+        apply_broker_event(reading, fact, line.event,
+                           broker_that_logged(reading, fact)->is_fenced
+                               ? broker_that_logged(reading, fact)->latest_fencing
+                               : 0);
 }
 
 /* ---- partitions ---- */
@@ -351,6 +380,7 @@ static bool contains_broker(const struct kafka_brokers *brokers, int32_t id)
     return false;
 }
 
+/* Adds a broker that a line names to the partition's replicas, unless their full list is known. */
 static void add_seen_replica(struct logged_partition *partition, int32_t id)
 {
     struct kafka_brokers *replicas = &partition->replicas;
@@ -359,42 +389,46 @@ static void add_seen_replica(struct logged_partition *partition, int32_t id)
         replicas->ids[replicas->count++] = id;
 }
 
-/* Returns true if the logs would show a fencing just before that time. That needs the active
- * controller's decisions, which its server.log alone does not contain. */
+/* Returns true if a broker's fencing just before `at_ns` would appear in the given logs. That needs
+ * a log of the active controller that contains controller events. The controller's server.log does
+ * not contain them. */
 static bool logs_would_show_fencing(const struct reading *reading, uint64_t at_ns)
 {
     uint64_t active = active_controller(reading->brokers->incident, at_ns);
-    active = active ? active : reading->decider;
-    return map_find(&reading->deciders, active, 0) &&
+    active = active ? active : reading->deciding_controller;
+    return map_find(&reading->logging_controllers, active, 0) &&
            member_log_covers(reading->logs, active, at_ns - NEAR_NS, at_ns);
 }
 
-/* Returns the handover (a broker's loss of its partitions) that this leader change away from broker
- * `from` is part of. That is the broker's fencing at that time, if any. Otherwise it is a handover
- * without a fencing, which is added if needed. */
+/* Returns the handover under which to count a partition's leader change away from broker `from`. A
+ * handover groups the partitions that a broker lost on one occasion. If the broker was fenced at
+ * the time, all changes during that fencing form one group. Otherwise changes at most NEAR_NS apart
+ * form one group, and a new handover is added if needed. */
 static struct handover *find_or_add_handover(struct reading *reading, int32_t from,
                                              const struct fact *fact)
 {
     struct broker *broker = find_or_add_broker(reading, from);
-    struct handover *fencing = handover_by_number(reading, broker->current);
+    struct handover *fencing = handover_by_number(reading, broker->current_fencing);
     while (fencing && fencing->next &&
            handover_by_number(reading, fencing->next)->at->low_ns < fact->low_ns + NEAR_NS)
-        fencing = handover_by_number(reading, broker->current = fencing->next);
+        fencing = handover_by_number(reading, broker->current_fencing = fencing->next);
     if (fencing && fencing->at->low_ns < fact->low_ns + NEAR_NS &&
         (!fencing->back || fact->low_ns < fencing->back->high_ns + NEAR_NS))
         return fencing;
-    struct handover *moves = handover_by_number(reading, broker->moves);
-    if (moves && moves->last->high_ns + NEAR_NS >= fact->low_ns)
-        return moves;
-    broker->unexplained = broker->moves = add_handover(reading->brokers, from, fact);
-    moves = handover_by_number(reading, broker->moves);
+    struct handover *latest_move = handover_by_number(reading, broker->latest_move);
+    if (latest_move && latest_move->last->high_ns + NEAR_NS >= fact->low_ns)
+        return latest_move;
+    broker->unexplained_move = broker->latest_move =
+        add_partition_handover(reading->brokers, from, fact);
+    latest_move = handover_by_number(reading, broker->latest_move);
     if (from >= 0 && logs_would_show_fencing(reading, fact->low_ns))
-        moves->cause = HANDOVER_MOVE;
+        latest_move->cause = HANDOVER_MOVE;
     else
-        set_cause_from_broker_log(broker, moves);
-    return moves;
+        set_cause_from_broker_log(broker, latest_move);
+    return latest_move;
 }
 
+/* Counts one more partition that the handover's broker lost to the new leader `to`. */
 static void count_partition_move(struct handover *handover, const struct fact *fact, int32_t to,
                                  const char *partition)
 {
@@ -454,7 +488,7 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
         partition->moved = 0;
     }
     partition->under_min_isr |= line->under_min_isr;
-    partition->is_followed |= line->event != KAFKA_PARTITION_CREATED && !line->unclean;
+    partition->is_tracked_by_logs |= line->event != KAFKA_PARTITION_CREATED && !line->unclean;
     if (line->isr.count != KAFKA_NOT_LOGGED)
         partition->isr = line->isr;
     if (line->replicas.count > 0) {
@@ -467,6 +501,8 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
                      line->event == KAFKA_FOLLOWS ? (int32_t)(fact->node - 1) : line->leader);
 }
 
+/* Second pass: applies a log line about a partition or a topic. Brokers' starts, stops and failures
+ * are applied again, because they can explain leader changes. */
 static void read_partition_line(struct reading *reading, const struct fact *fact)
 {
     const struct kafka_line line = kafka_fact_read(fact);
@@ -481,14 +517,14 @@ static void read_partition_line(struct reading *reading, const struct fact *fact
         apply_partition_state(reading, fact, &line);
     else if (is_broker_lifecycle_event(line.event))
         apply_broker_event(reading, fact, line.event,
-                           broker_that_logged(reading, fact)->unexplained);
+                           broker_that_logged(reading, fact)->unexplained_move);
     if (line.event == KAFKA_LEADS)
-        forget_broker_lifecycle_lines(broker_that_logged(reading, fact));
+        forget_start_stop_failure_lines(broker_that_logged(reading, fact));
     if (line.event >= KAFKA_STARTS && line.event <= KAFKA_ISR_UPDATED)
-        broker_that_logged(reading, fact)->unexplained = 0;
+        broker_that_logged(reading, fact)->unexplained_move = 0;
 }
 
-/* ---- the end ---- */
+/* ---- the state at the end of the logs ---- */
 
 /* Returns the topic's min.insync.replicas, or 0 if no line gives it. */
 static int32_t min_isr_of(const struct reading *reading, uint64_t topic)
@@ -503,7 +539,7 @@ static struct kafka_brokers filter_unfenced_brokers(struct reading *reading,
 {
     struct kafka_brokers unfenced = {.count = all->count < 0 ? KAFKA_NOT_LOGGED : 0};
     for (int32_t i = 0; i < all->count; i++)
-        if (!find_or_add_broker(reading, all->ids[i])->out)
+        if (!find_or_add_broker(reading, all->ids[i])->is_fenced)
             unfenced.ids[unfenced.count++] = all->ids[i];
     return unfenced;
 }
@@ -514,8 +550,8 @@ static bool fencing_changed_later(struct reading *reading, const struct logged_p
                                   const struct kafka_brokers *brokers, bool unfenced)
 {
     for (int32_t i = 0; i < brokers->count; i++) {
-        const struct handover *fencing =
-            handover_by_number(reading, find_or_add_broker(reading, brokers->ids[i])->latest);
+        const struct handover *fencing = handover_by_number(
+            reading, find_or_add_broker(reading, brokers->ids[i])->latest_fencing);
         const struct fact *change = !fencing ? NULL : unfenced ? fencing->back : fencing->at;
         if (change && change->low_ns > partition->at->high_ns + NEAR_NS)
             return true;
@@ -523,8 +559,9 @@ static bool fencing_changed_later(struct reading *reading, const struct logged_p
     return false;
 }
 
-/* Returns the partition's health at the end, and corrects its leader and ISR. A fenced broker
- * neither leads nor is in sync, even if no replica was left to log that. */
+/* Returns the partition's health at the end of the logs, and updates its leader and ISR. Fenced
+ * brokers are removed from the ISR, because Kafka does so even if no replica is left to log the
+ * change. If the logged state is outdated, the leader and ISR become unknown. */
 static enum logged_health resolve_partition_health(struct reading *reading,
                                                    struct logged_partition *partition)
 {
@@ -532,9 +569,10 @@ static enum logged_health resolve_partition_health(struct reading *reading,
     const struct kafka_brokers leader = {{partition->leader}, partition->leader >= 0};
     const struct kafka_brokers in_sync = filter_unfenced_brokers(reading, &partition->isr);
     bool no_leader = partition->leader == KAFKA_NOBODY;
-    /* The logged state also counts as outdated once the last active controller has resigned.
-     * Without an active controller, nobody fences brokers, so a dead broker stays in every ISR. */
-    bool outdated = !partition->is_followed || reading->last_resignation ||
+    /* The logged state is outdated if the logs would miss later changes, or if a later fencing or
+     * unfencing must have changed it. It is also outdated once the last active controller has
+     * resigned: nobody fences brokers then, so a dead broker stays in every ISR. */
+    bool outdated = !partition->is_tracked_by_logs || reading->last_resignation ||
                     fencing_changed_later(reading, partition, &in_sync, false) ||
                     fencing_changed_later(reading, partition, &leader, false) ||
                     (no_leader && fencing_changed_later(reading, partition, &running, true)) ||
@@ -579,7 +617,9 @@ static const struct fact *find_failed_connection(const struct logs *logs,
     return NULL;
 }
 
-static void infer_cause_if_unknown(struct reading *reading, struct handover *handover)
+/* If it is still unknown why the broker lost its partitions, infers whether the broker restarted,
+ * stopped logging, or also stopped accepting connections. */
+static void infer_missing_handover_cause(struct reading *reading, struct handover *handover)
 {
     const struct logs *logs = reading->logs;
     uint64_t at_ns = handover->at->low_ns, member = member_of_broker(handover->broker);
@@ -618,7 +658,10 @@ static int by_name(const void *a, const void *b)
     return topic < other_topic ? -1 : 1;
 }
 
-static void finalize_partitions_and_handovers(struct reading *reading)
+/* Completes the result after all lines are read. Computes each partition's health, and infers the
+ * missing causes of handovers (brokers' losses of their partitions). Drops the handovers that ended
+ * before --since, and sorts both lists. */
+static void compute_health_and_sort_results(struct reading *reading)
 {
     struct logged_brokers *brokers = reading->brokers;
     for (size_t i = 0; i < brokers->partition_count; i++) {
@@ -629,12 +672,13 @@ static void finalize_partitions_and_handovers(struct reading *reading)
         brokers->healths[partition->health]++;
     }
     uint64_t active = active_controller(brokers->incident, UINT64_MAX);
-    brokers->has_decisions = map_find(&reading->deciders, active ? active : reading->decider, 0);
+    brokers->has_decisions =
+        map_find(&reading->logging_controllers, active ? active : reading->deciding_controller, 0);
     size_t kept = 0;
     for (size_t i = 0; i < brokers->handover_count; i++) {
         struct handover handover = brokers->handovers[i];
         const struct fact *end = handover.fenced ? handover.back : handover.last;
-        infer_cause_if_unknown(reading, &handover);
+        infer_missing_handover_cause(reading, &handover);
         if (end && end->low_ns < brokers->incident->logs->since.at_ns)
             free(handover.successors);
         else
@@ -665,17 +709,17 @@ struct logged_brokers *brokers_open(const struct incident *incident)
     for (size_t i = 0; i < count; i++)
         read_broker_line(&reading, &logs->facts[i]);
     for (size_t i = 0; i < reading.count; i++)
-        forget_broker_lifecycle_lines(&reading.items[i]);
+        forget_start_stop_failure_lines(&reading.items[i]);
     for (size_t i = 0; i < count; i++)
         read_partition_line(&reading, &logs->facts[i]);
-    finalize_partitions_and_handovers(&reading);
+    compute_health_and_sort_results(&reading);
     free(reading.items);
     map_close(&reading.positions);
     map_close(&reading.partitions);
     map_close(&reading.topic_ids);
     map_close(&reading.min_isrs);
     map_close(&reading.starts);
-    map_close(&reading.deciders);
+    map_close(&reading.logging_controllers);
     if (brokers->handover_count || brokers->partition_count > brokers->healths[HEALTH_COUNT])
         return brokers;
     brokers_close(brokers);

@@ -31,7 +31,7 @@
 enum handover_cause { HANDOVER_CAUSES(X) };
 #undef X
 
-/* A broker that took over partitions in a handover, and how many it took. */
+/* A broker that became the leader of partitions that another broker lost, and how many. */
 struct successor {
     int32_t broker; /* or KAFKA_NOBODY */
     size_t count;
@@ -40,13 +40,16 @@ struct successor {
 /* One loss of partitions by a broker: it was fenced or began to shut down, or other brokers became
  * the leaders of its partitions. */
 struct handover {
-    int32_t broker;          /* KAFKA_NOBODY if the partitions had no leader */
-    const struct fact *at;   /* the controller's line, or else that of the first new leader */
+    int32_t broker; /* KAFKA_NOBODY if the partitions had no leader */
+    /* The controller's line that fences the broker or begins its shutdown. If there is none, the
+     * first line that shows a new leader for one of the broker's partitions. */
+    const struct fact *at;
     const struct fact *sign; /* the line that shows the cause, or NULL */
     /* The line that fenced the broker after a controlled shutdown, or NULL. */
     const struct fact *exit;
     const struct fact *back; /* the line that unfenced the broker, or NULL */
-    const struct fact *last; /* the latest line of a new leader, or NULL */
+    /* The latest line that shows a new leader for one of the broker's partitions, or NULL. */
+    const struct fact *last;
     enum handover_cause cause;
     bool fenced, timed_out, registered;
     int32_t changed; /* number of partitions whose leader or ISR changed, or KAFKA_NOT_LOGGED */
@@ -74,17 +77,20 @@ enum logged_health { HEALTHS(X) HEALTH_COUNT };
 struct logged_partition {
     char *name;
     uint64_t topic, topic_id; /* hashes of the topic's name and id */
-    const struct fact *at;    /* the first line of its latest state */
+    /* The first log line that has this partition's highest partition epoch. */
+    const struct fact *at;
     int32_t leader, leader_epoch, partition_epoch, min_isr;
     struct kafka_brokers isr, replicas;
-    /* 1 + the index of the handover that last moved this partition, used only while the logs are
-     * read. It is reset to 0 after an unclean election, so that the election is counted only
-     * once. */
+    /* 1 + an index into logged_brokers.handovers, or 0: the occasion on which this partition last
+     * changed its leader. Used only while the logs are read, to count an unclean election there.
+     * Several lines may report that election, so the first one resets this field to 0. */
     size_t moved;
     /* If false, `replicas` holds only the replicas that log lines happen to name. */
     bool has_replicas;
     bool under_min_isr;
-    bool is_followed;          /* some log would show changes of this partition's ISR */
+    /* True if a replica's log or a controller's DEBUG log gives this partition's state. Such a log
+     * also shows later changes of the ISR. */
+    bool is_tracked_by_logs;
     enum logged_health health; /* HEALTH_COUNT if it does not exist at the end */
 };
 

@@ -21,7 +21,7 @@ struct context {
     uint64_t early_ns, late_ns;   /* the time range in which lines about the cause can appear */
     size_t own_end;  /* the leader's lines from this position on belong to a later outage */
     size_t near_end; /* the position of the first line after late_ns */
-    bool own;        /* the leader's own log covers the time of the loss */
+    bool own;        /* the leader's own log covers the time when it was lost */
 };
 
 static size_t line_index(const struct context *context, const struct fact *fact)
@@ -53,15 +53,17 @@ static bool conclude_from_timestamps(const struct context *context, enum lost_ca
     return true;
 }
 
-static void set_loss_time(const struct context *context, uint64_t low_ns, uint64_t high_ns)
+/* Stores the most likely time range in which the leader was lost. */
+static void set_leader_loss_time(const struct context *context, uint64_t low_ns, uint64_t high_ns)
 {
     context->outage->low_ns = low_ns;
     context->outage->high_ns = high_ns;
 }
 
-static void set_loss_time_from_line(const struct context *context, const struct fact *fact)
+/* Stores the time of the log line `fact` as the known time at which the leader was lost. */
+static void set_leader_loss_time_from_line(const struct context *context, const struct fact *fact)
 {
-    set_loss_time(context, fact->low_ns, fact->high_ns);
+    set_leader_loss_time(context, fact->low_ns, fact->high_ns);
     context->outage->is_dated = true;
 }
 
@@ -76,10 +78,11 @@ static void add_evidence(const struct context *context, const struct fact *fact)
     outage->evidence[outage->evidence_count++] = line_index(context, fact);
 }
 
-/* Returns the next log line after `after` (or the first, if that is NULL) that has one of these
- * kinds and lies between early_ns and late_ns. Returns NULL if there is none. */
-static const struct fact *next_line_near_loss(const struct context *context, uint64_t kinds,
-                                              uint64_t node, const struct fact *after)
+/* Returns the next log line of these `kinds` from around the time when the leader was lost, or
+ * NULL. That time range is context->early_ns to context->late_ns. The search begins after the line
+ * `after`, or at the beginning if `after` is NULL. A `node` of 0 matches any member. */
+static const struct fact *next_line_near_leader_loss(const struct context *context, uint64_t kinds,
+                                                     uint64_t node, const struct fact *after)
 {
     const struct search search = {
         .kinds = kinds, .node = node, .from = context->begin, .to = context->near_end};
@@ -92,8 +95,9 @@ static const struct fact *next_line_near_loss(const struct context *context, uin
 
 /* ---- rules: each returns true if it has set the outage's cause ---- */
 
-/* Returns true if the leader's process may have ended right after that line. The shutdown signal
- * may be in a line that is unrecognized, was cut from the log, or has no known member. */
+/* Returns true if the leader's process may have ended right after the log line `after`. That is so
+ * if a connection to the leader failed within 2 s. It is also so if raftsim could have missed a
+ * shutdown line: one that is unrecognised, has no known writer, or was cut from the log. */
 static bool leader_may_have_exited(const struct context *context, const struct fact *after)
 {
     const struct logs *logs = context->logs;
@@ -129,13 +133,14 @@ static bool diagnose_as_leadership_transfer(const struct context *context)
     if (!received && !done)
         return false;
     /* etcd transfers leadership on SIGTERM. */
-    const struct fact *stopped = next_line_near_loss(context, KIND(STOPPED), context->leader, NULL);
+    const struct fact *stopped =
+        next_line_near_leader_loss(context, KIND(STOPPED), context->leader, NULL);
     const struct fact *first = transfer ? transfer : received;
     stopped = stopped && stopped->low_ns <= first->high_ns ? stopped : NULL;
     add_evidence(context, stopped);
     add_evidence(context, transfer);
     add_evidence(context, received);
-    set_loss_time_from_line(context, stopped ? stopped : first);
+    set_leader_loss_time_from_line(context, stopped ? stopped : first);
     if (stopped)
         return conclude_proven(context, LOST_STOP);
     return transfer && !leader_may_have_exited(context, first)
@@ -145,19 +150,20 @@ static bool diagnose_as_leadership_transfer(const struct context *context)
 
 static bool diagnose_as_leader_removal(const struct context *context)
 {
-    for (const struct fact *fact = next_line_near_loss(context, KIND(REMOVED), 0, NULL); fact;
-         fact = next_line_near_loss(context, KIND(REMOVED), 0, fact))
+    for (const struct fact *fact = next_line_near_leader_loss(context, KIND(REMOVED), 0, NULL);
+         fact; fact = next_line_near_leader_loss(context, KIND(REMOVED), 0, fact))
         if (fact->peer == context->leader) {
             add_evidence(context, fact);
-            set_loss_time_from_line(context, fact);
+            set_leader_loss_time_from_line(context, fact);
             return conclude_proven(context, LOST_REMOVAL);
         }
     return false;
 }
 
-/* Returns true if the member that logged `start` was down when the leader was lost. If it had been
- * running, its own log would show that it followed or lost that leader. */
-static bool was_down_during_loss(const struct context *context, const struct fact *start)
+/* Returns true if a member was down when the leader was lost. `start` is the line in which that
+ * member logged its startup. If the member had been running when the leader was lost, its own log
+ * would show that it followed or lost that leader. */
+static bool was_down_when_leader_was_lost(const struct context *context, const struct fact *start)
 {
     enum { TIMEOUTS = 8 }; /* Vault waits up to 6 election timeouts after its start */
     const struct search signs = {.kinds = KIND(FOLLOWS) | KIND(LEADER_LOST),
@@ -179,8 +185,8 @@ static bool was_down_during_loss(const struct context *context, const struct fac
     return start->high_ns + TIMEOUTS * context->incident->election_ns > context->first->low_ns;
 }
 
-/* Counts the members that restarted, plus the other members whose logs had begun by
- * context->early_ns. */
+/* Counts the members whose state at the time of the leader's loss is known. These are the `count`
+ * members in `restarted`, plus the others whose logs begin early enough to cover that time. */
 static uint32_t count_restarted_or_logging(const struct context *context, const uint64_t *restarted,
                                            uint32_t count)
 {
@@ -195,8 +201,9 @@ static uint32_t count_restarted_or_logging(const struct context *context, const 
     return witnesses;
 }
 
-/* Checks whether the leader was lost because members restarted together, before any of them
- * campaigned. */
+/* Sets the outage's cause and returns true if a majority restarted together, before any member
+ * campaigned. Also returns true, with an unknown cause, if the leader has no log and all members
+ * with a log restarted. */
 static bool diagnose_as_cluster_restart(const struct context *context)
 {
     const struct search starts = {
@@ -209,7 +216,8 @@ static bool diagnose_as_cluster_restart(const struct context *context)
         return false; /* the leader was still running, and logged the loss of its quorum */
     for (const struct fact *fact = search_first(context->logs, &starts); fact;
          fact = search_next(context->logs, &starts, fact)) {
-        bool again = !fact->count || count == VOTES_MAX || !was_down_during_loss(context, fact);
+        bool again =
+            !fact->count || count == VOTES_MAX || !was_down_when_leader_was_lost(context, fact);
         for (uint32_t i = 0; i < count; i++)
             again |= seen[i] == fact->node;
         if (again)
@@ -217,7 +225,7 @@ static bool diagnose_as_cluster_restart(const struct context *context)
         seen[count++] = fact->node;
         if (fact->node == context->leader) {
             own = true;
-            set_loss_time(context, fact->low_ns, fact->high_ns);
+            set_leader_loss_time(context, fact->low_ns, fact->high_ns);
         }
         last = fact;
         add_evidence(context, fact);
@@ -244,8 +252,9 @@ static bool diagnose_as_cluster_restart(const struct context *context)
     return false;
 }
 
-/* Checks whether the leader logged a shutdown signal. That may be long before the election, because
- * the leader first tries to transfer its leadership. */
+/* Records a shutdown as the outage's cause and returns true if the leader logged a shutdown signal.
+ * The signal may come long before the election, because the leader first tries to transfer its
+ * leadership. */
 static bool diagnose_as_leader_shutdown(const struct context *context)
 {
     const struct search signals = {.kinds = KIND(STOPPED) | KIND(START),
@@ -258,12 +267,12 @@ static bool diagnose_as_leader_shutdown(const struct context *context)
         (context->learns && stopped > context->learns) || stopped->low_ns > context->late_ns)
         return false;
     add_evidence(context, stopped);
-    set_loss_time_from_line(context, stopped);
+    set_leader_loss_time_from_line(context, stopped);
     return conclude_proven(context, LOST_STOP);
 }
 
-/* Returns true if the member's process ended after that line: it later logs a new start, or its
- * port refuses connections. */
+/* Returns true if the member's process ended after the log line `after`: the member later logs a
+ * new start, or its port refuses connections. */
 static bool member_exited_after(const struct context *context, uint64_t member,
                                 const struct fact *after)
 {
@@ -309,27 +318,29 @@ static uint32_t count_lost_peers(const struct context *context, enum reason reas
     return count;
 }
 
-/* Estimates when the leader was lost, given a line about a connection that timed out. The last data
- * arrived silence_ns before the timeout. Idle etcd peers send data three times per silence_ns, so
- * the loss came at most a third of that period later. */
-static void set_loss_time_from_timeout(const struct context *context, const struct fact *timed_out)
+/* Estimates when the leader was lost, from a line about a connection that timed out after
+ * silence_ns without data. Idle etcd peers send data every silence_ns / 3. So the leader was lost
+ * at most silence_ns / 3 after the last data arrived. The estimate is used only if it fits the
+ * start of the next election. */
+static void set_leader_loss_time_from_timeout(const struct context *context,
+                                              const struct fact *timed_out)
 {
     uint64_t silence_ns = context->logs->format->silence_ns;
     uint64_t heard_ns = timed_out->low_ns - silence_ns;
     uint64_t election_ns = context->incident->election_ns, latest_ns = heard_ns + silence_ns / 3;
     if (latest_ns < context->first->high_ns + election_ns &&
         latest_ns + 3 * election_ns > context->first->low_ns)
-        set_loss_time(context, heard_ns, latest_ns);
+        set_leader_loss_time(context, heard_ns, latest_ns);
 }
 
-/* Records a lost quorum as the cause. The loss dates from the disconnection that left too few
- * voters, not from when the leader noticed it. */
+/* Records a lost quorum as the cause. The outage begins at the disconnection that left too few
+ * voters, not when the leader noticed it. */
 static bool conclude_quorum_lost(const struct context *context)
 {
     const struct fact *facts = context->logs->facts;
     uint32_t decisive = context->incident->voters - context->incident->voters / 2;
     if (decisive < context->outage->evidence_count)
-        set_loss_time_from_line(context, &facts[context->outage->evidence[decisive]]);
+        set_leader_loss_time_from_line(context, &facts[context->outage->evidence[decisive]]);
     conclude_proven(context, LOST_QUORUM);
     for (uint32_t i = 1; i < context->outage->evidence_count; i++) {
         const struct fact *ended = &facts[context->outage->evidence[i]];
@@ -351,15 +362,16 @@ static const struct fact *find_silent_follower_warning(const struct context *con
     return NULL;
 }
 
-/* Returns true if the old leader logged nothing from its successor's election until shortly before
- * the line `woke`. Returns false if lines may be missing from its log. */
-static bool logged_nothing_until(const struct context *context, const struct fact *woke)
+/* Returns true if the old leader logged nothing from its successor's election until a second before
+ * `wake_up_line`, the line that ends its suspected pause. Returns false if lines may be missing
+ * from the old leader's log. */
+static bool logged_nothing_until(const struct context *context, const struct fact *wake_up_line)
 {
     const struct logs *logs = context->logs;
     const struct search any = {.kinds = UINT64_MAX,
                                .node = context->leader,
                                .from = context->end,
-                               .to = line_index(context, woke)};
+                               .to = line_index(context, wake_up_line)};
     const struct search step_downs = {.kinds =
                                           KIND(FOLLOWER) | KIND(LEADER_LOST) | KIND(PRECANDIDATE),
                                       .node = context->leader,
@@ -369,7 +381,7 @@ static bool logged_nothing_until(const struct context *context, const struct fac
     line = line ? line : search_first(logs, &any);
     bool is_whole = !logs->unowned_count || !logs->format->omits_writer;
     return is_whole && member_log_covers(logs, context->leader, context->first->high_ns, 0) &&
-           (!line || line->high_ns + NS_PER_S > woke->low_ns);
+           (!line || line->high_ns + NS_PER_S > wake_up_line->low_ns);
 }
 
 /* Returns the old leader's step-down line if it came so late that the leader must have been paused,
@@ -423,8 +435,9 @@ static const struct fact *find_slow_sync(const struct context *context)
     return search_first(context->logs, &syncs);
 }
 
-/* Checks whether the leader itself logged that too few members replied, and if so, finds out
- * why. */
+/* Returns true if the leader logged that it stepped down because too few members replied. In that
+ * case it also records why they did not reply, with the evidence. Returns false if the step-down
+ * came so late that the leader must have been paused. */
 static bool diagnose_as_quorum_step_down(const struct context *context)
 {
     enum { SLACK_S = 3 };
@@ -450,15 +463,16 @@ static bool diagnose_as_quorum_step_down(const struct context *context)
     uint64_t within_ns = context->incident->election_ns * (warning ? 3 : 1);
     bool others = first && context->logs->facts[first->at].low_ns < step_down->low_ns + within_ns;
     if (warning)
-        set_loss_time(context, warning->low_ns - warning->took_ns,
-                      warning->low_ns - warning->took_ns + context->incident->election_ns / 10);
+        set_leader_loss_time(context, warning->low_ns - warning->took_ns,
+                             warning->low_ns - warning->took_ns +
+                                 context->incident->election_ns / 10);
     else if (!first || step_down < context->first)
-        set_loss_time(context, step_down->low_ns - 2 * context->incident->election_ns,
-                      step_down->high_ns);
+        set_leader_loss_time(context, step_down->low_ns - 2 * context->incident->election_ns,
+                             step_down->high_ns);
     if (silent && others) {
         const struct fact *heard = &context->logs->facts[context->outage->evidence[1]];
         if (!warning)
-            set_loss_time_from_timeout(context, heard);
+            set_leader_loss_time_from_timeout(context, heard);
         add_evidence(context, &context->logs->facts[first->at]);
         return conclude_from_timestamps(context, LOST_ISOLATE);
     }
@@ -474,15 +488,17 @@ static bool diagnose_as_quorum_step_down(const struct context *context)
                                           (silent ? 0 : BIT(PAUSE)) | (stall ? BIT(DISK) : 0));
 }
 
-/* Returns true if any member had reached a later term before the line `until`. Connections may then
- * have closed for a reason other than a crash, such as a network that was repaired. */
-static bool has_later_term_before(const struct context *context, const struct fact *until)
+/* Returns true if some member had reached a term above the old leader's before the log line
+ * `disconnection`. The disconnection is then no evidence that the leader crashed: a connection may
+ * also close when a broken network is repaired. */
+static bool was_leader_term_exceeded_before(const struct context *context,
+                                            const struct fact *disconnection)
 {
     const struct search later = {.kinds = KIND(HIGHER_TERM) | KIND(CANDIDATE) | KIND(IGNORED) |
                                           KIND(REJECTED) | KIND(VOTED),
                                  .above_term = context->term,
                                  .from = context->begin,
-                                 .to = line_index(context, until)};
+                                 .to = line_index(context, disconnection)};
     return search_first(context->logs, &later) != NULL;
 }
 
@@ -491,8 +507,8 @@ static bool has_later_term_before(const struct context *context, const struct fa
 static const struct fact *find_closed_connection(const struct context *context)
 {
     const struct fact *first = NULL;
-    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, NULL);
+         fact; fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && fact->node != context->leader &&
             suggests_peer_exited(fact) && fact->low_ns <= context->first->high_ns) {
             add_evidence(context, fact);
@@ -505,8 +521,8 @@ static const struct fact *find_closed_connection(const struct context *context)
  * connection to the leader notice this only when they ask for votes. */
 static const struct fact *find_closed_port(const struct context *context)
 {
-    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, NULL);
+         fact; fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && suggests_peer_exited(fact) &&
             fact->low_ns < context->first->high_ns + context->incident->election_ns / 2)
             return fact;
@@ -548,20 +564,21 @@ static bool diagnose_as_leader_exit(const struct context *context)
         if (!end)
             return conclude_possible(context, BIT(EXIT) | BIT(RESTART) | BIT(PAUSE) | BIT(DISK) |
                                                   (may_be_stop ? BIT(STOP) : 0));
-    } else if (!end || context->own || has_later_term_before(context, end) ||
+    } else if (!end || context->own || was_leader_term_exceeded_before(context, end) ||
                context->first->high_ns < end->low_ns + context->incident->election_ns / 5 * 3) {
         context->outage->evidence_count = 0;
         return false;
     }
-    set_loss_time_from_line(context, end);
+    set_leader_loss_time_from_line(context, end);
     conclude_proven(context, LOST_EXIT);
     context->outage->is_proven =
         ended_leading ? !may_be_stop : member_exited_after(context, context->leader, end);
     return true;
 }
 
-/* Checks whether the leader's own log shows that it was stalled when the others began to campaign.
- * Such lines are written after the stall and give its length. */
+/* Records a slow disk or a pause as the outage's cause and returns true if the leader's own log
+ * shows that it was stalled when the others began to campaign. Such lines are written after the
+ * stall and give its length. */
 static bool diagnose_as_leader_stall(const struct context *context)
 {
     const struct incident *incident = context->incident;
@@ -576,9 +593,9 @@ static bool diagnose_as_leader_stall(const struct context *context)
         bool disk = fact->kind == FACT_SYNC_SLOW;
         uint64_t begin_ns = fact->low_ns - fact->took_ns - (disk ? 0 : incident->heartbeat_ns);
         uint64_t least_ns = incident->election_ns / 10 * (disk ? 7 : 5);
-        /* If the leader kept leading well after the stall, the stall is not the cause. Allow more
-         * time if the stall made a member campaign: the leader learns of that later term only from
-         * a reply. */
+        /* The stall is not the cause if the leader kept leading for over an election timeout after
+         * it. Allow three timeouts if a member began to campaign during the stall, because the
+         * leader learns of that member's higher term only from a reply. */
         bool provoked = context->first->low_ns > begin_ns + least_ns &&
                         context->first->low_ns <= fact->high_ns + incident->heartbeat_ns;
         bool recovered =
@@ -588,7 +605,7 @@ static bool diagnose_as_leader_stall(const struct context *context)
             fact->high_ns + NS_PER_S < context->first->low_ns)
             continue;
         add_evidence(context, fact);
-        set_loss_time(context, begin_ns, begin_ns);
+        set_leader_loss_time(context, begin_ns, begin_ns);
         context->outage->is_dated = true;
         return conclude_proven(context, disk ? LOST_DISK : LOST_PAUSE);
     }
@@ -613,115 +630,119 @@ static bool diagnose_as_paused_leader(const struct context *context)
 /* Returns true if a new leader had already been elected, without the old leader's vote, when the
  * reply with the higher term arrived. */
 static bool was_leader_already_replaced(const struct context *context,
-                                        const struct fact *higher_term)
+                                        const struct fact *higher_term_line)
 {
     const struct search votes = {.kinds = KIND(VOTED),
                                  .node = context->leader,
-                                 .from = line_index(context, higher_term),
+                                 .from = line_index(context, higher_term_line),
                                  .to = context->end};
     const struct logged_leadership *after = context->outage->after;
-    if (!after || after->term > higher_term->term || search_first(context->logs, &votes))
+    if (!after || after->term > higher_term_line->term || search_first(context->logs, &votes))
         return false;
     const struct logged_campaign *won =
         campaign_of(context->incident, after->leader, after->term, false);
-    return !won || context->logs->facts[won->at].low_ns <= higher_term->high_ns;
+    return !won || context->logs->facts[won->at].low_ns <= higher_term_line->high_ns;
 }
 
-/* Returns the member that began the higher term in `higher_term`. The sender of that message may
- * only have passed the term on. */
+/* Returns the member whose campaign began a new term. `higher_term_line` reports a message that
+ * carried this term. The message's sender may only have passed the term on, so it is returned only
+ * if it campaigned itself or no other candidate is known. */
 static uint64_t member_that_began_term(const struct context *context,
-                                       const struct fact *higher_term)
+                                       const struct fact *higher_term_line)
 {
-    if (campaign_of(context->incident, higher_term->peer, higher_term->term, false))
-        return higher_term->peer;
-    for (size_t i = 0; i < context->logs->member_count && !higher_term->term_at_least; i++) {
-        const struct logged_campaign *campaign =
-            campaign_of(context->incident, context->logs->members[i].id, higher_term->term, false);
-        if (campaign && campaign->at < line_index(context, higher_term))
+    if (campaign_of(context->incident, higher_term_line->peer, higher_term_line->term, false))
+        return higher_term_line->peer;
+    for (size_t i = 0; i < context->logs->member_count && !higher_term_line->term_at_least; i++) {
+        const struct logged_campaign *campaign = campaign_of(
+            context->incident, context->logs->members[i].id, higher_term_line->term, false);
+        if (campaign && campaign->at < line_index(context, higher_term_line))
             return campaign->node;
     }
-    return higher_term->peer;
+    return higher_term_line->peer;
 }
 
-/* Returns true if the leader logged a lost connection to the sender of `higher_term` more than an
- * election timeout before that message, and had not reconnected by then. */
-static bool led_while_disconnected(const struct context *context, const struct fact *higher_term)
+/* Returns true if the leader logged a lost connection to a peer, and had not reconnected an
+ * election timeout before that peer's message with a higher term. `higher_term_line` reports the
+ * message. */
+static bool led_while_disconnected(const struct context *context,
+                                   const struct fact *higher_term_line)
 {
     const struct search links = {.kinds = KIND(DISCONNECTED) | KIND(CONNECTED),
                                  .node = context->leader,
-                                 .peer = higher_term->peer,
+                                 .peer = higher_term_line->peer,
                                  .from = context->begin,
-                                 .to = line_index(context, higher_term)};
+                                 .to = line_index(context, higher_term_line)};
     bool lost = false;
     for (const struct fact *fact = search_first(context->logs, &links);
-         fact && fact->high_ns + context->incident->election_ns < higher_term->low_ns;
+         fact && fact->high_ns + context->incident->election_ns < higher_term_line->low_ns;
          fact = search_next(context->logs, &links, fact))
         lost = fact->kind == FACT_DISCONNECTED;
     return lost;
 }
 
-/* Checks whether a member that could not win reached a higher term and so forced the leader to step
- * down. */
+/* Sets the outage's possible causes and returns true if a member that could not win reached a
+ * higher term, and so forced the leader to step down. */
 static bool diagnose_as_disruptive_candidate(const struct context *context)
 {
     const struct search higher = {.kinds = KIND(HIGHER_TERM),
                                   .above_term = context->term,
                                   .from = context->begin,
                                   .to = context->end};
-    const struct fact *higher_term = NULL;
+    const struct fact *higher_term_line = NULL;
     for (const struct fact *fact = search_first(context->logs, &higher); fact;
          fact = search_next(context->logs, &higher, fact))
-        if (!fact->by_leader && (fact->node == context->leader || !higher_term) &&
+        if (!fact->by_leader && (fact->node == context->leader || !higher_term_line) &&
             (fact->node == context->leader || fact->old_term == context->term) &&
-            (!higher_term || higher_term->node != context->leader))
-            higher_term = fact;
-    if (!higher_term ||
-        (higher_term->by_reply && was_leader_already_replaced(context, higher_term)))
+            (!higher_term_line || higher_term_line->node != context->leader))
+            higher_term_line = fact;
+    if (!higher_term_line ||
+        (higher_term_line->by_reply && was_leader_already_replaced(context, higher_term_line)))
         return false;
-    uint64_t rival = member_that_began_term(context, higher_term);
+    uint64_t rival = member_that_began_term(context, higher_term_line);
     const struct search starts = {.kinds = KIND(START),
                                   .node = rival,
                                   .from = context->begin,
-                                  .to = line_index(context, higher_term)};
+                                  .to = line_index(context, higher_term_line)};
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
                                      .node = rival,
                                      .from = context->begin,
-                                     .to = line_index(context, higher_term)};
+                                     .to = line_index(context, higher_term_line)};
     const struct search skips = {.kinds = KIND(TICKS_SKIPPED),
                                  .node = rival,
                                  .from = context->begin,
-                                 .to = line_index(context, higher_term)};
+                                 .to = line_index(context, higher_term_line)};
     const struct fact *alone = search_first(context->logs, &campaigns);
     const struct fact *started = search_first(context->logs, &starts);
     const struct fact *skipped = search_first(context->logs, &skips);
-    bool own = higher_term->node == context->leader;
+    bool own = higher_term_line->node == context->leader;
     context->outage->rival = rival;
     /* With CheckQuorum, a leader ignores vote requests. So if a vote request raised the leader's
      * term, the leader had already stepped down, and the request is not the cause. */
-    if (own && context->logs->format->checks_quorum && !higher_term->by_reply &&
-        !higher_term->term_at_least)
+    if (own && context->logs->format->checks_quorum && !higher_term_line->by_reply &&
+        !higher_term_line->term_at_least)
         own = false;
-    if (own && started && started->count && higher_term->term == context->term + 1 &&
-        higher_term->low_ns < started->high_ns + 3 * context->incident->election_ns) {
+    if (own && started && started->count && higher_term_line->term == context->term + 1 &&
+        higher_term_line->low_ns < started->high_ns + 3 * context->incident->election_ns) {
         add_evidence(context, started);
         add_evidence(context, skipped);
-        add_evidence(context, higher_term);
-        set_loss_time_from_line(context, higher_term);
+        add_evidence(context, higher_term_line);
+        set_leader_loss_time_from_line(context, higher_term_line);
         return conclude_from_timestamps(context, LOST_STARTER);
     }
-    if (higher_term->term < context->term + 2 && !(own && higher_term->by_reply))
+    if (higher_term_line->term < context->term + 2 && !(own && higher_term_line->by_reply))
         return false;
     add_evidence(context, alone);
-    add_evidence(context, higher_term);
-    set_loss_time_from_line(context, higher_term);
-    if (own && (higher_term->term_at_least ? led_while_disconnected(context, higher_term)
-                                           : higher_term->by_reply || alone))
-        return alone || higher_term->term > context->outage->before->term + 1
+    add_evidence(context, higher_term_line);
+    set_leader_loss_time_from_line(context, higher_term_line);
+    if (own && (higher_term_line->term_at_least ? led_while_disconnected(context, higher_term_line)
+                                                : higher_term_line->by_reply || alone))
+        return alone || higher_term_line->term > context->outage->before->term + 1
                    ? conclude_from_timestamps(context, LOST_REJOIN)
                    : conclude_possible(
-                         context, member_log_covers(context->logs, rival, higher_term->low_ns, 0)
-                                      ? BIT(REJOIN)
-                                      : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
+                         context,
+                         member_log_covers(context->logs, rival, higher_term_line->low_ns, 0)
+                             ? BIT(REJOIN)
+                             : BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE));
     return conclude_possible(context, BIT(REJOIN) | BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) |
                                           BIT(LATE) | BIT(QUORUM) | BIT(STARTER));
 }
@@ -738,10 +759,10 @@ static bool looks_like_transfer(const struct context *context)
            !search_first(logs, &timeouts);
 }
 
-/* Checks whether the other members' logs show that the old leader's process exited. It applies only
- * if the leader's own log is missing. Peers report an exit as a closed connection or port, not as a
- * timeout. If the connections close only after the successor has campaigned, the cause is a
- * shutdown, which transfers the leadership first. */
+/* Sets the outage's cause and returns true if the other members' logs show that the old leader's
+ * process exited. This rule applies only if the leader's own log is missing. Peers report an exit
+ * as a closed connection or port, not as a timeout. If the connections close only after the
+ * successor has campaigned, the cause is a shutdown, which transfers the leadership first. */
 static bool diagnose_as_exit_seen_by_peers(const struct context *context)
 {
     const struct logs *logs = context->logs;
@@ -776,7 +797,7 @@ static bool diagnose_as_exit_seen_by_peers(const struct context *context)
     add_evidence(context, first);
     add_evidence(context, context->first);
     if (hands_over)
-        set_loss_time_from_line(context, context->first);
+        set_leader_loss_time_from_line(context, context->first);
     return conclude_possible(context, hands_over ? BIT(STOP) : BIT(EXIT));
 }
 
@@ -787,22 +808,24 @@ static bool conclude_unknown(const struct context *context)
     uint32_t possible =
         BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE) | BIT(LATE) | BIT(REJOIN) | BIT(STARTER);
     bool silent = false;
-    for (const struct fact *fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, NULL); fact;
-         fact = next_line_near_loss(context, KIND(DISCONNECTED), 0, fact))
+    for (const struct fact *fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, NULL);
+         fact; fact = next_line_near_leader_loss(context, KIND(DISCONNECTED), 0, fact))
         if (fact->peer == context->leader && fact->reason == REASON_SILENT) {
             add_evidence(context, fact);
             if (!silent)
-                set_loss_time_from_timeout(context, fact);
+                set_leader_loss_time_from_timeout(context, fact);
             silent = true;
         }
+    /* The first sign of this leader may be a connection that failed while it was replicating. Quote
+     * that line, because only a leader replicates. */
     const struct fact *first_line = &context->logs->facts[context->begin];
     if (first_line->kind == FACT_DISCONNECTED && first_line->by_leader &&
         first_line->node == context->leader)
-        add_evidence(context, first_line); /* the failed replication that shows who led */
+        add_evidence(context, first_line);
     add_evidence(context, context->first);
     if (!context->own || !context->learns)
         possible |= BIT(TRANSFER) | BIT(QUORUM) | BIT(STOP) | BIT(EXIT);
-    if (!context->own && next_line_near_loss(context, KIND(START), 0, NULL))
+    if (!context->own && next_line_near_leader_loss(context, KIND(START), 0, NULL))
         possible |= BIT(RESTART);
     return conclude_possible(context, possible);
 }
@@ -819,8 +842,9 @@ static const struct fact *find_later_term_line(const struct context *context)
     return search_first(context->logs, &search);
 }
 
-/* Returns the index of the log line at which to stop searching the old leader's log for this
- * outage. Its later lines may be about the loss of a later term. */
+/* Returns the index of the log line at which to stop searching the old leader's log for the cause
+ * of this outage. What the old leader logs from there on may belong to a later outage, for example
+ * after it was elected again. */
 static size_t find_leader_lines_end(const struct incident *incident,
                                     const struct logged_outage *outage)
 {
@@ -927,10 +951,10 @@ void find_outage_cause(const struct incident *incident, struct logged_outage *ou
     context.late_ns = last->high_ns + NS_PER_S / 2;
     context.near_end = search_position_after(logs, context.late_ns);
     context.own = member_log_covers(logs, context.leader, context.early_ns, context.first->high_ns);
-    /* Assume that the loss came one to two election timeouts before the first campaign, unless a
-     * rule finds a better time. */
-    set_loss_time(&context, context.first->low_ns - 2 * incident->election_ns,
-                  context.first->high_ns - incident->election_ns);
+    /* Assume that the leader was lost one to two election timeouts before the first campaign,
+     * unless a rule finds a better time. */
+    set_leader_loss_time(&context, context.first->low_ns - 2 * incident->election_ns,
+                         context.first->high_ns - incident->election_ns);
     if (logs->format->polls_heartbeats)
         outage->low_ns = earliest_silence_ns(&context);
     for (size_t i = 0; i < countof(rules); i++)

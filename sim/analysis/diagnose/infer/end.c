@@ -22,8 +22,8 @@ static uint64_t canonical_member_id(const struct end *end, const struct logs *lo
 
 /* ---- links ---- */
 
-/* Returns the id of the member at `host`, or 0. It matches the address, or the name with the host's
- * first label, so "n2.global" finds n2. */
+/* Returns the id of the member at `host`, or 0. A member matches if its address equals `host`, or
+ * if its name equals the part of `host` before the first dot. So "n2.global" finds n2. */
 static uint64_t member_at_host(const struct logs *logs, const char *host)
 {
     size_t label = strcspn(host, ".");
@@ -67,7 +67,8 @@ static struct broken_link *find_or_add_link(struct end *end, struct map *places,
     return &end->links[end->link_count++];
 }
 
-/* Returns true if the line may report a failed attempt from before the link's last contact. */
+/* Returns true if the failure in the log line `fact` may be out of date. The link has recently
+ * worked (link->contact), and an attempt from before then may have been logged late. */
 static bool is_stale_failure(const struct broken_link *link, const struct logs *logs,
                              const struct fact *fact)
 {
@@ -78,11 +79,12 @@ static bool is_stale_failure(const struct broken_link *link, const struct logs *
      * "connected" line per second, so it may have dropped one that followed the failure. */
     if (contact->kind == FACT_CONNECTED && contact->at_ns / NS_PER_S == fact->at_ns / NS_PER_S)
         return true;
-    /* An "unknown member" error can also be temporary: a starting member does not know its peers
-     * until it has read its log. */
-    bool passes = reason_specificity(fact->reason) < SPECIFICITY_CONFIG_ERROR ||
-                  fact->reason == REASON_STRANGER;
-    return passes && fact->reason != REASON_GONE && fact->reason != REASON_SILENT &&
+    /* Only a temporary error can be out of date. "Unknown member" is rated as a configuration
+     * error, but can be temporary: a starting member does not know its peers until it has read its
+     * log. */
+    bool is_temporary = reason_specificity(fact->reason) < SPECIFICITY_CONFIG_ERROR ||
+                        fact->reason == REASON_STRANGER;
+    return is_temporary && fact->reason != REASON_GONE && fact->reason != REASON_SILENT &&
            fact->low_ns < contact->low_ns + logs->format->probe_ns;
 }
 
@@ -205,9 +207,9 @@ static bool is_still_broken(const struct end *end, const struct incident *incide
            !(peer && !peer->is_voter && search_first(incident->logs, &removal));
 }
 
-/* Returns true if the broken link is still worth reporting. Most failures between followers, and
- * all failures logged by a member that is now down, are dropped: no later line would show that they
- * were resolved. */
+/* Returns true if the broken link should be reported. Some links may have recovered without any log
+ * line showing it, so they are left out. These are all links from a member that is now down, and
+ * most links between followers of a working leader. */
 static bool is_link_relevant(const struct end *end, const struct incident *incident,
                              const struct broken_link *link)
 {
@@ -242,8 +244,9 @@ static void sort_links(struct end *end, const struct logs *logs)
 
 /* ---- members ---- */
 
-static void set_activity(struct member_state *state, enum activity activity,
-                         const struct fact *fact)
+/* Stores what the member is doing, such as leading or following, and the line that shows it. */
+static void set_member_activity(struct member_state *state, enum activity activity,
+                                const struct fact *fact)
 {
     if (state->activity != activity || activity != ACTIVITY_LEADERLESS)
         state->since = fact;
@@ -264,10 +267,10 @@ static bool is_during_shutdown(const struct member_state *state, const struct fa
     return fact->low_ns < state->since->high_ns + longest_ns;
 }
 
-/* Returns true if a "no leader" error should be ignored. Such an error is ignored for some
- * seconds after an election, because earlier requests may still fail then. The error is also
- * ignored if the leader itself logs it, because the failed request was then meant for another
- * cluster. */
+/* Returns true if a "no leader" error should be ignored. Such an error is ignored for some seconds
+ * after an election, because earlier requests may still fail then. It is also ignored if the leader
+ * itself logs it. A leader knows who leads its own cluster, so the request must have gone to
+ * another cluster, such as another Consul datacenter. */
 static bool is_stale_no_leader_error(const struct end *end, const struct member_state *state,
                                      const struct fact *fact)
 {
@@ -277,8 +280,10 @@ static bool is_stale_no_leader_error(const struct end *end, const struct member_
                            (state->activity == ACTIVITY_LEADING && !is_gossip));
 }
 
-static void update_activity(const struct end *end, bool hides_votes, struct member_state *state,
-                            const struct fact *fact)
+/* Updates what the member is doing (leading, following, leaderless, down and so on) from one of its
+ * log lines. Also updates `doubt`, the first sign that it no longer follows the last leader. */
+static void update_member_activity(const struct end *end, bool hides_votes,
+                                   struct member_state *state, const struct fact *fact)
 {
     if (is_during_shutdown(state, fact))
         return;
@@ -286,17 +291,18 @@ static void update_activity(const struct end *end, bool hides_votes, struct memb
      * even if the line that reports the win is missing. */
     if (fact->kind == FACT_CANDIDATE && !hides_votes && fact->node == end->leader &&
         fact->term == end->term) {
-        set_activity(state, ACTIVITY_QUIET, fact);
+        set_member_activity(state, ACTIVITY_QUIET, fact);
         state->doubt = NULL;
         return;
     }
     switch ((int)fact->kind) {
     case FACT_LEADER:
     case FACT_FOLLOWS:
-        set_activity(state,
-                     fact->kind == FACT_LEADER || fact->peer == fact->node ? ACTIVITY_LEADING
-                                                                           : ACTIVITY_FOLLOWING,
-                     fact);
+        set_member_activity(state,
+                            fact->kind == FACT_LEADER || fact->peer == fact->node
+                                ? ACTIVITY_LEADING
+                                : ACTIVITY_FOLLOWING,
+                            fact);
         state->doubt = state->denial = NULL;
         break;
     case FACT_CANDIDATE:
@@ -305,42 +311,43 @@ static void update_activity(const struct end *end, bool hides_votes, struct memb
     case FACT_QUORUM_LOST:
     case FACT_TIMEOUT:
     case FACT_TIMEOUT_NOW:
-        set_activity(state, ACTIVITY_LEADERLESS, fact);
+        set_member_activity(state, ACTIVITY_LEADERLESS, fact);
         state->doubt = state->doubt ? state->doubt : fact;
         break;
     case FACT_HIGHER_TERM:
     case FACT_FOLLOWER:
-        /* If the system does not log votes, a candidate that becomes a follower may have voted for
-         * the next leader. So it no longer counts as leaderless. */
+        /* A leaderless member normally stays leaderless here. But if the system does not log votes,
+         * the member may just have voted for a new leader without a trace. It then counts as quiet,
+         * meaning that its leader is unknown. */
         if (state->activity == ACTIVITY_LEADERLESS
                 ? hides_votes && state->since->kind != FACT_QUORUM_LOST
                 : state->activity != ACTIVITY_NOT_VOTER)
-            set_activity(state, ACTIVITY_QUIET, fact);
+            set_member_activity(state, ACTIVITY_QUIET, fact);
         if (end->leader && fact->term > end->term && !state->doubt)
             state->doubt = fact;
         break;
     case FACT_BOOT:
     case FACT_START:
-        set_activity(state, ACTIVITY_QUIET, fact);
+        set_member_activity(state, ACTIVITY_QUIET, fact);
         state->doubt = state->denial = NULL;
         break;
     case FACT_NO_VOTER:
-        set_activity(state, ACTIVITY_NOT_VOTER, fact);
+        set_member_activity(state, ACTIVITY_NOT_VOTER, fact);
         break;
     case FACT_NO_LEADER:
         if (is_stale_no_leader_error(end, state, fact))
             break;
         if (state->activity != ACTIVITY_NOT_VOTER)
-            set_activity(state, ACTIVITY_LEADERLESS, fact);
+            set_member_activity(state, ACTIVITY_LEADERLESS, fact);
         state->doubt = state->doubt ? state->doubt : fact;
         break;
     case FACT_STOPPED:
     case FACT_FATAL:
-        set_activity(state, ACTIVITY_DOWN, fact);
+        set_member_activity(state, ACTIVITY_DOWN, fact);
         break;
     default:
         if (state->activity == ACTIVITY_UNKNOWN)
-            set_activity(state, ACTIVITY_QUIET, fact);
+            set_member_activity(state, ACTIVITY_QUIET, fact);
         break;
     }
 }
@@ -364,9 +371,9 @@ static void update_voter_list(const struct end *end, const struct logs *logs,
     }
 }
 
-/* Returns true if this refusal of a peer may be transient: a member briefly does not know its peers
- * while it starts or stops. A log that begins with the refusal may have been cut just after such a
- * start. */
+/* Returns true if the line `denial`, in which a member denies a peer's request, may show only a
+ * passing problem. A member briefly does not know its peers while it starts or stops. A log that
+ * begins with the denial may have been cut just after such a start. */
 static bool is_transient_denial(const struct logs *logs, const struct fact *denial)
 {
     const uint64_t before_ns = denial->low_ns - min_u64(NS_PER_S, denial->low_ns);
@@ -379,8 +386,10 @@ static bool is_transient_denial(const struct logs *logs, const struct fact *deni
            (search_first(logs, &changes) || !member_log_covers(logs, denial->node, before_ns, 0));
 }
 
-static void track_stalls_and_refusals(const struct incident *incident, struct member_state *state,
-                                      const struct fact *fact)
+/* Updates three things that the member's log shows: its last denial of a peer's request because of
+ * a configuration error, its last line that names its leader, and its stalls and other warnings. */
+static void update_denial_leader_and_stalls(const struct incident *incident,
+                                            struct member_state *state, const struct fact *fact)
 {
     if (fact->kind == FACT_DENIED && reason_specificity(fact->reason) == SPECIFICITY_CONFIG_ERROR &&
         !is_transient_denial(incident->logs, fact))
@@ -414,15 +423,15 @@ static void infer_followers(struct end *end, const struct logs *logs, const stru
             state->activity == ACTIVITY_DOWN)
             continue;
         if (wins || (replicates && state->id == fact->peer)) {
-            set_activity(state, wins ? ACTIVITY_QUIET : ACTIVITY_FOLLOWING, fact);
+            set_member_activity(state, wins ? ACTIVITY_QUIET : ACTIVITY_FOLLOWING, fact);
             state->doubt = state->denial = NULL;
         }
     }
 }
 
-/* At the line of the last election, clears each member's record of a lost leader (`doubt`) if
- * that member's log ends before this line. Having no leader before the election is no evidence
- * that the winner was lost. Does nothing for any other `fact`. */
+/* Does nothing unless `fact` is the line in which the last leader won. Then clears `doubt`, the
+ * sign of a lost leader, for each leaderless member whose log ends before that win. Such a member
+ * lacked an earlier leader, which says nothing about the new one. */
 static void clear_outdated_leader_losses(struct end *end, const struct logs *logs,
                                          const struct fact *fact)
 {
@@ -463,8 +472,8 @@ static bool was_peer_just_starting(const struct logs *logs, const struct broken_
 }
 
 /* Marks killed members as down. A killed process logs nothing: its log just ends, and others fail
- * to reach it. If its log is missing, a closed port is enough evidence, unless the cluster never
- * had a leader and the port may be wrong. */
+ * to reach it. If its log is missing, a closed port is enough evidence. No member is marked if the
+ * logs show no leader at all, because the others may then be dialling the wrong port. */
 static void mark_killed_members(struct end *end, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -481,7 +490,7 @@ static void mark_killed_members(struct end *end, const struct incident *incident
             (last_ns ? last_ns <= link->first->high_ns + NS_PER_S / 2
                      : link->shown->reason == REASON_REFUSED) &&
             !was_peer_heard_later(end, logs, link))
-            set_activity(peer, ACTIVITY_DOWN, link->first);
+            set_member_activity(peer, ACTIVITY_DOWN, link->first);
     }
 }
 
@@ -504,7 +513,8 @@ static void mark_silent_followers(struct end *end, const struct incident *incide
     }
 }
 
-/* Returns true if the link's failure shows that the peer responds, if only with a refusal. */
+/* Returns true if the link's failure shows that the peer responds, if only to reject the
+ * request. */
 static bool peer_responds(const struct broken_link *link)
 {
     enum reason reason = link->shown->reason;
@@ -513,7 +523,7 @@ static bool peer_responds(const struct broken_link *link)
 }
 
 /* Determines whether the member is running, unreachable or down, and for how long. A member without
- * a log is missing for as long as others keep failing to reach it. */
+ * a log counts as absent for as long as others keep failing to reach it. */
 static void infer_presence(const struct end *end, const struct logs *logs,
                            struct member_state *state)
 {
@@ -560,7 +570,7 @@ static void mark_readdressed_members(struct end *end, const struct logs *logs)
             if (state && old->node != now->node && old->file == now->file &&
                 strcmp(old->label, now->label) == 0 && state->activity != ACTIVITY_DOWN &&
                 last_line_ns(end, logs, old->node) <= start->high_ns)
-                set_activity(state, ACTIVITY_QUIET, start);
+                set_member_activity(state, ACTIVITY_QUIET, start);
         }
     }
 }
@@ -587,7 +597,7 @@ static void decide_quorum_and_leader_state(struct incident *incident)
 
 /* Computes incident->end, the cluster's state at the end of the logs. Lines after `until_ns` are
  * ignored. */
-void end_open(struct incident *incident, uint64_t until_ns)
+void compute_end_state(struct incident *incident, uint64_t until_ns)
 {
     struct end *end = &incident->end;
     const struct logs *logs = incident->logs;
@@ -613,11 +623,11 @@ void end_open(struct incident *incident, uint64_t until_ns)
         if (!state || fact->low_ns > until_ns)
             continue;
         end->at_ns = max_u64(end->at_ns, fact->low_ns);
-        update_activity(end, logs->format->hides_votes, state, fact);
+        update_member_activity(end, logs->format->hides_votes, state, fact);
         infer_followers(end, logs, fact);
         clear_outdated_leader_losses(end, logs, fact);
         update_voter_list(end, logs, state, fact);
-        track_stalls_and_refusals(incident, state, fact);
+        update_denial_leader_and_stalls(incident, state, fact);
         update_links(end, &places, logs, fact);
     }
     map_close(&places);
@@ -635,8 +645,8 @@ void end_open(struct incident *incident, uint64_t until_ns)
     sort_links(end, logs);
 }
 
-/* Frees the end state that end_open computed. */
-void end_close(struct end *end)
+/* Frees the cluster's end state. */
+void free_end_state(struct end *end)
 {
     free(end->member_states);
     free(end->links);

@@ -6,7 +6,7 @@
 
 /* Computes incident->end, the cluster's state at the end of the logs, ignoring lines after
  * `until_ns`. The leaderships and voters must already be known. */
-void end_open(struct incident *incident, uint64_t until_ns);
-void end_close(struct end *end);
+void compute_end_state(struct incident *incident, uint64_t until_ns);
+void free_end_state(struct end *end);
 
 #endif

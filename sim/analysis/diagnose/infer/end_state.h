@@ -35,7 +35,8 @@ struct stalls {
 /* The state of one member at the end of the logs. */
 struct member_state {
     uint64_t id;
-    bool is_voter; /* all count as voters until a line lists them */
+    /* True if the member is a voter. If the voters are unknown, every member counts as one. */
+    bool is_voter;
     enum activity activity;
     enum presence presence;
     uint64_t missing_ns;      /* for how long it has been down or unreachable */
@@ -104,7 +105,7 @@ uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t i
 enum { SPECIFICITY_CONFIG_ERROR = 4 };
 /* Rates how precisely a failure reason shows what to fix, from 0 to SPECIFICITY_CONFIG_ERROR. */
 int reason_specificity(enum reason reason);
-/* Returns true if the reason means that the peer received the request and refused it. */
+/* Returns true if the peer received the request and answered with an error. */
 bool reason_is_refusal(enum reason reason);
 
 #endif

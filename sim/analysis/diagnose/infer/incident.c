@@ -39,6 +39,7 @@ const char *lost_noun(enum lost_cause cause)
     return cause_texts_of(cause)->noun;
 }
 
+/* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage)
 {
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
@@ -59,7 +60,8 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
     (KIND(NAME) | KIND(SELF) | KIND(ADDED) | KIND(ADDRESS) | KIND(VOTERS) | KIND(VOTER) |          \
      KIND(BOOT) | KIND(JOINS) | KIND(JOINED))
 
-/* Returns true if the line is of a kind that a starting process writes before it logs its start. */
+/* Returns true if the line may be one of a new process's first lines, which come before its
+ * FACT_START line. Examples are the lines that give the member's name or list the voters. */
 bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
 {
     const struct search own = {.kinds = ~SETTINGS, .node = fact->node, .to = logs->count};
@@ -79,6 +81,7 @@ bool is_long_stall(const struct incident *incident, const struct fact *fact)
            fact->took_ns >= incident->election_ns / 2;
 }
 
+/* Counts the voters that are doing `activity`, such as following, at the end of the logs. */
 uint32_t count_voters(const struct end *end, const struct incident *incident,
                       enum activity activity)
 {

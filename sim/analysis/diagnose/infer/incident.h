@@ -37,13 +37,15 @@
 enum lost_cause { LOST_CAUSES(X) LOST_COUNT };
 #undef X
 
-/* Returns true if the line is of a kind that a starting process writes before it logs its start. */
+/* Returns true if the line may be one of a new process's first lines, which come before its
+ * FACT_START line. Examples are the lines that give the member's name or list the voters. */
 bool is_startup_preamble(const struct logs *logs, const struct fact *fact);
 
 /* Returns true if the line about a lost connection suggests that the peer's process has ended. */
 bool suggests_peer_exited(const struct fact *fact);
 
-/* These return the columns of LOST_CAUSES. */
+/* These describe why a leader was lost. For a crash they return, in this order: "exit", "crash of",
+ * "crashed or was killed", and "a crashed or killed process". */
 const char *lost_name(enum lost_cause cause);
 const char *lost_table_label(enum lost_cause cause);
 const char *lost_sentence(enum lost_cause cause);
@@ -71,7 +73,8 @@ enum { VOTES_MAX = 16, QUOTED_MAX = 6 };
 struct logged_campaign {
     uint64_t node, term; /* for a pre-vote, the term that the member would begin */
     size_t at;           /* index of the campaign's first log line */
-    bool prevote, seen;  /* `seen`: its own log shows the campaign, not only a voter's */
+    /* `seen`: the candidate itself logged the campaign. Otherwise only a voter logged it. */
+    bool prevote, seen;
     enum trigger trigger;
     uint64_t votes[VOTES_MAX];
     uint32_t vote_count, log_refusals, lease_refusals, refusals;
@@ -84,20 +87,22 @@ struct logged_outage {
     const struct logged_leadership *before; /* NULL if the logs begin without a leader */
     const struct logged_leadership *after;  /* NULL if the logs end without a leader */
     size_t first;                           /* index of its first campaign, or SIZE_MAX */
-    uint64_t low_ns, high_ns;               /* the most likely range for the time of the loss */
+    uint64_t low_ns, high_ns;               /* the most likely range for when the leader was lost */
     uint64_t earliest_ns, latest_ns;        /* the widest range that the logs allow */
     uint64_t least_ns, most_ns;             /* bounds on its duration, if there is a next leader */
-    bool is_dated;               /* a log line gives the time of the loss; it is no estimate */
+    /* A log line says when the leader was lost, so that time is no estimate. */
+    bool is_dated;
     uint32_t possible;           /* a bit for each enum lost_cause that the logs allow */
     bool is_proven;              /* only one cause is possible, and a line proves it */
     bool unseen;                 /* none of the given logs covers that time */
     size_t evidence[QUOTED_MAX]; /* indexes into logs->facts */
     uint32_t evidence_count;
     uint64_t rival; /* the member that made the leader step down, or 0 */
-    /* True if the program may log a shutdown in a form that raftsim does not recognize. */
+    /* True if the server that wrote the logs may log a shutdown in words that raftsim does not
+     * recognise. A missing shutdown line then does not prove a crash. */
     bool may_hide_shutdown;
-    /* A line that names a leader after the loss, or NULL. Set only if the logs show no election
-     * after the loss. */
+    /* A line that names a leader after this outage began, or NULL. Set only if the logs show no
+     * later election. */
     const struct fact *later_naming;
 };
 
@@ -107,6 +112,7 @@ struct down {
     size_t start; /* index of the log line of its next start */
 };
 
+/* A cluster's history, as reconstructed from its logs. */
 struct incident {
     const struct logs *logs;
     struct end end;
@@ -131,10 +137,12 @@ struct incident {
     bool quorum_known;                  /* a line gives the quorum size, but not the voters */
     uint32_t most_voters;               /* the largest number of voters that the logs allow */
     bool begins_cold;                   /* the first election followed the start of the members */
-    bool is_unfamiliar;                 /* the program or version may have unknown lines */
-    bool declared_gone;                 /* the user says that missing members never return */
-    uint64_t from_ns, to_ns;            /* the time range that is reported */
-    struct text advice[LOST_COUNT];     /* by cause; see diagnose_advise */
+    /* The server or its version may log a shutdown in words that raftsim does not recognise. */
+    bool is_unfamiliar;
+    bool declared_gone;      /* the user says that missing members never return */
+    uint64_t from_ns, to_ns; /* the time range that is reported */
+    /* For each cause of a lost leader, the advice to show to the user. diagnose_advise fills it. */
+    struct text advice[LOST_COUNT];
     /* If the logs begin with a restart of a majority, this stands for the unknown leader before
      * that restart. */
     struct logged_leadership earlier;
@@ -151,8 +159,9 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
 /* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
 enum lost_cause outage_cause(const struct logged_outage *outage);
 
-/* Returns the file and line number of a host reboot after the member's last recognized log line.
- * The line number is 0 if there is no such reboot. Defined in needs.c. */
+/* Finds a host reboot that follows the member's last parsed log line, and so ended its process.
+ * Only `source` and `line` are set in the result, to give the reboot's place in the logs. `line` is
+ * 0 if there is no such reboot. Defined in needs.c. */
 struct fact final_reboot(const struct incident *incident, uint64_t node);
 
 #endif

@@ -105,7 +105,8 @@ static enum trigger infer_campaign_trigger(const struct incident *incident,
     return lost ? TRIGGER_LEADER_LOST : TRIGGER_COUNT;
 }
 
-static void record_own_campaign(struct incident *incident, const struct fact *fact)
+/* Records a campaign from the line in which the candidate itself logs it. */
+static void record_campaign_from_candidate_log(struct incident *incident, const struct fact *fact)
 {
     uint64_t term = fact->term + (fact->kind == FACT_PRECANDIDATE);
     struct logged_campaign *campaign = campaign_of(incident, fact->node, term, fact->prevote);
@@ -126,7 +127,7 @@ static void find_campaigns(struct incident *incident)
         switch ((int)fact->kind) {
         case FACT_CANDIDATE:
         case FACT_PRECANDIDATE:
-            record_own_campaign(incident, fact);
+            record_campaign_from_candidate_log(incident, fact);
             break;
         case FACT_GRANT:
         case FACT_REFUSAL:
@@ -257,12 +258,13 @@ static void find_down_periods(struct incident *incident)
 
 /* ---- outages ---- */
 
-static bool has_later_term_campaign(const struct incident *incident,
-                                    const struct logged_leadership *before)
+/* Returns true if a member asked for real votes, not pre-votes, in a term above this leader's. */
+static bool has_campaign_above_leader_term(const struct incident *incident,
+                                           const struct logged_leadership *leadership)
 {
     for (size_t i = 0; i < incident->campaign_count; i++)
-        if (!incident->campaigns[i].prevote && incident->campaigns[i].term > before->term &&
-            (!before->era || incident->campaigns[i].at > before->at))
+        if (!incident->campaigns[i].prevote && incident->campaigns[i].term > leadership->term &&
+            (!leadership->era || incident->campaigns[i].at > leadership->at))
             return true;
     return false;
 }
@@ -297,8 +299,9 @@ static bool member_ran_before(const struct incident *incident, const struct logg
     return campaign->term + campaign->prevote > 2;
 }
 
-/* Detects that the logs begin with a restart of a majority, which ended some unknown leader's term.
- * After log rotation, the files may hold nothing older. */
+/* If the logs begin with a restart of a majority, records that restart as the first outage's cause.
+ * The outage then gets a placeholder for its previous leader, which is unknown: after log rotation,
+ * the files may hold nothing from before the restart. */
 static void detect_restart_at_log_start(struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
@@ -342,8 +345,10 @@ static const struct fact *line_where_winner_lost_leader(const struct incident *i
     return NULL;
 }
 
-/* Returns true if a voter ignored the campaign because it had a leader, and kept that leader for
- * long afterwards. */
+/* Returns true if the campaign began long before the leader was lost. The evidence is a voter that
+ * ignored the vote request because it still had a leader. That voter's next line about a lost
+ * leader, a lost quorum or a shutdown must come over three election timeouts later, and before line
+ * index `to`. */
 static bool was_ignored_for_live_leader(const struct incident *incident,
                                         const struct logged_campaign *campaign, size_t to)
 {
@@ -403,8 +408,8 @@ static size_t first_campaign_of_outage(const struct incident *incident,
     return first;
 }
 
-/* Returns the last line that names a leader after the loss, or NULL. Lines that name the lost
- * leader count only once the followers' timeouts have expired. */
+/* Returns the last line that names a leader after the outage began, or NULL. Lines that name the
+ * lost leader count only once the followers' timeouts have expired. */
 static const struct fact *find_later_leader_mention(const struct incident *incident,
                                                     const struct logged_outage *outage)
 {
@@ -444,7 +449,7 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     if (!after && before && !incident->end.leader_is_lost &&
         (incident->end.leading == LEADING_YES ||
          (outage_cause(&outage) == LOST_COUNT && !unlogged &&
-          !has_later_term_campaign(incident, before))))
+          !has_campaign_above_leader_term(incident, before))))
         return;
     compute_outage_bounds(incident, &outage);
     if (outage.before && !after)
@@ -530,6 +535,7 @@ static void trim_outages_to_range(struct incident *incident)
     }
 }
 
+/* Keeps only the campaigns that began in the reported time range, which --since and --until set. */
 static void trim_campaigns_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->campaign_count;
@@ -547,7 +553,8 @@ static void trim_campaigns_to_range(struct incident *incident)
     }
 }
 
-/* Keeps only the leaderships that overlap the time range. */
+/* Keeps only the leaderships that overlap the reported time range, which --since and --until
+ * set. */
 static void trim_leaderships_to_range(struct incident *incident)
 {
     size_t from = 0, to = incident->leadership_count;
@@ -569,7 +576,9 @@ static void trim_leaderships_to_range(struct incident *incident)
     }
 }
 
-static void trim_restarts_to_range(struct incident *incident)
+/* Keeps only the members' down periods and data losses that fall in the reported time range, which
+ * --since and --until set. */
+static void trim_downs_and_wipes_to_range(struct incident *incident)
 {
     size_t kept = 0;
     for (size_t i = 0; i < incident->down_count; i++)
@@ -599,7 +608,7 @@ void incident_open(struct incident *incident, struct logs *logs)
     find_leaderships(incident);
     find_campaigns(incident);
     find_down_periods(incident);
-    end_open(incident, UINT64_MAX);
+    compute_end_state(incident, UINT64_MAX);
     for (size_t i = 0; i < incident->campaign_count; i++)
         set_campaign_outcome(incident, &incident->campaigns[i]);
     for (size_t i = 0; i <= incident->leadership_count; i++)
@@ -615,17 +624,18 @@ void incident_open(struct incident *incident, struct logs *logs)
     incident->to_ns = logs->until.grain_ns ? logs->until.at_ns : UINT64_MAX;
     if (!logs->since.grain_ns && !logs->until.grain_ns)
         return;
-    end_close(&incident->end);
-    end_open(incident, incident->to_ns);
+    free_end_state(&incident->end);
+    compute_end_state(incident, incident->to_ns);
     trim_outages_to_range(incident);
     trim_campaigns_to_range(incident);
     trim_leaderships_to_range(incident);
-    trim_restarts_to_range(incident);
+    trim_downs_and_wipes_to_range(incident);
 }
 
+/* Frees the history that was reconstructed from the logs. */
 void incident_close(struct incident *incident)
 {
-    end_close(&incident->end);
+    free_end_state(&incident->end);
     brokers_close(incident->brokers);
     free(incident->leaderships);
     free(incident->campaigns);

@@ -55,9 +55,11 @@ static const struct fact *find_leadership_end(const struct logs *logs,
     return fact;
 }
 
-static void set_cause_and_evidence(const struct logs *logs, struct logged_outage *outage,
-                                   uint32_t possible, const struct fact *one,
-                                   const struct fact *other)
+/* Stores the outage's possible causes, one bit each, and two log lines as evidence. If only one
+ * cause is possible, it counts as proven. */
+static void set_possible_causes_and_evidence(const struct logs *logs, struct logged_outage *outage,
+                                             uint32_t possible, const struct fact *one,
+                                             const struct fact *other)
 {
     outage->possible = possible;
     outage->is_proven = (possible & (possible - 1)) == 0;
@@ -66,24 +68,25 @@ static void set_cause_and_evidence(const struct logs *logs, struct logged_outage
     outage->evidence_count = 2;
 }
 
-/* Attributes the outage to a member that rejoined with a higher epoch, if its campaign is logged.
- * The leader had its quorum until it learned of that epoch. */
+/* Records as the outage's cause that a member rejoined with a higher epoch. Does nothing unless
+ * that member's campaign is logged. The outage then begins at `higher_term_line`, where the leader
+ * learned of the epoch, because the leader worked normally until then. */
 static void diagnose_as_rejoined_member(const struct incident *incident,
                                         struct logged_outage *outage,
-                                        const struct fact *higher_term)
+                                        const struct fact *higher_term_line)
 {
     const struct logs *logs = incident->logs;
     const struct search campaigns = {.kinds = KIND(CANDIDATE),
-                                     .above_term = higher_term->term - 1,
+                                     .above_term = higher_term_line->term - 1,
                                      .from = outage->before->at,
-                                     .to = (size_t)(higher_term - logs->facts)};
+                                     .to = (size_t)(higher_term_line - logs->facts)};
     const struct fact *rival = search_first(logs, &campaigns);
     if (!rival)
         return;
-    outage->low_ns = higher_term->low_ns;
-    outage->high_ns = higher_term->high_ns;
+    outage->low_ns = higher_term_line->low_ns;
+    outage->high_ns = higher_term_line->high_ns;
     outage->rival = rival->node;
-    set_cause_and_evidence(logs, outage, BIT(REJOIN), rival, higher_term);
+    set_possible_causes_and_evidence(logs, outage, BIT(REJOIN), rival, higher_term_line);
     for (size_t i = 0; i < logs->member_count; i++)
         outage->is_proven &= !logs->members[i].is_voter || logs->members[i].has_log;
 }
@@ -105,7 +108,7 @@ static void explain_resignation(const struct logs *logs, struct logged_outage *o
     uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
     if (late != followed_new_leader_at_once(logs, resigned))
         possible = BIT(PAUSE) | BIT(DISK) | BIT(ISOLATE);
-    set_cause_and_evidence(logs, outage, possible, resigned, timeouts->last);
+    set_possible_causes_and_evidence(logs, outage, possible, resigned, timeouts->last);
 }
 
 /* Explains a leader's resignation when no follower logged a timeout. The followers were probably
@@ -134,7 +137,7 @@ static void explain_lone_resignation(const struct incident *incident, struct log
             map_put(&rejected, fact->peer, 0, 1);
         }
     if (first && rejected.count + incident->voters / 2 >= incident->voters && !outage->is_proven) {
-        set_cause_and_evidence(logs, outage, BIT(QUORUM), resigned, first);
+        set_possible_causes_and_evidence(logs, outage, BIT(QUORUM), resigned, first);
         outage->is_proven = false;
     }
     map_close(&rejected);
@@ -160,8 +163,8 @@ static const struct fact *find_epoch_change(const struct logs *logs,
     return NULL;
 }
 
-/* Returns the first line about a failed connection from `node` to `peer` around the loss, or
- * NULL. */
+/* Returns the first line about a failed connection from `node` to `peer` around the time when the
+ * leader was lost, or NULL. */
 static const struct fact *find_failed_connection(const struct logs *logs,
                                                  const struct logged_outage *outage, uint64_t node,
                                                  uint64_t peer, uint64_t until_ns)
@@ -201,11 +204,11 @@ static void allow_causes_besides_crash(const struct incident *incident,
         outage->possible |= BIT(STOP) | BIT(ISOLATE) | BIT(REJOIN);
 }
 
-/* Moves the time of the loss later if a majority kept following the leader after one follower timed
- * out. Each of those followers still had an answer from the leader less than a fetch timeout before
- * it moved to a later epoch. */
-static void set_loss_time_from_majority(const struct incident *incident,
-                                        struct logged_outage *outage, uint64_t fetch_ns)
+/* Moves the start of the outage later if a majority kept following the leader after one follower
+ * timed out. The new start is at most one fetch timeout before the first of those followers entered
+ * a later epoch. With a longer silence, that follower would have timed out too. */
+static void date_leader_loss_by_majority(const struct incident *incident,
+                                         struct logged_outage *outage, uint64_t fetch_ns)
 {
     const struct logs *logs = incident->logs;
     const struct fact *first = NULL;
@@ -225,7 +228,7 @@ static void set_loss_time_from_majority(const struct incident *incident,
 
 /* Dates a shutdown by the leader's resignation, not by the shutdown signal. A controller that is
  * also a broker keeps leading after the signal, until its partitions have moved. */
-static void set_loss_time_from_resignation(const struct logs *logs, struct logged_outage *outage)
+static void date_leader_loss_by_resignation(const struct logs *logs, struct logged_outage *outage)
 {
     const struct search resigns = {.kinds = KIND(LEADER_LOST),
                                    .node = outage->before->leader,
@@ -244,7 +247,8 @@ static void set_loss_time_from_resignation(const struct logs *logs, struct logge
 
 /* Ensures that a leader is not reported as lost before it was elected. The estimate can be that
  * early, because the next campaign may have begun before the win. */
-static void clamp_loss_after_win(const struct incident *incident, struct logged_outage *outage)
+static void clamp_leader_loss_after_win(const struct incident *incident,
+                                        struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
     const struct fact *won = &logs->facts[outage->before->at];
@@ -262,7 +266,7 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     if (!logs->format->followers_fetch || !outage->before || !outage->before->leader)
         return;
     if (outage_cause(outage) == LOST_STOP)
-        set_loss_time_from_resignation(logs, outage);
+        date_leader_loss_by_resignation(logs, outage);
     if (outage->is_proven && outage_cause(outage) != LOST_ISOLATE &&
         outage_cause(outage) != LOST_QUORUM)
         return;
@@ -282,13 +286,13 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
         if (resigned && elected && elected->low_ns < own->high_ns + 4 * timeouts.fetch_ns)
             explain_resignation(logs, outage, own, &timeouts);
         if (own && own->kind == FACT_START && elected) {
-            set_cause_and_evidence(logs, outage, BIT(EXIT), timeouts.last, own);
+            set_possible_causes_and_evidence(logs, outage, BIT(EXIT), timeouts.last, own);
             outage->is_proven = false; /* it may have hung before it was killed */
         }
     } else if (resigned && !timeouts.last) {
         explain_lone_resignation(incident, outage, own, timeouts.fetch_ns);
     }
     if (elected && !own && outage_cause(outage) != LOST_EXIT)
-        set_loss_time_from_majority(incident, outage, timeouts.fetch_ns);
-    clamp_loss_after_win(incident, outage);
+        date_leader_loss_by_majority(incident, outage, timeouts.fetch_ns);
+    clamp_leader_loss_after_win(incident, outage);
 }

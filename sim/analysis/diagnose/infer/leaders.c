@@ -12,8 +12,10 @@
 struct member_history {
     uint64_t term;
     bool has_entries;
-    const struct fact *start; /* its latest start, unless that showed data loss */
-    size_t wipe;              /* 1 + index of its latest data loss since a term reset, or 0 */
+    /* The line of its latest start. NULL if there is none, or if that start showed data loss. */
+    const struct fact *start;
+    /* 1 + the index of its latest data loss since the term numbers last restarted, or 0. */
+    size_t wipe;
 };
 
 /* Returns the leader that a FACT_LEADER or FACT_FOLLOWS names. */
@@ -29,6 +31,8 @@ static bool is_start_without_data(const struct logs *logs, const struct fact *fa
     return fact->kind == FACT_START && !fact->count && !lists_voters;
 }
 
+/* Updates the member's history from one of its log lines. If the line shows that the member lost
+ * its data, also adds that loss to incident->wipes. */
 static void update_member_history(struct incident *incident, struct member_history *history,
                                   const struct fact *fact)
 {
@@ -56,8 +60,9 @@ static void update_member_history(struct incident *incident, struct member_histo
                             (fact->kind == FACT_START && fact->count);
 }
 
-/* Returns true if the leader in `fact` contradicts the latest one, so the term numbers must have
- * restarted. */
+/* Returns true if the log line `fact` shows that the term numbers have restarted after data loss.
+ * `latest` is the line that shows the newest leader so far. A restart shows as a leader that Raft
+ * would otherwise not allow, such as another winner of the same term. */
 static bool shows_term_reset(const struct fact *latest, const struct member_history *history,
                              const struct fact *fact)
 {
@@ -65,8 +70,8 @@ static bool shows_term_reset(const struct fact *latest, const struct member_hist
         return false;
     bool is_lower = fact->term < latest->term;
     bool is_another = leader_named_in_line(fact) != leader_named_in_line(latest);
-    /* Count a second win only if it is over a second later. Otherwise it may be the same line in
-     * two copies of a log. */
+    /* Count a repeated win only if it comes more than 1 s after the first. Otherwise it may be the
+     * same line in two copies of a log. */
     bool wins_again = fact->kind == FACT_LEADER && latest->kind == FACT_LEADER &&
                       fact->low_ns > latest->high_ns + NS_PER_S;
     if (!history->wipe)
@@ -74,6 +79,7 @@ static bool shows_term_reset(const struct fact *latest, const struct member_hist
     return !fact->term_at_least && (wins_again || is_lower || is_another);
 }
 
+/* Records that the term numbers restart at log line index `at`. */
 static void add_term_reset(struct incident *incident, size_t at)
 {
     incident->eras = make_room(incident->eras, &incident->era_room, incident->era_count + 1,
@@ -81,6 +87,8 @@ static void add_term_reset(struct incident *incident, size_t at)
     incident->eras[incident->era_count++] = at;
 }
 
+/* Finds the members that lost their data, and the log lines at which the term numbers restarted
+ * because of data loss. Stores them in incident->wipes and incident->eras. */
 static void find_term_resets(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -114,6 +122,7 @@ static void find_term_resets(struct incident *incident)
     free(histories);
 }
 
+/* Returns how many times the term numbers had restarted by log line index `at`. */
 static size_t count_term_resets_before(const struct incident *incident, size_t at)
 {
     size_t low = 0;
@@ -223,7 +232,7 @@ static bool is_replication_line(const struct fact *fact)
 
 /* Adds a leadership for a member that sent heartbeats or entries before any known election, and
  * later took another role. Only a leader sends those messages. */
-static void add_replicating_leadership(struct incident *incident)
+static void infer_leader_from_replication(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct logged_leadership *first =
@@ -239,7 +248,9 @@ static void add_replicating_leadership(struct incident *incident)
                                  .node = logs->facts[at].node,
                                  .to = logs->count};
     const struct fact *role = search_first(logs, &roles);
-    if (!role || role < &logs->facts[at]) /* a request may fail long after the step-down */
+    /* Give up unless the member's first other role comes after its replication line. A member that
+     * had already stepped down may still log that an old replication request failed. */
+    if (!role || role < &logs->facts[at])
         return;
     uint64_t term = role->kind == FACT_HIGHER_TERM               ? role->old_term
                     : role->kind == FACT_CANDIDATE && role->term ? role->term - 1
@@ -254,7 +265,7 @@ static void add_replicating_leadership(struct incident *incident)
 
 /* Adds a leadership for each step-down, which shows that the member led even if its election is not
  * in the logs. */
-static void add_resigned_leaderships(struct incident *incident)
+static void infer_leaders_from_step_downs(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct search step_downs = {.kinds = KIND(QUORUM_LOST), .to = logs->count};
@@ -295,9 +306,9 @@ void find_leaderships(struct incident *incident)
         add_leadership(incident, fact->term, fact->peer, (size_t)(fact - logs->facts));
     sort_leaderships(incident);
     add_earlier_leadership(incident);
-    add_resigned_leaderships(incident);
+    infer_leaders_from_step_downs(incident);
     sort_leaderships(incident);
-    add_replicating_leadership(incident);
+    infer_leader_from_replication(incident);
     sort_leaderships(incident);
     merge_guessed_terms(incident);
 }

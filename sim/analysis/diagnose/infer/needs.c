@@ -48,7 +48,9 @@ static bool is_down(const struct incident *incident, const struct member_state *
     return state->presence == PRESENCE_DOWN;
 }
 
-static bool has_long_been_missing(const struct incident *incident, const struct member_state *state)
+/* Returns true if the member has been down or unreachable for several election timeouts. */
+static bool has_long_been_down_or_unreachable(const struct incident *incident,
+                                              const struct member_state *state)
 {
     return state->missing_ns >= persistence_threshold_ns(incident);
 }
@@ -64,14 +66,15 @@ static bool has_long_been_leaderless(const struct incident *incident,
 {
     uint64_t until_ns = logged_until_ns(incident, state->id);
     if (state->activity == ACTIVITY_DOWN)
-        return has_long_been_missing(incident, state);
+        return has_long_been_down_or_unreachable(incident, state);
     return (state->activity == ACTIVITY_LEADERLESS || state->activity == ACTIVITY_NOT_VOTER) &&
            until_ns + REPEAT_NS >= incident->end.at_ns &&
            state->since->low_ns + persistence_threshold_ns(incident) <= until_ns;
 }
 
-/* Returns true if every voter seems to have a log. If the number of voters is unknown, three logs
- * that name no fourth member are assumed to be the whole cluster. */
+/* Returns true if every voter seems to have a log. If the logs do not give the number of voters,
+ * incident->voters is an estimate: the number of members that they name, but at least three. So
+ * three logs that name no fourth member count as the whole cluster. */
 static bool has_all_logs(const struct incident *incident)
 {
     return count_voters_where(incident, has_own_log) >= incident->voters;
@@ -89,25 +92,31 @@ static bool majority_is_down(const struct incident *incident)
            (has_all_logs(incident) && incident->voters <= down + incident->voters / 2);
 }
 
-static bool majority_stays_missing(const struct incident *incident)
+/* Returns true if so many voters have been down or unreachable for several election timeouts that
+ * the rest are no quorum. */
+static bool has_quorum_long_been_unavailable(const struct incident *incident)
 {
-    return is_quorum_lost_without(incident, count_voters_where(incident, has_long_been_missing));
+    return is_quorum_lost_without(incident,
+                                  count_voters_where(incident, has_long_been_down_or_unreachable));
 }
 
-static bool lacks_a_leader(const struct incident *incident, const struct member_state *state)
+/* Returns true if the member is down, has no leader, or is in no configuration. */
+static bool is_down_or_without_leader(const struct incident *incident,
+                                      const struct member_state *state)
 {
     (void)incident;
     return state->activity == ACTIVITY_DOWN || state->activity == ACTIVITY_LEADERLESS ||
            state->activity == ACTIVITY_NOT_VOTER;
 }
 
-static bool a_voter_lacks_a_leader(const struct incident *incident)
+static bool any_voter_down_or_without_leader(const struct incident *incident)
 {
-    return count_voters_where(incident, lacks_a_leader) > 0;
+    return count_voters_where(incident, is_down_or_without_leader) > 0;
 }
 
-/* Returns true if the member's log shows that it was not elected. A winner logs its win, but a log
- * that begins after the election would lack that line. */
+/* Returns true if the member's own log rules out that it won an election unnoticed. A winner logs
+ * its win, but a log that begins after the election would lack that line. So if no leader is known,
+ * the log must also show the member's state, such as by a start, a campaign or a step-down. */
 static bool log_shows_it_was_not_elected(const struct incident *incident,
                                          const struct member_state *state)
 {
@@ -116,12 +125,15 @@ static bool log_shows_it_was_not_elected(const struct incident *incident,
             RESTING >> state->since->kind & 1);
 }
 
-static bool no_other_member_can_lead(const struct incident *incident)
+/* Returns true if the logs rule out a leader whose election they do not show. That needs either a
+ * log of every voter that shows no such win, or so many voters long without a leader that the rest
+ * are no quorum. */
+static bool logs_rule_out_unseen_leader(const struct incident *incident)
 {
     bool all_show = count_voters_where(incident, log_shows_it_was_not_elected) >= incident->voters;
-    return (all_show &&
-            (incident->end.voters_known ||
-             is_quorum_lost_without(incident, count_voters_where(incident, lacks_a_leader)))) ||
+    return (all_show && (incident->end.voters_known ||
+                         is_quorum_lost_without(
+                             incident, count_voters_where(incident, is_down_or_without_leader)))) ||
            is_quorum_lost_without(incident, count_voters_where(incident, has_long_been_leaderless));
 }
 
@@ -145,7 +157,8 @@ static bool has_stopped_following(const struct incident *incident, const struct 
     return state != last_leader(incident) && (state->activity == ACTIVITY_DOWN || state->doubt);
 }
 
-/* Returns true if the last leader ended or stepped down, or a majority no longer follows it. */
+/* Returns true if the last leader's process ended, the leader stepped down, or a majority no longer
+ * follows it. */
 static bool has_lost_leadership(const struct incident *incident)
 {
     const struct member_state *leader = last_leader(incident);
@@ -258,8 +271,11 @@ static bool leader_outlasted_reported_loss(const struct incident *incident,
     return false;
 }
 
-static bool reports_unrefuted_leader_loss(const struct incident *incident,
-                                          const struct member_state *state)
+/* Returns true if this member's log suggests that the last leader is gone. Either the member
+ * stopped following the leader, and no line shows that the leader still led afterwards. Or the
+ * leader's log is missing, and the member cannot reach the leader. */
+static bool suggests_leader_is_gone(const struct incident *incident,
+                                    const struct member_state *state)
 {
     const struct member_state *leader = last_leader(incident);
     if (state == leader || state->activity == ACTIVITY_DOWN)
@@ -270,11 +286,10 @@ static bool reports_unrefuted_leader_loss(const struct incident *incident,
            is_link_broken(&incident->end, state->id, leader->id);
 }
 
-/* Returns true if, for every voter that reports losing the leader, other lines show that the leader
- * kept leading. */
-static bool all_leader_losses_refuted(const struct incident *incident)
+/* Returns true if no voter's log suggests that the last leader is gone. */
+static bool no_voter_suggests_leader_is_gone(const struct incident *incident)
 {
-    return count_voters_where(incident, reports_unrefuted_leader_loss) == 0;
+    return count_voters_where(incident, suggests_leader_is_gone) == 0;
 }
 
 static bool is_leader_still_member(const struct incident *incident)
@@ -295,8 +310,9 @@ static const struct fact *last_parsed_line_of(const struct incident *incident, u
     return NULL;
 }
 
-/* Returns the file and line number of a host reboot after the member's last recognized log line.
- * The line number is 0 if there is none. */
+/* Finds a host reboot that follows the member's last parsed log line, and so ended its process.
+ * Only `source` and `line` are set in the result, to give the reboot's place in the logs. `line` is
+ * 0 if there is no such reboot. */
 struct fact final_reboot(const struct incident *incident, uint64_t node)
 {
     const struct fact *last = last_parsed_line_of(incident, node);
@@ -306,8 +322,8 @@ struct fact final_reboot(const struct incident *incident, uint64_t node)
     return (struct fact){.source = last->source, .line = source->reboot_line};
 }
 
-/* Returns true unless the leader's log ends with a panic, a kill or a reboot. These end a process
- * even if raftsim does not recognize the line. */
+/* Returns false if the leader's log ends with a panic, a kill or a host reboot. Panics and kills
+ * are looked for among the fatal errors that raftsim did not recognise. */
 static bool leader_log_has_no_fatal_end(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -333,7 +349,9 @@ static bool has_leader_at_end(const struct incident *incident)
     return incident->end.leading == LEADING_YES;
 }
 
-static bool has_no_outage(const struct incident *incident)
+/* Returns true if a leader was elected and no outage began with a lost leader. The outage before
+ * the first election does not count. */
+static bool had_leader_and_lost_none(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before)
@@ -356,7 +374,7 @@ static const struct fact *first_line_in_range(const struct incident *incident, u
 
 /* Returns true if no line reports a lost leader or a campaign. The campaigns that elect a new
  * cluster's first leader do not count. */
-static bool no_line_reports_a_loss(const struct incident *incident)
+static bool no_line_reports_leader_loss(const struct incident *incident)
 {
     const uint64_t losses =
         KIND(LEADER_LOST) | KIND(QUORUM_LOST) | KIND(TRANSFER) | KIND(TIMEOUT_NOW);
@@ -368,7 +386,7 @@ static bool no_line_reports_a_loss(const struct incident *incident)
 
 /* Returns true if the first leader was elected before the reported time range, or the cluster was
  * new. Otherwise another leader may have been lost just before that election. */
-static bool no_loss_before_first_leader(const struct incident *incident)
+static bool no_leader_lost_before_the_first(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct fact *first = &logs->facts[incident->leaderships[0].at];
@@ -385,9 +403,10 @@ static bool would_logs_show_reelection(const struct incident *incident)
            first_line_in_range(incident, KIND(IGNORED), 0);
 }
 
-/* Returns true if neither data loss nor a restart can hide a lost leader. A process logs nothing
- * about the time when it was down. */
-static bool no_restart_hides_a_loss(const struct incident *incident)
+/* Returns true if no restart can have kept a change of leader out of the logs. A member logs
+ * nothing about the time when it was down. So either the last leader's own log must be given, or no
+ * member may have started after the first election. Also, no member may have lost its data. */
+static bool no_restart_hides_leader_loss(const struct incident *incident)
 {
     return !incident->wipe_count && (has_own_log(incident, last_leader(incident)) ||
                                      !first_line_in_range(incident, KIND(START) | KIND(BOOT),
@@ -404,16 +423,17 @@ bool logs_prove(const struct incident *incident, enum statement statement)
      * conditions in its row hold. */
     static bool (*const needs[STATEMENT_COUNT][NEEDS_MAX])(const struct incident *) = {
         [STATEMENT_LEADS] = {was_any_leader_elected, keeps_leadership, a_member_confirms_leader,
-                             leader_reaches_quorum, all_leader_losses_refuted,
+                             leader_reaches_quorum, no_voter_suggests_leader_is_gone,
                              is_leader_still_member, leader_log_has_no_fatal_end},
         [STATEMENT_LEADER_LOST] = {was_any_leader_elected, has_lost_leadership},
-        [STATEMENT_NO_LEADER] = {no_known_leader_remains, a_voter_lacks_a_leader, voters_are_known,
-                                 no_other_member_can_lead},
-        [STATEMENT_MAJORITY_LOST] = {voters_are_known, majority_stays_missing},
+        [STATEMENT_NO_LEADER] = {no_known_leader_remains, any_voter_down_or_without_leader,
+                                 voters_are_known, logs_rule_out_unseen_leader},
+        [STATEMENT_MAJORITY_LOST] = {voters_are_known, has_quorum_long_been_unavailable},
         [STATEMENT_QUORUM_DOWN] = {voters_are_known, majority_is_down},
-        [STATEMENT_NONE_LOST] = {has_leader_at_end, has_no_outage, no_line_reports_a_loss,
-                                 no_loss_before_first_leader, no_restart_hides_a_loss},
-        [STATEMENT_CAMPAIGNS_HARMLESS] = {has_leader_at_end, has_no_outage,
+        [STATEMENT_NONE_LOST] = {has_leader_at_end, had_leader_and_lost_none,
+                                 no_line_reports_leader_loss, no_leader_lost_before_the_first,
+                                 no_restart_hides_leader_loss},
+        [STATEMENT_CAMPAIGNS_HARMLESS] = {has_leader_at_end, had_leader_and_lost_none,
                                           would_logs_show_reelection},
     };
     must(statement < STATEMENT_COUNT);

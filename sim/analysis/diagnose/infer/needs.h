@@ -8,16 +8,18 @@
 #include "sim/analysis/diagnose/infer/incident.h"
 
 enum statement {
-    /* end_open evaluates the first four statements, because they need the full list of broken
-     * links, which only end_open has. It stores the results in incident->end. */
+    /* Only compute_end_state() may evaluate the first four statements, and it stores the results in
+     * incident->end. They depend on which members fail to reach each other, and that function
+     * afterwards removes some of those failures from incident->end.links. */
     STATEMENT_LEADS,         /* "m1 leads at the end" */
     STATEMENT_LEADER_LOST,   /* "m1, the leader, was lost", although no successor is logged */
     STATEMENT_NO_LEADER,     /* "There is no leader" */
     STATEMENT_MAJORITY_LOST, /* too many voters stay down or out of reach */
 
-    STATEMENT_QUORUM_DOWN,        /* "m1 and m2 do not run, and a quorum needs 2 of the 3 voters" */
-    STATEMENT_NONE_LOST,          /* "No leader was lost" */
-    STATEMENT_CAMPAIGNS_HARMLESS, /* "m3 asked for votes, which cost no leader" */
+    STATEMENT_QUORUM_DOWN, /* "m1 and m2 do not run, and a quorum needs 2 of the 3 voters" */
+    STATEMENT_NONE_LOST,   /* "No leader was lost" */
+    /* A member asked for votes, but that deposed no leader. */
+    STATEMENT_CAMPAIGNS_HARMLESS,
     STATEMENT_COUNT
 };
 

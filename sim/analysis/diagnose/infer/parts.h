@@ -6,10 +6,11 @@
 
 /* Discards log lines that name a leader whose own log shows that it did not win that term. */
 void drop_refuted_leaders(struct logs *logs);
-/* Sets the incident's voter counts, and marks as voters the members that a candidate asked. */
+/* Sets the incident's voter counts, and marks as voters the members that a candidate asked for a
+ * vote. */
 void find_voters(struct incident *incident, struct logs *logs);
-/* Finds who led in which term. It also finds members that lost their data, and resets of the term
- * numbers, which affect the order of the leaders. */
+/* Finds who led in which term. Also finds the members that lost their data, and the points at which
+ * the term numbers restarted, because leaders cannot be ordered by term across such a point. */
 void find_leaderships(struct incident *incident);
 /* Returns the leader of `term`, or 0 if it is unknown. Term numbers can restart after data loss, so
  * the log line index `at` selects which use of the number is meant. */
