@@ -100,7 +100,7 @@ raftsim() { "$RAFTSIM" "$@"; }
 # Runs the script of the shipped GitLab job.
 run_gitlab_job() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
 # Checks that the guide's steps, the GitHub workflow and the GitLab job all exit with one status.
-# Arguments: claim, exit status.
+# Arguments: test name, exit status.
 check_all_pipelines()
 {
     expect "$1: the guide's steps" "$2" run_workflow ../steps.yml push

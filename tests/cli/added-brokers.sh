@@ -1,4 +1,4 @@
-# Tests that compare does not report a regression just because added brokers change where partitions are placed.
+# Tests that `compare` does not report a regression just because added brokers change where partitions are placed.
 . tests/cli/lib/claims.sh
 
 for count in 6 9; do

@@ -1,5 +1,5 @@
-# Tests explain's short advice: it names the best setting, it is the same for equivalent scenarios, and compare does not
-# rate it as worse.
+# Tests the advice that `explain` prints without -v. The advice must name the best setting, and must be the same for
+# equivalent scenarios. `compare` must not rate a scenario with the advised change as worse than the original.
 . tests/cli/lib/claims.sh
 
 # Runs explain on a three-node etcd cluster. Arguments: timeline entries, flags.

@@ -1,21 +1,21 @@
-# Tests which settings explain and tune may advise.
+# Tests which settings the commands `explain` and `tune` may advise.
 . tests/cli/lib/claims.sh
 
 sed -n '/^<!-- file etcd.log/,/^\$ /{/^etcd[123]  | /p}' docs/logs.md >"$folder/etcd.log"
-night=$folder/night.json
-expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$night"
-holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$night"
-expect "explain takes it" 0 "$program" explain -v "$night"
+from_logs=$folder/night.json
+expect "diagnose writes a scenario" 0 "$program" diagnose "$folder/etcd.log" --scenario "$from_logs"
+holds "whose members talk over tcp" grep -q '"transport": "tcp"' "$from_logs"
+expect "explain takes it" 0 "$program" explain -v "$from_logs"
 holds "and advises pre-vote" says "--set cluster.raft.pre_vote=true"
 holds "but tries no shorter timeout on its invented delays" lacks -E "[Hh]alve"
 holds "and says so" says "not tried Shorter server timeouts are not advised. The delays in this scenario are invented"
 
 # Runs a short `tune` on the scenario that diagnose wrote. Arguments: flags.
-tune_night() { "$program" tune "$night" --runs 200 --budget 20ms "$@"; }
-expect "tune takes invented delays" 0 tune_night
+tune_scenario_from_logs() { "$program" tune "$from_logs" --runs 200 --budget 20ms "$@"; }
+expect "tune takes invented delays" 0 tune_scenario_from_logs
 holds "and keeps the timeout" said "^KEEP"
 holds "without vouching for it" says "these results may not apply to your cluster"
-expect "tune takes measured delays" 0 tune_night --set invented_delays=false --set 'timeline=[]'
+expect "tune takes measured delays" 0 tune_scenario_from_logs --set invented_delays=false --set 'timeline=[]'
 holds "and then recommends another timeout" said "^RECOMMENDED"
 
 expect "the crash of a broker is explained" 0 "$program" explain -v kraft-broker-crash --seeds 3
@@ -29,8 +29,9 @@ holds "without that advice" lacks "elector.timeout="
 
 # ---- advice that removes the cause comes first ----
 
-# Runs explain on a Raft cluster in which n1 is the first leader. Arguments: preset, node count, timeline items, flags.
-explain_raft_incident()
+# Runs explain on a Raft cluster in which n1 is the first leader.
+# Arguments: preset, node count, timeline entries, flags.
+explain_raft_scenario()
 {
     printf '{"duration": "60s", "network": {"rtt": "2ms", "order": "fifo"}, "disk": {"fsync": "2ms"},
  "cluster": {"nodes": %s, "raft": {"preset": "%s"}}, "clients": [{"propose": {"every": "1s"}}],
@@ -39,64 +40,64 @@ explain_raft_incident()
 }
 
 crash='{"at": "20s", "do": "crash", "node": "n1"}'
-explain_raft_incident etcd-3.5 3 "$crash"
+explain_raft_scenario etcd-3.5 3 "$crash"
 tells "one ordinary failover is the floor" "Nothing is wrong: the impact was no worse than a normal failover."
-explain_raft_incident etcd-3.5 3 "$crash" --set cluster.raft.election_ticks=100
+explain_raft_scenario etcd-3.5 3 "$crash" --set cluster.raft.election_ticks=100
 holds "but not with timeouts far above the system's default" advised 1 "default timeouts (etcd-3.5: election-timeout = 1000 ms)"
 hurry=(--set 'expect={"failover.total_ms.max": "<= 900ms"}')
-explain_raft_incident etcd-3.5 3 "$crash" "${hurry[@]}"
+explain_raft_scenario etcd-3.5 3 "$crash" "${hurry[@]}"
 holds "a failover that is slower than expected gets a shorter timeout" advised 1 "election-timeout = 500 ms"
-explain_raft_incident etcd-3.5 3 "$crash" "${hurry[@]}" --set network.rtt=120ms
+explain_raft_scenario etcd-3.5 3 "$crash" "${hurry[@]}" --set network.rtt=120ms
 holds "but not with one below ten round trips" lacks "election_ticks=5"
-explain_raft_incident tikv 3 "$crash" "${hurry[@]}"
+explain_raft_scenario tikv 3 "$crash" "${hurry[@]}"
 holds "TiKV starts with a shorter timeout only if its lease is shorter too" advised 1 "raft-store-max-leader-lease = "
-explain_raft_incident etcd-3.5 3 "$crash" "${hurry[@]}" --set 'network={}'
+explain_raft_scenario etcd-3.5 3 "$crash" "${hurry[@]}" --set 'network={}'
 holds "no timeout is shortened on a network that nobody stated" says "not tried Shorter server timeouts are not advised. The delays in this scenario are placeholders"
 "$program" new --preset etcd-3.5 --nodes 3 >"$folder/new.json"
 "$program" explain -v "$folder/new.json" --seeds 3 "${hurry[@]}" >"$folder/out"
 holds "nor on that of a starter scenario" says "not tried Shorter server timeouts are not advised. The delays in this scenario are placeholders"
-explain_raft_incident etcd-3.5 3 '{"at": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s", "for": "8s"},
+explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s", "for": "8s"},
  {"when": {"record": "became_leader", "count": 2}, "after": "9s", "do": "disk-slow", "node": "leader", "fsync": "3s"}'
 holds "faster disks count although the second fault then never comes" advised 1 "faster, healthy disks"
 holds "and no shorter timeout is tried on a leader that ran" lacks -E "[Hh]alve"
 holds "the page of cures fits 80 columns" fits
-explain_raft_incident nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}'
+explain_raft_scenario nomad 3 '{"at": "20s", "do": "slow", "node": "n1", "add": "800ms", "for": "20s"}'
 holds "a starved server gets more CPU" advised 1 "enough CPU"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "pause", "node": "leader", "for": "4s"}, {"at": "40s", "do": "pause", "node": "leader", "for": "4s"}'
 holds "a timeout that outlasts pauses is named, but not advised" says "does not advise the following change. Lengthen" "prevents the elections, but clients wait"
-explain_raft_incident nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
+explain_raft_scenario nomad-1.8 3 '{"at": "9s", "do": "flap", "node": "n2", "down": "5s", "up": "9s"}'
 holds "a follower that returns and deposes calls for a version with pre-vote" advised 1 "with pre-vote (Nomad 1.9"
 holds "and then for a mended link" advised 2 "Fix the network"
-explain_raft_incident etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
+explain_raft_scenario etcd-3.4 3 '{"at": "9s", "do": "cut", "to": "n2"}'
 holds "so does a term that climbs while the leader serves" advised 1 "pre-vote = true"
-explain_raft_incident hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900ms"}' --set 'cluster.raft.quorum_timeout=100ms' \
+explain_raft_scenario hashicorp-1.6 3 '{"at": "9s", "do": "pause", "node": "n2", "for": "900ms"}' --set 'cluster.raft.quorum_timeout=100ms' \
     --set 'cluster.raft.election_timeout=["200ms", "400ms"]' --set duration=20s
 holds "shortened timeouts go back to the default" says "default timeouts (hashicorp-1.6: HeartbeatTimeout = 1000 ms, LeaderLeaseTimeout = 500 ms)"
-explain_raft_incident nomad 3 '{"at": "9s", "do": "delay", "add": "400ms"}'
+explain_raft_scenario nomad 3 '{"at": "9s", "do": "delay", "add": "400ms"}'
 holds "timeouts that are too short for the distance become longer" advised 1 "The current timeout is too short for this network"
-explain_raft_incident etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.overrides.n1.tick=2s --set 'clients=[]'
+explain_raft_scenario etcd-3.4 3 '{"at": "1s", "do": "propose", "node": "n1"}' --set cluster.overrides.n1.tick=2s --set 'clients=[]'
 holds "unequal timers become those of the slowest server" advised 1 "the same timers" "election-timeout = 20000 ms"
-explain_raft_incident redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
+explain_raft_scenario redpanda 3 '{"at": "20s", "do": "restart", "node": "leader"}'
 holds "a leader hands over before a restart, by its system's command" advised 1 "rpk cluster maintenance enable"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
 holds "and before it is removed" advised 1 "before you remove the leader (etcd-3.5: etcdctl move-leader)"
-explain_raft_incident tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"}, {"at": "20.1s", "do": "transfer", "to": "n2"}'
+explain_raft_scenario tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"}, {"at": "20.1s", "do": "transfer", "to": "n2"}'
 holds "a transfer to a paused node gets another target" advised 1 "Transfer leadership to n3 instead" "from 9.34 s to 11 ms"
-explain_raft_incident swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
+explain_raft_scenario swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "but not where no such command is known" lacks "stop_hands_over"
-explain_raft_incident etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
+explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
 holds "a hasty rolling restart waits for each server" advised 1 "one step at a time"
-explain_raft_incident etcd-3.5 4 '{"at": "9s", "do": "stop", "node": "n4"}, {"at": "30s", "do": "crash", "node": "n3", "for": "20s"}'
+explain_raft_scenario etcd-3.5 4 '{"at": "9s", "do": "stop", "node": "n4"}, {"at": "30s", "do": "crash", "node": "n3", "for": "20s"}'
 holds "a voter that was stopped for good is removed" advised 1 "Remove each voter that is permanently down (etcd-3.5: etcdctl member remove)"
-explain_raft_incident etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
+explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "crash", "node": "n3"}, {"at": "30s", "do": "stop", "node": "n2", "for": "20s"}'
 holds "the dead one of three voters is replaced, for removing it would not help" advised 1 "Start or replace"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "stop", "node": ["n2", "n3"]}'
 tells "no cure passes through a single voter" "does not advise the following change. Retire" "has a single voter"
-explain_raft_incident etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
+explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "stop", "node": ["n2", "n3", "n4"]}'
 holds "servers that are retired leave first" advised 1 "remove each from the cluster first"
-explain_raft_incident consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
+explain_raft_scenario consul 5 '{"at": "15s", "do": "stop", "node": "n3"}, {"at": "18s", "do": "stop", "node": "n2"}, {"at": "21s", "do": "stop", "node": "n4"}'
 holds "by a setting, where the system has one" says "(consul: leave_on_terminate = true)"
-explain_raft_incident consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}' \
+explain_raft_scenario consul 4 '{"at": "9s", "do": "crash", "node": "n4"}, {"at": "40s", "do": "crash", "node": "n3"}' \
     --set cluster.raft.remove_dead_after=0s
 holds "the clean-up of dead servers is a setting too" advised 2 "(consul: cleanup_dead_servers = true)"
 "$program" explain -v large-transfer --seeds 3 >"$folder/out"
@@ -105,82 +106,82 @@ holds "heartbeats that wait behind data get more bandwidth" advised 1 "more band
 # ---- advice must consider every harm, and fit the cluster's state ----
 
 spiky='disk.fsync={"histogram": {"4ms": 5000, "16ms": 9900, "256ms": 9990, "4s": 10000}}'
-explain_raft_incident etcd-3.5 3 "${crash/20s/2s}" --set until=failover --set "$spiky" --set 'clients[0].propose.every=100ms' --seeds 10
+explain_raft_scenario etcd-3.5 3 "${crash/20s/2s}" --set until=failover --set "$spiky" --set 'clients[0].propose.every=100ms' --seeds 10
 holds "a disk that costs leaders in a long run is the advice, although this failover was ordinary" advised 1 "dedicated, faster disk"
 tells "and the first sentence says so" "Even without faults, this cluster changes its leader" "Cause: disk writes that take up to"
 holds "no timeout is shortened on it" lacks -E "[Hh]alve"
-explain_raft_incident etcd-3.5 3 "$crash" --set 'disk.fsync={"histogram": {"4ms": 5000, "256ms": 99999, "4s": 100000}}'
+explain_raft_scenario etcd-3.5 3 "$crash" --set 'disk.fsync={"histogram": {"4ms": 5000, "256ms": 99999, "4s": 100000}}'
 holds "spikes that are too rare for the long run are still not called fine" eval 'lacks "Nothing is wrong" && says "mostly due to slow syncs"'
-explain_raft_incident tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
+explain_raft_scenario tikv 3 '{"at": "25s", "do": "disk-stall", "node": "leader"}' --set 'clients=[]'
 holds "a hung disk that no client shows is found with one that writes" advised 1 "faster, healthy disks" '"propose"'
-explain_raft_incident consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "40s"}, {"at": "40s", "do": "crash", "node": "n1"}' \
+explain_raft_scenario consul-1.19 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "40s"}, {"at": "40s", "do": "crash", "node": "n1"}' \
     --set duration=90s
 holds "a voter that autopilot removed calls for a least number of voters" advised 1 "min_quorum = 3"
-explain_raft_incident consul 6 '{"at": "30s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true}' --set cluster.voters=3 --seeds 10
+explain_raft_scenario consul 6 '{"at": "30s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true}' --set cluster.voters=3 --seeds 10
 holds "where no single change cures, a pair does" advised 1 "Promote the non-voting servers" "retire servers one at a time"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "5s", "planned": true}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "5s", "planned": true}'
 holds "a crash that was planned gets advice on the step" advised 1 "Stop servers with SIGTERM"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": false}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "restart", "node": "n1", "planned": false}'
 tells "a restart that was an accident gets none" "Nothing is wrong"
-explain_raft_incident etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"at": "20s", "do": "crash", "node": ["n2", "n3"]},
+explain_raft_scenario etcd-3.5 5 '{"at": "9s", "do": "pause", "node": "n5", "for": "1s"}, {"at": "20s", "do": "crash", "node": ["n2", "n3"]},
  {"at": "30s", "do": "crash", "node": "n4"}'
 tells "the cause is the faults without which there is no harm" "Cause: a combination of the crash of n2 and n3 (line 4), the crash of n4 (line 5) and dead servers"
-explain_raft_incident etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
+explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "pause", "node": ["n1", "n4"], "for": "9s"}'
 tells "and of their nodes those that matter" "Cause: the process pause on n1 and n4 (line 4; n1 matters most)."
 zones='cluster.zones={"eu.a": ["n1", "n2"], "eu.b": ["n3"]}'
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "crash", "node": "n1", "for": "20s"}, {"at": "20s", "do": "crash", "node": "n2", "for": "20s"}' --set "$zones"
 holds "a zone that fails in two items is no rolling restart, and its name may have a dot" advised 1 "Move a voter to a third site"
-explain_raft_incident etcd-3.5 3 '{"at": "20s", "do": "isolate", "node": ["n2", "n3"]}'
+explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "isolate", "node": ["n2", "n3"]}'
 tells "a leader is cut off as well if the others are" "Nothing is wrong"
-explain_raft_incident etcd-3.5 3 "$crash" --set 'timeline[1]=null' --set 'chaos=[{"every": "12s", "do": "crash", "node": "leader", "for": "2s"}]'
+explain_raft_scenario etcd-3.5 3 "$crash" --set 'timeline[1]=null' --set 'chaos=[{"every": "12s", "do": "crash", "node": "leader", "for": "2s"}]'
 holds "a leader that crashes again and again is not called fine" lacks "Nothing is wrong"
-explain_raft_incident etcd-3.5 5 '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}' --set duration=20m
+explain_raft_scenario etcd-3.5 5 '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"]}' --set duration=20m
 holds "of a long run, the beginning is searched" advised 1 "Run 7 voters" "duration="
-explain_raft_incident etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
+explain_raft_scenario etcd-3.5 3 "$crash"', {"at": "9s", "do": "isolate", "node": "n1", "for": "700ms"}' "${hurry[@]}"
 tells "a short cut forbids a timeout that it would outlast" "not tried Shorter server timeouts are not advised." "would be too short, because the scenario's \"isolate\" fault"
 
 # Runs explain on a Kafka cluster with one topic and a producer.
 # Arguments: cluster keys, topic keys, timeline entries, flags.
-explain_kafka_incident()
+explain_kafka_scenario()
 {
     plan kafka '{"duration": "60s", "network": {"transport": "tcp", "latency": "1ms"}, "elector": {"rules": "kraft"},
  "cluster": {'"$1"', "raft": {"preset": "kraft-3.9"}}, "topics": [{"name": "t", '"$2"'}],
  "clients": [{"produce": {"topic": "t", "every": "200ms"}}], "timeline": ['"$3"']}'
     "$program" explain -v "$folder/kafka.json" --seeds 3 --jobs 1 "${@:4}" >"$folder/out"
 }
-explain_kafka_incident '"nodes": ["left", "right"]' '"partitions": 2, "replication_factor": 2' '{"at": "20s", "do": "crash", "node": "leader"}'
+explain_kafka_scenario '"nodes": ["left", "right"]' '"partitions": 2, "replication_factor": 2' '{"at": "20s", "do": "crash", "node": "leader"}'
 holds "two controllers become three, whatever they are called" advised 1 "Run 3 controllers instead of 2"
-explain_kafka_incident '"nodes": 7, "controllers": 1, "zones": {"x": ["n1", "n4", "n7"], "y": ["n2", "n5"], "z": ["n3", "n6"]}' \
+explain_kafka_scenario '"nodes": 7, "controllers": 1, "zones": {"x": ["n1", "n4", "n7"], "y": ["n2", "n5"], "z": ["n3", "n6"]}' \
     '"partitions": 6, "min_insync_replicas": 2' '{"at": "25s", "do": "crash", "node": ["n4", "n5", "n6"], "power": true}'
 holds "replicas on brokers that never return are moved first" advised 1 "move the replicas off brokers"
 holds "flushing does not save them" eval '! advised 2 "flush.messages" && ! advised 3 "flush.messages"'
-explain_kafka_incident '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 3' '{"at": "20s", "do": "crash", "node": "n2"}'
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 3' '{"at": "20s", "do": "crash", "node": "n2"}'
 holds "a topic that requires all its replicas requires one less" advised 1 "min.insync.replicas = 2"
-explain_kafka_incident '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "9s"}'
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "20s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "9s"}'
 holds "no broker is added that survives only because the fault cannot name it" lacks "replication factor 4"
-explain_kafka_incident '"nodes": 7, "controllers": 1' '"partitions": 6, "min_insync_replicas": 2' '{"at": "15s", "do": "crash", "node": ["n2", "n3"], "for": "40s"}'
+explain_kafka_scenario '"nodes": 7, "controllers": 1' '"partitions": 6, "min_insync_replicas": 2' '{"at": "15s", "do": "crash", "node": ["n2", "n3"], "for": "40s"}'
 holds "racks come before a fourth replica, which a wider fault would defeat" advised 1 "broker.rack"
-explain_kafka_incident '"nodes": 4, "controllers": 1' '"partitions": 3, "replication_factor": 1' '{"at": "15s", "do": "stop", "node": "n2", "for": "35s"}'
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "replication_factor": 1' '{"at": "15s", "do": "stop", "node": "n2", "for": "35s"}'
 holds "one replica becomes three" advised 1 "replication factor 3"
-explain_kafka_incident '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "15s", "do": "drop", "to": "n3", "kinds": "produce", "for": "30s"}' --set 'clients[0].at=n1'
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3' '{"at": "15s", "do": "drop", "to": "n3", "kinds": "produce", "for": "30s"}' --set 'clients[0].at=n1'
 holds "dropped requests of producers point to the clients' path" advised 1 "path from clients"
 holds "and not to the links between servers" lacks -E "[Ff]ix the network"
-explain_kafka_incident '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "n2", "for": "5s"},
+explain_kafka_scenario '"nodes": 4, "controllers": 1' '"partitions": 3, "min_insync_replicas": 2' '{"at": "10s", "do": "stop", "node": "n2", "for": "5s"},
  {"at": "15s", "do": "isolate", "node": "n2", "for": "30s"}, {"at": "18s", "do": "stop", "node": "n3", "for": "5s"},
  {"at": "23s", "do": "isolate", "node": "n3", "for": "30s"}'
 holds "restarts are spaced together with the faults that follow them" eval 'advised 1 "one step at a time" && says "timeline[3].at="'
 four='"nodes": 4, "controllers": 1'
-explain_kafka_incident "$four" '"partitions": 1, "unclean_leader_election": true' '{"at": "6s", "do": "crash", "node": "n3", "for": "30s"},
+explain_kafka_scenario "$four" '"partitions": 1, "unclean_leader_election": true' '{"at": "6s", "do": "crash", "node": "n3", "for": "30s"},
  {"at": "22s", "do": "crash", "node": ["n1", "n2"], "for": "24s"}' --set 'clients[0].produce.acks="1"'
 holds "turning unclean elections off comes before shortening the fault" advised 1 "Turn unclean elections off"
-explain_kafka_incident "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "12s"}' \
+explain_kafka_scenario "$four" '"partitions": 1' '{"at": "25s", "do": "crash", "node": ["n1", "n2", "n3"], "power": true, "for": "12s"}' \
     --set 'clients[0].produce.acks="1"' --set 'expect={"produce.lost": "> 9999"}'
 holds "replicated records are not said to be on one broker only" eval 'says "lost the records from its page cache" && lacks "only on"'
 holds "with acks=1 a flush does not wait for followers" eval 'advised 1 "Flush each record" "waits for a disk write." && lacks "disks of all"'
 holds "advice is not blamed for an expectation that is already missed" lacks "update the scenario's checks"
-explain_kafka_incident "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
+explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "disk-slow", "node": "n2", "fsync": "1500ms"}'
 holds "stopping a slow broker is not dismissed by the longest wait alone" eval 'says "no help" && lacks "stop the faulty node"'
-explain_kafka_incident "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
+explain_kafka_scenario "$four" '"partitions": 1' '{"at": "12s", "do": "isolate", "node": "n1"}' --set 'clients[0].produce.acks="1"'
 tells "an isolated leader is not said to step down" "kept working as leader until at least"
 plan empty '{"duration": "80s", "cluster": {"nodes": 3, "raft": {"preset": "nats"}}, "clients": [{"propose": {"every": "1s"}}],
  "timeline": [{"at": "20s", "do": "destroy", "node": ["n2", "n3"], "for": "10s"}, {"at": "22s", "do": "crash", "node": "n1", "for": "35s"}]}'

@@ -1,5 +1,5 @@
-# Tests scenarios as people type, save and name them. Each variant must give the same run, or an error that names the
-# cause.
+# Tests that raftsim copes with the different ways in which people write a scenario (units, percentages), encode its
+# file and refer to it. Each variant must give the same run, or an error that names the cause.
 . tests/cli/lib/claims.sh
 
 # Prints the line with a run's trace hash. Arguments: those of `run`.
@@ -14,7 +14,7 @@ same_run()
     first=$(trace_hash "${one[@]}") second=$(trace_hash "$@")
     [ -n "$first" ] && [ "$first" = "$second" ]
 }
-# Checks that `run` refuses its arguments. Arguments: claim, part of the error, arguments of `run`.
+# Checks that `run` refuses its arguments. Arguments: test name, part of the error, arguments of `run`.
 check_run_refused() { refused "$1" "$2" run "${@:3}"; }
 
 plan=$folder/plan.json

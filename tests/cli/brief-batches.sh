@@ -1,4 +1,5 @@
-# Tests that sweep, merge, compare and tune fit one screen without hiding a failure, and that -v prints the rest.
+# Tests that the output of `sweep`, `merge`, `compare` and `tune` fits one screen without hiding a failure, and that -v
+# prints the rest.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 # Use a short path to raftsim, because a long one would wrap the suggested commands.

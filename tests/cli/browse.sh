@@ -8,14 +8,15 @@ holds "within 80 columns" fits
 holds "each with words of its description" test "$(awk 'NF > 3' "$folder/out" | wc -l)" -eq "$count"
 holds "a scenario before its variants" test "$(grep -m 1 -o '^  bridge[a-z-]*' "$folder/out")" = "  bridge"
 cp "$folder/out" "$folder/all"
-indexed()
+# Succeeds if `list scenarios` printed every scenario that the index in scenarios/README.md names.
+readme_scenarios_all_exist()
 {
     local name
     for name in $(awk -F '|' 'NF > 3 && $2 !~ /`/ { print $(NF - 1) }' scenarios/README.md | grep -o '`[^`]*`' | tr -d '`'); do
         grep -qE "^  ([a-z]+/)?$name " "$folder/all" || { echo "no scenario $name"; return 1; }
     done
 }
-holds "each scenario that the index names exists" indexed
+holds "each scenario that the index names exists" readme_scenarios_all_exist
 "$program" list scenarios --format json >"$folder/out"
 holds "no description cites a file or an incident's number, or leans on another one" \
     test -z "$(grep '"help"' "$folder/out" | grep -E '\.(md|rs)\b|\bI[0-9]+\b|"(The same|The twin|As) ')"

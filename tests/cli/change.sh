@@ -1,9 +1,9 @@
-# Tests that `compare --strict` and `baseline check` give the same verdict on a change. Both look at the effect on
-# clients first, and pass only with enough evidence.
+# Tests that the two CI gates, `compare --strict` and `baseline check`, give the same verdict on a change. Both look at
+# the effect on clients first, and pass only with enough evidence.
 . tests/cli/lib/claims.sh
 
 # Checks that `baseline check` and `compare` exit with the same status, and keeps compare's output.
-# Arguments: claim, exit status, scenario name, seed count, flags.
+# Arguments: test name, exit status, scenario name, seed count, flags.
 check_both_gates()
 {
     "$program" baseline save "$folder/$3.json" --runs "$4" >"$folder/out"

@@ -1,5 +1,5 @@
-# Tests that a pull request comment shows what changed, and that a comparison's page begins with the result that decided
-# the verdict.
+# Tests that a pull request comment shows what changed, and that a comparison's HTML page begins with the result that
+# decided the verdict.
 . tests/cli/lib/claims.sh
 
 crash='"timeline": [{"at": "9s", "do": "crash", "node": "leader"}]'
@@ -24,7 +24,7 @@ write_pr_comment()
 lists_changes() { diff <(printf -- '- %s\n' "$@") <(grep '→' "$folder/out"); }
 # Succeeds if the comment has exactly one table and at most 25 lines.
 is_short_with_one_table() { [ "$(grep -c '^|---' "$folder/out")" -eq 1 ] && [ "$(wc -l <"$folder/out")" -le 25 ]; }
-# Succeeds if the first match of a pattern on the page contains some text. Arguments: pattern, text.
+# Succeeds if the first match of a pattern in the HTML page contains some text. Arguments: pattern, text.
 first_match_contains() { grep -o "$1" "$folder/page/index.html" | head -n 1 | grep -- "$2"; }
 tile='class="tile"><h2>[^<]*'
 chart='href="[^"]*\.svg"'

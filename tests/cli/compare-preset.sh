@@ -1,25 +1,25 @@
 # Tests the output formats and errors of `compare --preset`, and how it treats settings that are not simulated.
 . tests/cli/lib/deployments.sh
-etcd_file three 3
-etcd_file one 1
-etcd_file logs 3 '# a comment' 'log-level: debug'
+write_etcd_settings three 3
+write_etcd_settings one 1
+write_etcd_settings logs 3 '# a comment' 'log-level: debug'
 sed -i 's/2380/12380/g' logs.yaml
 
-expect "comments, log levels and addresses pass" 0 etcd_change three logs --runs 2
+expect "comments, log levels and addresses pass" 0 compare_etcd_settings three logs --runs 2
 holds "  as the same" said '^THE SAME'
-expect "one voter in place of three fails" 1 etcd_change three one --runs 12 --summary comment.md
+expect "one voter in place of three fails" 1 compare_etcd_settings three one --runs 12 --summary comment.md
 tells "  with the reason and the change" "B IS WORSE (leader crashes)" "voters: 3 → 1"
 holds "  in 80 columns" fits
 holds "  on one screen" test "$(wc -l <out)" -le 30
 holds "  and as Markdown" grep -q '^| leader crashes | worse' comment.md
-expect "the JSON has the same verdict" 1 etcd_change three one --runs 12 --format json
-holds "  and a row per fault" in_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
+expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json
+holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
 why=$(python3 -c "import json; print(json.load(open('out'))['faults'][0]['why'])")
 eval "$why" >out 2>err
 tells "  whose command explains the harm" "without a leader"
-expect "a missed objective fails an unchanged cluster" 1 etcd_change three logs --runs 2 --objective 'client.wait_ms.max<=1s'
+expect "a missed objective fails an unchanged cluster" 1 compare_etcd_settings three logs --runs 2 --objective 'client.wait_ms.max<=1s'
 holds "  and leads the answer" said '^OBJECTIVE MISSED'
-expect "a summary that cannot be written has its own status" 74 etcd_change one one --runs 1 --summary /dev/full
+expect "a summary that cannot be written has its own status" 74 compare_etcd_settings one one --runs 1 --summary /dev/full
 
 # ---- what is not simulated ----
 
@@ -30,10 +30,10 @@ expect "a scenario's size does not hide a change of the members" 6 compare_on_sc
 tells "  which is named" "NOT JUDGED" "initial-cluster"
 holds "  and is not the same" lacks "THE SAME"
 expect "irrelevant differences pass with a scenario too" 0 compare_on_scenario three logs
-expect "--nodes does not hide it either" 6 etcd_change three one --runs 1 --nodes 3
-kafka_file usual 3 2 3
-kafka_file fetches 3 2 3 replica.fetch.wait.max.ms=40000
-expect "a relevant setting that raftsim lacks does not pass" 6 kafka_change usual fetches --runs 1
+expect "--nodes does not hide it either" 6 compare_etcd_settings three one --runs 1 --nodes 3
+write_kafka_settings usual 3 2 3
+write_kafka_settings fetches 3 2 3 replica.fetch.wait.max.ms=40000
+expect "a relevant setting that raftsim lacks does not pass" 6 compare_kafka_settings usual fetches --runs 1
 tells "  and is named" "NOT JUDGED" "replica.fetch.wait.max.ms"
 
 # ---- invalid arguments ----
@@ -47,26 +47,26 @@ for flag in --set=seed=1 --both=seed=1 --with=mine.json --matrix=seed=1,2 --out=
 done
 echo 'colour: red' >other.yaml
 refused "two files without settings are refused" "no setting" compare --preset etcd --settings other.yaml --settings other.yaml
-expect "a change may add the first setting" 0 etcd_change other three --runs 1
+expect "a change may add the first setting" 0 compare_etcd_settings other three --runs 1
 echo 'election-timeout: 1' >broken.yaml
 refused "an invalid old file is named as such" "cannot simulate the old settings" \
     compare --preset etcd --settings broken.yaml --settings three.yaml
 
 # ---- which differences count ----
 
-expect "removing the members is not judged, although three are assumed" 6 etcd_change three other --runs 1
+expect "removing the members is not judged, although three are assumed" 6 compare_etcd_settings three other --runs 1
 tells "  and is named" "initial-cluster: 3 to not set"
 for line in 'unsafe-no-fsync: true' 'force-new-cluster: true' 'strict-reconfig-check: false'; do
-    etcd_file risky 3 "$line"
-    expect "$line is not judged" 6 etcd_change three risky --runs 1
+    write_etcd_settings risky 3 "$line"
+    expect "$line is not judged" 6 compare_etcd_settings three risky --runs 1
 done
-etcd_file tidy 3 'max-snapshots: 9'
-expect "keeping more snapshots passes" 0 etcd_change three tidy --runs 1
-kafka_file few-copies 3 2 3 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1
-kafka_file more-copies 3 2 3 transaction.state.log.replication.factor=3 transaction.state.log.min.isr=2
-expect "more replicas of a topic that is not simulated pass" 0 kafka_change few-copies more-copies --runs 1
+write_etcd_settings tidy 3 'max-snapshots: 9'
+expect "keeping more snapshots passes" 0 compare_etcd_settings three tidy --runs 1
+write_kafka_settings few-copies 3 2 3 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1
+write_kafka_settings more-copies 3 2 3 transaction.state.log.replication.factor=3 transaction.state.log.min.isr=2
+expect "more replicas of a topic that is not simulated pass" 0 compare_kafka_settings few-copies more-copies --runs 1
 holds "  but are not called the same" lacks "THE SAME"
-expect "  fewer are not judged" 6 kafka_change more-copies few-copies --runs 1
+expect "  fewer are not judged" 6 compare_kafka_settings more-copies few-copies --runs 1
 
 # Writes the Docker Compose file NAME.yaml for Kafka.
 # Arguments: name, then the extra environment variables of each broker.

@@ -1,9 +1,10 @@
-# Tests TCP connections in the scenarios that explore, shrink, new and tune work with.
+# Tests how the commands `explore`, `shrink`, `new` and `tune` handle scenarios with TCP connections.
 . tests/cli/lib/claims.sh
 
 # Succeeds if the last output names block-dial, new-address and reset-connection.
 mentions_tcp_faults() { said block-dial && said new-address && said reset-connection; }
-# Succeeds if a Python expression is true of a JSON file. Arguments: file, expression (the JSON is `it`).
+# Succeeds if a Python expression is true of a JSON file. The variable `it` holds the parsed file.
+# Arguments: file, expression.
 json_file_satisfies()
 {
     python3 -c "import json, sys; it = json.load(open(sys.argv[1])); sys.exit(None if $2 else str(it))" "$1"

@@ -1,9 +1,9 @@
-# Tests what explain, run, the pictures and list report about TCP connections.
+# Tests how TCP connections are described by the commands `explain`, `run` and `list`, and in Perfetto traces.
 . tests/cli/lib/claims.sh
 
 # Succeeds if the first ten lines of output match a pattern. Joins them first, because raftsim wraps sentences.
 first_lines_match() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
-# Succeeds if a Python condition is true of the last JSON output, which is called `it`.
+# Succeeds if a Python condition is true. In the condition, the variable `it` holds the last JSON output.
 json_satisfies() { python3 -c "import json, sys; it = json.load(open('$folder/out')); sys.exit(not ($1))"; }
 # Writes the scenario it.json. Arguments: preset, network keys, timeline entries.
 write_scenario()
@@ -119,8 +119,9 @@ for command in run explain "sweep --seeds 1..2" "tune --seeds 1..2 --budget 1s" 
 done
 run_on_scenario report --runs 2 --out "$folder/report"
 holds "so does the report" grep -qr --include='*.html' "$caveat a one-way cut" "$folder/report"
-# Runs a scenario and checks whether the output has the caveat about its transport.
-# Arguments: claim, says_like or lacks, preset, network keys, timeline entries.
+# Runs a scenario and checks whether the output warns that real clusters behave differently ($caveat).
+# Arguments: test name, `says_like` if the warning must appear or `lacks` if it must not, preset, network keys, timeline
+# entries.
 check_caveat()
 {
     write_scenario "${@:3}"

@@ -10,8 +10,9 @@ plan groups '{"duration": "40s", "cluster": {"nodes": 3, "raft": {"preset": "kaf
 file=$folder/groups.json
 one=offsets.topic.replication.factor=1
 
-# Runs the scenario and checks a Python condition on `light`, `harms` and the metrics `m`.
-# Arguments: claim, condition, values for --set.
+# Runs the scenario and checks a Python condition. The condition can use the variables `light` (the verdict's colour:
+# green, amber or red), `harms` (each harm's text by its name) and `m` (the metrics).
+# Arguments: test name, condition, values for --set.
 check_run()
 {
     local change flags=()

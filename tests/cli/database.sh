@@ -11,8 +11,9 @@ write_one_member_scenario()
         "clients": [{"'"$2"'": {"every": "100ms", "from": "5500ms", "until": "5650ms"}, "timeout": "4s"}],
         "timeline": [{"at": "5010ms", "do": "propose", "node": "n1"}'"${3:+, $3}"']}'
 }
-# Runs a scenario and checks a Python condition on its metrics `m`. Arguments: condition, scenario file, flags.
-has_metrics()
+# Runs a scenario, and succeeds if a Python condition is true. The variable `m` holds the run's metrics.
+# Arguments: condition, scenario file, flags.
+run_metrics_satisfy()
 {
     "$program" run "${@:2}" --format json | python3 -c '
 import json, sys
@@ -20,10 +21,10 @@ m = json.load(sys.stdin)["metrics"]
 print({name: value for name, value in m.items() if name in sys.argv[1]})
 sys.exit(not eval(sys.argv[1]))' "$1"
 }
-# Checks how long the client waits for its answer. Arguments: claim, milliseconds, scenario name, flags.
+# Checks how long the client waits for its answer. Arguments: test name, milliseconds, scenario name, flags.
 check_client_wait()
 {
-    holds "$1" has_metrics "round(m['client.outage_ms'] or m['read.slowest_ms'] or 0) == $2" "$folder/$3.json" "${@:4}"
+    holds "$1" run_metrics_satisfy "round(m['client.outage_ms'] or m['read.slowest_ms'] or 0) == $2" "$folder/$3.json" "${@:4}"
 }
 
 write_one_member_scenario write propose
@@ -45,8 +46,9 @@ plan busy '{"duration": "16s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
     "network": {"latency": "1ms"}, "disk": {"fsync": "2ms"},
     "clients": [{"propose": {"every": "100ms", "from": "3s"}, "timeout": "8s"}],
     "timeline": [{"at": "4s", "do": "disk-slow", "node": "leader", "fsync": "400ms", "for": "8s"}]}'
-holds "a slow leader answers nobody for two syncs, and stays leader" has_metrics \
+holds "a slow leader answers nobody for two syncs, and stays leader" run_metrics_satisfy \
     "790 < m['client.outage_ms'] < 810 and m['leaders.count'] == 1" "$folder/busy.json"
-# Prints the golden output of busy.json with disk syncs of only 12 ms. Arguments: flags.
-golden_with_fast_disk() { "$program" run "$folder/busy.json" --format golden --set 'timeline[0].fsync=12ms' "$@"; }
-holds "commits of up to 25 ms do not change a run" test "$(golden_with_fast_disk)" = "$(golden_with_fast_disk --set cluster.raft.batch_interval=0s)"
+# Runs busy.json with disk syncs of only 12 ms, and prints the run's trace hash and elections.
+# Arguments: flags of `run`.
+run_with_fast_disk() { "$program" run "$folder/busy.json" --format golden --set 'timeline[0].fsync=12ms' "$@"; }
+holds "commits of up to 25 ms do not change a run" test "$(run_with_fast_disk)" = "$(run_with_fast_disk --set cluster.raft.batch_interval=0s)"

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # Checks that a settings file is read correctly.
-# Arguments: claim, preset, text that `run -v` must print, contents of the file.
+# Arguments: test name, preset, text that `run -v` must print, contents of the file.
 check_settings_read()
 {
     printf '%b' "$4" >"$folder/deployed"
@@ -12,7 +12,7 @@ check_settings_read()
     "$program" run -v "$folder/mine.json" | tr -s '\n ' ' ' >"$folder/page"
     holds "  as $3" grep -qF "$3" "$folder/page"
 }
-# Checks that a settings file is refused. Arguments: claim, part of the error, preset, contents of the file.
+# Checks that a settings file is refused. Arguments: test name, part of the error, preset, contents of the file.
 check_settings_refused()
 {
     printf '%b' "$4" >"$folder/deployed"
@@ -64,7 +64,7 @@ refused "a file without a preset" '"settings" requires a "preset"' run "$folder/
 # Compare an old and a new settings file, as the CI job of a pull request does.
 printf 'heartbeat-interval: 100\nelection-timeout: 1000\n' >"$folder/old.yaml"
 printf 'heartbeat-interval: 100\nelection-timeout: 5000\n' >"$folder/new.yaml"
-# Compares two settings files and checks the exit status. Arguments: claim, exit status, old file, new file, flags.
+# Compares two settings files and checks the exit status. Arguments: test name, exit status, old file, new file, flags.
 compare_files()
 {
     expect "$1" "$2" "$program" compare scenarios/leader-crash.json --runs 200 \
@@ -102,7 +102,7 @@ check_settings_read "  also at the end of a list" etcd-3.4 "pre-vote = true (lin
 
 # `compare --settings` must notice every change to a settings file.
 
-# Compares two versions of a settings file. Arguments: claim, exit status, scenario, old contents, new contents.
+# Compares two versions of a settings file. Arguments: test name, exit status, scenario, old contents, new contents.
 compare_contents()
 {
     printf '%b' "$4" >"$folder/old"

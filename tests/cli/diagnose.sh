@@ -1,4 +1,4 @@
-# Tests diagnose on logs in the formats of real systems: the causes that it finds, the questions that it leaves open,
+# Tests `diagnose` on logs in the formats of real systems: the causes that it finds, the questions that it leaves open,
 # and the files that it refuses.
 . tests/cli/lib/claims.sh
 
@@ -196,37 +196,39 @@ fi
 
 # ---- what happened earlier under the same leader is not the cause ----
 
-m1_leads()
+# Starts new logs for m1, m2 and m3, in which m1 is elected in term 2.
+start_logs_led_by_m1()
 {
     log_fresh_start m1 "$a"
     log_fresh_start m2 "$b"
     log_fresh_start m3 "$c"
     log_election m1 "$a" m2 "$b" 20:24:01 2
 }
-m1_is_killed()
+# Logs that m2 loses its connection to m1 and that m3 is elected, then runs diagnose on all three logs.
+log_m1_crash_and_diagnose()
 {
     log_lost_connection m2 20:24:47.076000 "$a" "unexpected EOF"
     log_election m3 "$c" m2 "$b" 20:24:48 3
     run_diagnose "$folder"/m[123].log
 }
-m1_leads
+start_logs_led_by_m1
 append_log_line m2 20:24:10.000000 "$b became pre-candidate at term 2"
 append_log_line m2 20:24:15.000000 "raft.node: $b elected leader $a at term 2"
-m1_is_killed
+log_m1_crash_and_diagnose
 tells "pre-votes of a member that was cut off earlier do not hide a crash" "crashed or was killed (20:24:47.076)"
-m1_leads
+start_logs_led_by_m1
 for member in m2:$b m3:$c; do
     append_log_line "${member%:*}" 20:24:44.000000 "newRaft ${member#*:} [peers: [], term: 2, commit: 9, applied: 0, lastindex: 9, lastterm: 2]"
     append_log_line "${member%:*}" 20:24:44.200000 "raft.node: ${member#*:} elected leader $a at term 2"
 done
-m1_is_killed
+log_m1_crash_and_diagnose
 tells "nor do followers that restarted and followed it again" "crashed or was killed (20:24:47.076)"
-m1_leads
+start_logs_led_by_m1
 log_election m3 "$c" m2 "$b" 20:24:08 3
 append_log_line m1 20:24:08.500000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 3]"
 expect "a reply from a follower of the next leader is no member that came back" 6 "$program" diagnose -v "$folder"/m[123].log
 
-m1_leads
+start_logs_led_by_m1
 for term in 3 4 5; do append_log_line m3 "20:24:1$term.000000" "$c became candidate at term $term"; done
 append_log_line m1 20:24:15.500000 "$a [term: 2] received a MsgAppResp message with higher term from $c [term: 5]"
 log_election m2 "$b" m1 "$a" 20:24:17 6
@@ -290,7 +292,7 @@ expect "followers that were down earlier and came back do not count as down" 6 "
 
 # ---- the cluster's state at the end of the logs ----
 
-# Checks the "end" object of diagnose's JSON. Arguments: claim, jq condition, log files.
+# Checks the "end" object of diagnose's JSON. Arguments: test name, jq condition, log files.
 check_end_state()
 {
     "$program" diagnose "${@:3}" --format json >"$folder/end.json"
@@ -344,7 +346,7 @@ append_log_line m2 20:24:02.000000 "$b became pre-candidate at term 1"
 run_diagnose "$folder"/m[12].log
 tells "members that believe in other voters are told" "different voter lists" "its voter list is m2, 333333"
 
-m1_leads
+start_logs_led_by_m1
 check_end_state "a leader that nobody doubts is the leader at the end" '.has_leader and .leader == "m1"' "$folder"/m[123].log
 append_log_line m3 20:24:01.200000 "raft.node: $c elected leader $a at term 2"
 append_log_line m3 20:24:11.000000 "$c became pre-candidate at term 2"
@@ -363,7 +365,7 @@ append_log_line m2 20:24:30.000000 "sync duration of 7s, expected less than 1s"
 run_diagnose "$folder"/m[123].log
 tells "a slow disk is told although it cost no leader" "Disk writes on m2 stalled for 7 s"
 
-m1_leads
+start_logs_led_by_m1
 for peer in $a $b; do log_lost_connection m3 20:24:10.000000 "$peer" "unexpected EOF"; done
 append_log_line m3 20:24:11.000000 "$c became pre-candidate at term 2"
 expect "two of three killed is no all-clear, although no term began" 6 "$program" diagnose -v "$folder"/m[123].log
@@ -381,33 +383,33 @@ append_hashicorp_line 1 01.000 "agent.server.raft: no known peers, aborting elec
 append_hashicorp_line 1 02.000 "agent: (LAN) couldn't join: error=\"Failed to join 10.0.0.2:8301: No installed keys could decrypt the message\""
 run_diagnose "$folder/s1.log"
 tells "a server that cannot join says why" "cannot reach 10.0.0.2, because the gossip keys differ" "serf/local.keyring"
-m1_leads
+start_logs_led_by_m1
 sed -i '1i 2026-12-17 20:23:58.000000 W | netutil: failed to resolve URL Host' "$folder/m1.log"
 check_end_state "similar words in a log of etcd do not make it one of Consul" '.leader == "m1"' "$folder"/m[123].log
 
 # ---- which member is blamed ----
 
-m1_leads
+start_logs_led_by_m1
 append_log_line m2 20:24:10.950000 "$b became candidate at term 3"
 append_log_line m1 20:24:11.000000 "failed to send out heartbeat on time (exceeded the 100ms timeout for 900ms)"
 append_log_line m1 20:24:12.300000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 3]"
 log_election m2 "$b" m1 "$a" 20:24:13 4
 run_diagnose "$folder"/m[123].log
 tells "a member that campaigns while the leader stalls is not to blame" "m1, the leader at the time, was paused"
-m1_leads
+start_logs_led_by_m1
 for term in 3 4; do append_log_line m3 "20:24:1$term.000000" "$c became candidate at term $term"; done
 append_log_line m2 20:24:14.100000 "$b [term: 2] received a MsgVote message with higher term from $c [term: 4]"
 append_log_line m1 20:24:14.200000 "$a [term: 2] received a MsgAppResp message with higher term from $b [term: 4]"
 log_election m2 "$b" m1 "$a" 20:24:16 5
 run_diagnose "$folder"/m[123].log
 tells "nor is one that only passes a term on" "because m3 had been campaigning on its own"
-m1_leads
+start_logs_led_by_m1
 append_log_line m1 20:24:08.000000 "received terminated signal, shutting down"
 append_log_line m1 20:24:08.001000 "$a [term 2] starts to transfer leadership to $c"
 log_election m3 "$c" m2 "$b" 20:24:08 3
 run_diagnose "$folder"/m[123].log
 tells "a leader that hands over because of a signal was shut down" "m1, the leader at the time, was shut down (20:24:08.000)"
-m1_leads
+start_logs_led_by_m1
 log_election m3 "$c" m2 "$b" 20:24:08 3
 run_diagnose "$folder"/m[123].log
 tells "an open cause asks for no log that was given" "already have the logs of all members"

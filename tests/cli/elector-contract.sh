@@ -8,7 +8,7 @@ example=examples/own-elector/elector.py
 check_bug_breaks_rule()
 {
     expect "the mistake $1 is caught" 3 "$program" test "scenarios/elector/elector-$3.json" --runs 4 \
-        --elector "$(with_mistake "$1")" "${@:5}"
+        --elector "$(write_buggy_elector "$1")" "${@:5}"
     sed -n '/^not ok/,$p' "$folder/out" | head -n 10 >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  by $2, and the first lines have the call and the answer" "rule $2," "$4" '{"call":' "answer {"
 }
@@ -42,10 +42,10 @@ sed -n '/^## The contract/,/^## B/s/^| `\([a-z-]*\)` |.*/\1/p' docs/own-elector.
 holds "the guide states exactly the rules of the contract" diff <(sort "$folder/rules") <(sort "$folder/stated")
 holds "  and there are some" test -s "$folder/rules"
 
-expect "explain" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json --elector "$(with_mistake no-epoch)"
+expect "explain" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json --elector "$(write_buggy_elector no-epoch)"
 tells "  shows the call and the answer too" '{"call":"time"' '"do":"fence"' "Fix the elector first"
 expect "a rule can be accepted" 0 "$program" explain scenarios/elector/elector-broker-stays-down.json \
-    --elector "$(with_mistake long-session)" --set accept=fence-on-time
+    --elector "$(write_buggy_elector long-session)" --set accept=fence-on-time
 holds "  and the explanation has the session's measured length" says_like 'session expired, 6(\.[0-9]+)? s after'
 
 # ---- valid policies ----
@@ -67,7 +67,7 @@ expect "an operator's unclean request counts as unclean only if the ISR is passe
 
 at_full_speed || exit 0
 for mistake in keeps-dropped text-incarnation; do
-    expect "random schedules find the mistake $mistake" 3 "$program" test swarm --runs 40 --elector "$(with_mistake $mistake)"
+    expect "random schedules find the mistake $mistake" 3 "$program" test swarm --runs 40 --elector "$(write_buggy_elector $mistake)"
 done
 printf '#!/bin/sh\ntee -a "%s" | %s\n' "$folder/calls" "$(write_elector_variant ends 's/"takes": \["elect"/&, "log_ends"/')" >"$folder/spy"
 chmod +x "$folder/spy"

@@ -1,4 +1,5 @@
-# Tests the complete output of run, explain, sweep, compare and diagnose against the files in reports/examples.
+# Tests the complete output of `run`, `explain`, `sweep`, `compare` and `diagnose` against the files in
+# reports/examples.
 . tests/cli/lib/claims.sh
 
 if scripts/docs/examples "$program" compare >"$folder/differences" 2>&1; then

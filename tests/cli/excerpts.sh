@@ -12,7 +12,7 @@ log_kafka() { printf '[2026-12-17 09:20:%s] INFO [RaftManager id=1] %s\n' "$1" "
 clear_log() { : >"$log"; }
 # Succeeds if the last output has a text and does not match a pattern. Arguments: text, pattern.
 says_but_not() { says "$1" && if says_like "$2"; then cat "$folder/out" && false; fi; }
-# Runs diagnose on the log and checks its answer. Arguments: claim, required text, forbidden pattern (optional).
+# Runs diagnose on the log and checks its answer. Arguments: test name, required text, forbidden pattern (optional).
 check_diagnosis()
 {
     "$program" diagnose -v --advice-seeds 1 "$log" >"$folder/out" 2>"$folder/err"
@@ -116,19 +116,21 @@ log_etcd 10.100 "health check for peer $a could not connect: x509: certificate h
 log_etcd 15.100 "health check for peer $a could not connect: dial tcp 10.0.0.1:2380: connect: connection refused"
 check_diagnosis "a later reason outranks an earlier mistake" "because connections are refused" "TLS"
 
-kafka_fails()
+# Starts a new log in which a Kafka controller first cannot connect to node 2, and then gets an error in reply to its
+# vote request. Arguments: Kafka's error code.
+log_kafka_vote_error()
 {
     clear_log
     for second in 01 02 03; do log_kafka "$second,000" "Connection to node 2 (/10.0.0.2:9093) could not be established."; done
     log_kafka 04,000 "Completed transition to CandidateState(localId=1, epoch=2, voteStates={1=GRANTED, 2=UNRECORDED, 3=UNRECORDED})"
     log_kafka 04,100 "Unexpected error $1 in VOTE response: InboundResponse(source=10.0.0.2:9093 (id: 2 rack: null))"
 }
-kafka_fails UNKNOWN_SERVER_ERROR
+log_kafka_vote_error UNKNOWN_SERVER_ERROR
 check_diagnosis "an answer with an unknown error ends 'cannot reach'" "node 1 is rejected by node 2" "cannot reach"
 tells "a candidate's ballots list the voters" "a quorum is 2 of 3 voters"
-kafka_fails CLUSTER_AUTHORIZATION_FAILED
+log_kafka_vote_error CLUSTER_AUTHORIZATION_FAILED
 check_diagnosis "a refusal of the authorizer is told with its remedy" "super.users" "cannot reach"
-kafka_fails NETWORK_EXCEPTION
+log_kafka_vote_error NETWORK_EXCEPTION
 check_diagnosis "an error that Kafka's client makes up is no answer" "cannot reach node 2"
 
 # ---- which log line decides the cause ----

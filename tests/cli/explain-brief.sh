@@ -5,8 +5,8 @@
 ln -s "$(realpath "$program")" "$folder/raftsim"
 # Runs explain in $folder at a width of 80 columns, and saves its output.
 run_explain() { (cd "$folder" && COLUMNS=80 ./raftsim explain --runs 1 --jobs 1 "$@" >out 2>err); }
-# Explains the starter scenario that `new` writes. Arguments: preset, fault.
-explain_starter() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && run_explain s.json; }
+# Generates a scenario with `raftsim new`, and runs explain on it. Arguments: preset, fault.
+explain_generated_scenario() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && run_explain s.json; }
 # Succeeds if the last output fits 40 lines of 80 columns and suggests -v.
 fits_screen() { cat "$folder/out" && fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && says "Add -v"; }
 # Succeeds if a phrase occurs exactly once in the last output.
@@ -14,12 +14,12 @@ says_once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" -
 
 for preset in etcd-3.6 kraft-4.3; do
     for fault in crash partition loss slow-disk zone rolling-restart; do
-        explain_starter $preset $fault
+        explain_generated_scenario $preset $fault
         holds "$preset, $fault: the page fits a screen" fits_screen
     done
 done
 
-explain_starter kraft-4.3 crash
+explain_generated_scenario kraft-4.3 crash
 holds "a fault is named once, in words" says_once "the crash of b1"
 holds "the timeline runs from the last heartbeat to the new leader" \
     says_like "11.220 s .* last heartbeat from b1. 20.540 s c2 fenced b1.* 20.572 s b2 took over"

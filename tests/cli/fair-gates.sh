@@ -2,12 +2,12 @@
 # records at risk.
 . tests/cli/lib/claims.sh
 
-# Checks a jq condition on the last output. Arguments: claim, condition.
+# Checks a jq condition on the last output. Arguments: test name, condition.
 check_json() { holds "$1" jq -e "$2" "$folder/out"; }
 # Writes a scenario and saves its baseline. Arguments: name, JSON.
 write_with_baseline() { plan "$1" "$2" && "$program" baseline save "$folder/$1.json" --runs 24 >/dev/null 2>&1; }
 # Checks that `test` and `compare --strict` exit with the same status, and keeps compare's output.
-# Arguments: claim, exit status, scenario name, flags.
+# Arguments: test name, exit status, scenario name, flags.
 check_both_gates()
 {
     expect "$1" "$2" "$program" test "$folder/$3.json" --runs 24 "${@:4}"

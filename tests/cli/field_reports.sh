@@ -1,5 +1,5 @@
-# Tests explain on outages that users of real systems reported. It must name the same cause and fix as the system's
-# maintainers did.
+# Tests `explain` on outages that users of real systems reported. `explain` must name the same cause and fix as the
+# system's maintainers did.
 . tests/cli/lib/claims.sh
 
 # Checks the cause and the fix that explain prints.

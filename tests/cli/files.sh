@@ -8,25 +8,25 @@ plan unsafe '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"persist_after_
 
 # ---- output files ----
 
-# Runs small.json and writes its golden output to a file. Arguments: file, flags.
-write_golden_to() { "$program" run small.json --format golden --out "$@"; }
+# Runs small.json, and writes the run's trace hash and elections to a file with --out. Arguments: file, flags.
+write_run_output_to() { "$program" run small.json --format golden --out "$@"; }
 mkdir links
 echo old >real && chmod 600 real
 ln -s ../real links/first && ln -s links/first second
-expect "output is written through symbolic links" 0 write_golden_to second
+expect "output is written through symbolic links" 0 write_run_output_to second
 holds "into the file at their end" cmp wanted real
 holds "and the links stay" test -L second -a -L links/first
 holds "as do the file's permissions" test "$(stat -c %a real)" = 600
 ln -s later dangling
-write_golden_to dangling
+write_run_output_to dangling
 holds "a link to no file yet makes that file" cmp wanted later
 ln -s loop loop
-expect "a loop of links exits 74" 74 write_golden_to loop
+expect "a loop of links exits 74" 74 write_run_output_to loop
 ln -s /dev/fd/1 to-stdout
-expect "a link to the standard output prints" 0 write_golden_to to-stdout
+expect "a link to the standard output prints" 0 write_run_output_to to-stdout
 holds "also where that is a file" cmp wanted out
 echo first >appended
-write_golden_to /dev/fd/7 7>>appended
+write_run_output_to /dev/fd/7 7>>appended
 holds "an open descriptor is appended to" test "$(cat appended)" = "$(echo first && cat wanted)"
 "$program" compare small.json --set seed=2 --runs 2 --summary to-stdout >both
 holds "a page and a summary on one output keep their order" sh -c 'head -n 1 both | grep -q "^TOO FEW RUNS\|^THE SAME" && grep -q "^## raftsim" both'
@@ -36,7 +36,7 @@ holds "and leaves nothing" test -z "$(find . -name 'big*')"
 expect "broken safety matters more than a file that cannot be written" 3 "$program" run unsafe.json --trace /dev/full
 expect "also in a suite" 3 "$program" test --quick unsafe.json --junit /dev/full
 
-# Skip these under the sanitizers, which reserve more memory than the limit allows.
+# Skip these checks under the sanitizers, which reserve more than the 100 MB that `ulimit -v` allows below.
 if at_full_speed; then
     plan large '{"duration": "1s", "cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 1000000}]}'
     expect "a run that needs more memory than it may have exits 70" 70 sh -c "ulimit -v 100000; '$program' run large.json"

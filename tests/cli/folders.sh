@@ -25,7 +25,7 @@ make_fake_gnuplot kills "$half; kill -KILL \$PPID"
 
 # Puts a user's file in place of each output file in turn, and succeeds if raftsim always refuses to overwrite it.
 # Arguments: folder with earlier output, raftsim's arguments.
-refuses_each_name()
+never_overwrites_user_files()
 {
     local name count=0
     for name in $(cd "$1" && find . -type f ! -name .raftsim-names); do
@@ -55,8 +55,8 @@ while read -r status line; do
     holds "  without a warning from gnuplot in the C locale" test "$(grep -c 'line [0-9]*: warning' err)" = 0
     output_checksums o >before
     cp -r o unlisted && rm unlisted/.raftsim-files
-    holds "  a file of the user's under any of its names is refused before the runs" refuses_each_name o "${words[@]}"
-    holds "  also without a manifest, as in the folders of 0.5.0" refuses_each_name unlisted "${words[@]}"
+    holds "  a file of the user's under any of its names is refused before the runs" never_overwrites_user_files o "${words[@]}"
+    holds "  also without a manifest, as in the folders of 0.5.0" never_overwrites_user_files unlisted "${words[@]}"
     expect "  whose own files are replaced" "$status" run_without_gnuplot "${words[@]}" --out unlisted
     holds "  or deleted if they are not written again" test -z "$(find unlisted -name '*.png' -o -name '*.pdf' -o -name '*.svg')"
     expect "  a write that fails is reported" $((status ? status : 74)) run_with_file_size_limit "${words[@]}"

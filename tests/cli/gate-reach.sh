@@ -1,8 +1,8 @@
-# Tests that a baseline can still judge a scenario whose load has grown, and that seeds are added when there are too
-# few.
+# Tests that a baseline can still judge a scenario whose clients now send more requests, and that the CI gates run more
+# seeds when they have too few for a verdict.
 . tests/cli/lib/claims.sh
 
-# Runs `baseline check` on etcd.json. Arguments: claim, exit status, flags.
+# Runs `baseline check` on etcd.json. Arguments: test name, exit status, flags.
 check_baseline() { expect "$1" "$2" "$program" baseline check "$folder/etcd.json" "${@:3}"; }
 client='{"propose": {"every": "200ms"}}'
 plan etcd '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},

@@ -3,14 +3,15 @@
 . tests/cli/lib/claims.sh
 echo '# raftsim: defaults' >"$folder/defaults"
 
-# Runs compare as a gate, with default settings files for both A and B.
-# Arguments: claim, exit status, scenario name, flags.
-check_gate()
+# Runs `compare` and checks its exit status. Passes --settings, which makes `compare` fail if B (the changed scenario)
+# is worse than A (the original). Both settings files keep the defaults.
+# Arguments: test name, exit status, scenario name, flags.
+check_compare_exit_status()
 {
     expect "$1" "$2" "$program" compare "$folder/$3.json" --settings "$folder/defaults" \
         --settings "$folder/defaults" "${@:4}"
 }
-# Asserts a Python condition on the last JSON output, which is called `page`.
+# Asserts a Python condition. In the condition, the variable `page` holds the last JSON output.
 assert_json()
 {
     python3 -c "
@@ -18,8 +19,9 @@ import json
 page = json.load(open('$folder/out'))
 assert $1, [page.get(key) for key in ('harms', 'checks', 'not_judged')]"
 }
-# Succeeds if the first verdict line matches a pattern. Arguments: pattern, file (default: the last output).
-opens_with()
+# Succeeds if the first verdict line, such as "B IS WORSE: ...", contains a match for a pattern.
+# Arguments: pattern, file (default: the last output).
+verdict_line_matches()
 {
     grep -m 1 -E '^(\*\*)?(B IS|B HAS|B DIFFERS|BOTH|THE SAME|MIXED|CANNOT|NOT JUDGED|No change)' \
         "${2:-$folder/out}" | grep -- "$1"
@@ -31,7 +33,7 @@ kafka='"cluster": {"nodes": 6, "controllers": 3, "raft": {"preset": "kraft-4.3"}
     "topics": [{"name": "t", "partitions": 1, "min_insync_replicas": 2, "flush_each_record": true}]'
 producer='"clients": [{"produce": {"topic": "t", "every": "500ms", "acks": "all"}}]'
 proposer='"clients": [{"propose": {"every": "200ms"}}]'
-# With this schedule, a fault fires in about 5 % of the seeds.
+# With these times in a "chaos" entry, a fault fires in about 5 % of the seeds.
 rarely='"every": {"exponential": "20s"}, "from": "5s", "until": "6s"'
 
 # ---- each harm must be found when it occurs in only 5 % of 400 seeds ----
@@ -132,7 +134,7 @@ for harm in $("$program" list harms | awk '/^  [a-z]/ { print $1 }'); do
     found="(first := %s['harms'][0])['name'] == '$harm' and first['verdict'] == 'worse'
         and first['a_runs'] == 0 and 12 <= first['b_runs'] <= 30"
     found=${found//$'\n'/}
-    check_gate "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
+    check_compare_exit_status "$harm in 5 % of the seeds fails compare" $status "$harm" --set "$change" --format json
     holds "  as the gravest harm" assert_json "${found/\%s/page}"
     "$program" baseline save "$file" >"$folder/out"
     expect "  and baseline check" $status "$program" baseline check "$file" --set "$change" --format json
@@ -145,29 +147,29 @@ done
 # ---- harms in only a few runs, or in both A and B ----
 
 lose=(--set 'topics[0].flush_each_record=false')
-check_gate "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80 -v
-holds "  and the page opens with that" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
+check_compare_exit_status "records lost in a few runs, and never under A, are undecided" 6 data-lost "${lose[@]}" --runs 80 -v
+holds "  and the page opens with that" verdict_line_matches "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 holds "  and calls nothing the same" lacks "THE SAME"
 "$program" baseline save "$folder/data-lost.json" --runs 80 >"$folder/out"
 expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.json" "${lose[@]}"
 
 plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"expect\": {\"produce.lost\": \"== 0\"},
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
-check_gate "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
+check_compare_exit_status "a harm that the scenario expects is compared too" 1 power "${lose[@]}" --both expected_harms=data-lost \
     --metric term.last --summary "$folder/comment.md"
-holds "  whatever the metric, and comes first" opens_with "^B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data (expected)"
-holds "  also in the summary" opens_with "B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data" "$folder/comment.md"
+holds "  whatever the metric, and comes first" verdict_line_matches "^B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data (expected)"
+holds "  also in the summary" verdict_line_matches "B IS WORSE: [a-z0-9 ]* runs* lost acknowledged data" "$folder/comment.md"
 tells "  with the expectation that B misses" "all 20 runs failed a check (produce.lost), compared with none under A"
 holds "  within 80 columns" fits
 never='{"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "leader"}'
 plan untested "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"timeline\": [$never], \"chaos\":
     [{\"every\": \"5s\", \"until\": \"6s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"
-check_gate "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
-check_gate "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
-holds "  and the page says why" opens_with "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
+check_compare_exit_status "whole runs of A that are undecided do not excuse lost records" 1 untested "${lose[@]}" --set 'timeline=[]'
+check_compare_exit_status "runs of A that stop early cannot" 6 power --both max_events=200 --set max_events=1000000 --both "${lose[1]}" --both 'expect={}'
+holds "  and the page says why" verdict_line_matches "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 tells "  in these words" "A's runs stopped too early for a comparison"
-check_gate "a harm of both sides passes" 0 power --both "${lose[1]}"
-holds "  but is named" opens_with "^BOTH SIDES HAVE HARM: [a-z0-9 ]* runs* lost acknowledged data"
+check_compare_exit_status "a harm of both sides passes" 0 power --both "${lose[1]}"
+holds "  but is named" verdict_line_matches "^BOTH SIDES HAVE HARM: [a-z0-9 ]* runs* lost acknowledged data"
 expect "a matrix names the setting with the harm" 0 "$program" compare "$folder/power.json" \
     --matrix 'topics[0].flush_each_record=true,false'
 tells "  before its tables" "flush each record off: " "lost acknowledged data"
@@ -178,23 +180,23 @@ holds "  which names the harm that stays" said "^ok, with a warning  power  iden
 
 plan calm "{\"duration\": \"12s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"}, \"clients\": [{\"propose\":
     {\"every\": \"100ms\", \"one_at_a_time\": true}}], \"timeline\": [{\"at\": \"5s\", \"do\": \"transfer\", \"to\": \"follower\"}]}"
-check_gate "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
+check_compare_exit_status "a missed expectation alone is worse" 1 calm --both 'expect={"command.acked": ">= 60"}' \
     --set network.latency=40ms --tolerance 90%
-holds "  and is named" opens_with "^B IS WORSE: [a-z0-9 ]* runs failed a check (command.acked)"
+holds "  and is named" verdict_line_matches "^B IS WORSE: [a-z0-9 ]* runs failed a check (command.acked)"
 
 expect "a cure of the failure that a scenario expects" 0 "$program" compare scenarios/deaf-leader.json --runs 100 \
     --set cluster.raft.check_quorum=true
-holds "  is better, though it misses those expectations" opens_with "^B IS BETTER: [0-9]* of 100 runs went a long time without a leader"
+holds "  is better, though it misses those expectations" verdict_line_matches "^B IS BETTER: [0-9]* of 100 runs went a long time without a leader"
 
 # ---- outage limits that differ because A and B have different timeouts ----
 
 plan down "{\"duration\": \"30s\", $etcd, \"sweep\": {\"seeds\": \"1..30\"},
     \"timeline\": [{\"at\": \"12s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"2s\"}]}"
-check_gate "a shorter timeout, by whose limit a shorter outage is long, is not worse" 0 down --set cluster.raft.tick=20ms -v
+check_compare_exit_status "a shorter timeout, by whose limit a shorter outage is long, is not worse" 0 down --set cluster.raft.tick=20ms -v
 holds "  though the harm is named" said "long time without a leader  *0  *30"
-check_gate "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
+check_compare_exit_status "a longer timeout does not hide a longer outage" 1 down --both 'timeline[0].for=6s' \
     --set cluster.raft.tick=400ms --metric leaders.count
-holds "  whatever the metric" opens_with "^B IS WORSE: no run went a long time without a leader"
+holds "  whatever the metric" verdict_line_matches "^B IS WORSE: no run went a long time without a leader"
 plan stall "{\"duration\": \"30s\", $etcd, \"expect\": {\"outage.count\": \"== 0\"},
     \"timeline\": [{\"at\": \"20s\", \"do\": \"delay\", \"kinds\": [\"append_reply\", \"heartbeat_reply\"], \"add\": \"1500ms\", \"for\": \"2s\"}]}"
 "$program" sweep "$folder/stall.json" --runs 20 --set cluster.raft.tick=500ms >"$folder/out"
@@ -206,23 +208,23 @@ holds "  so it misses nothing that it holds alone" assert_json "$alone == 0 and 
 # ---- whether a higher or a lower value of a metric is worse ----
 
 expect "fewer acknowledged commands" 0 "$program" compare "$folder/calm.json" --set network.latency=40ms --metric command.acked
-holds "  are worse" opens_with "^B IS WORSE"
+holds "  are worse" verdict_line_matches "^B IS WORSE"
 expect "more messages" 0 "$program" compare "$folder/calm.json" --set cluster.raft.heartbeat_ticks=2 --metric messages.sent
-holds "  only differ" opens_with "^B DIFFERS"
+holds "  only differ" verdict_line_matches "^B DIFFERS"
 
-# ---- settings that no run exercised ----
+# ---- changed settings that affected no run ----
 
 plan broker "{\"duration\": \"12s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"},
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": \"partition-leader:t/0\"}]}"
 fetch='cluster.raft.election_timeout=["10min", "10min"]'
-check_gate "a fetch timeout is not judged where no controller fails" 6 broker --set "$fetch"
-holds "  and the page opens with that" opens_with "^NOT JUDGED: no run exercised cluster.raft.election_timeout"
+check_compare_exit_status "a fetch timeout is not judged where no controller fails" 6 broker --set "$fetch"
+holds "  and the page opens with that" verdict_line_matches "^NOT JUDGED: no run exercised cluster.raft.election_timeout"
 tells "  and names the fault" "the scenario needs a crash of the leader"
-check_gate "nor is a setting beside one that is exercised" 6 broker --set elector.timeout=1500ms \
+check_compare_exit_status "nor is a setting beside one that is exercised" 6 broker --set elector.timeout=1500ms \
     --set 'topics[0].unclean_leader_election=true' --format json
 holds "  which alone is named" assert_json "[one['setting'] for one in page['not_judged']] == ['topics[0].unclean_leader_election']"
-check_gate "another spelling is no change" 0 broker --set elector.timeout=2000ms --set 'topics[0].unclean_leader_election=false'
-holds "  but the same" opens_with "^THE SAME"
+check_compare_exit_status "another spelling is no change" 0 broker --set elector.timeout=2000ms --set 'topics[0].unclean_leader_election=false'
+holds "  but the same" verdict_line_matches "^THE SAME"
 expect "without --settings compare is no gate" 0 "$program" compare "$folder/broker.json" --set "$fetch"
 "$program" baseline save "$folder/broker.json" >"$folder/out"
 expect "a baseline does not judge it either" 6 "$program" baseline check "$folder/broker.json" --set "$fetch"

@@ -104,7 +104,7 @@ holds "a deposed hashicorp leader's last append delays its followers' campaigns"
 holds "  but it sends none without new entries" \
     mean_within outage.total_ms 2200 2650 spike --set network.transport=tcp --set 'clients=[]'
 
-# ---- how run and explain describe these behaviours ----
+# ---- how `run` and `explain` describe these behaviours ----
 
 # Runs `explain -v` and saves its output. Arguments: scenario name, flags.
 run_explain() { "$program" explain -v "$folder/$1.json" --seeds 1 --jobs 1 "${@:2}" >"$folder/out"; }

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # Runs the installed raftsim outside the source tree and checks its exit status.
-# Arguments: claim, exit status, raftsim's arguments.
+# Arguments: test name, exit status, raftsim's arguments.
 check_installed()
 {
     local name=$1 status=$2
@@ -11,7 +11,9 @@ check_installed()
     [ $? -eq "$status" ]
     holds "$name" test $? -eq 0
 }
-works()
+# Checks that the program, header, manual pages, docs and bash completion installed in $folder/root all work.
+# Arguments: a label for the test name, such as "the Debian package".
+check_installation()
 {
     mkdir -p "$folder/elsewhere"
     check_installed "$1 finds a scenario by its name" 0 run split-vote
@@ -60,7 +62,7 @@ touch "$folder/root/bin/other"
 list_installed_files >"$folder/before"
 # Call the scripts behind make's targets directly, because `make` would rebuild raftsim with other flags.
 expect "make install" 0 scripts/package/install "$RAFTSIM" "$folder/root"
-works "the program"
+check_installation "the program"
 
 touch "$folder/elsewhere/mine.json"
 for shell in bash fish; do
@@ -108,6 +110,6 @@ if command -v dpkg-deb >/dev/null; then
     expect "make deb" 0 scripts/package/deb "$RAFTSIM" "$folder/packages"
     rm -rf "$folder/root" "$folder/unpacked"
     dpkg-deb -x "$folder"/packages/*.deb "$folder/unpacked" && mv "$folder/unpacked/usr" "$folder/root"
-    works "the Debian package"
+    check_installation "the Debian package"
     expect "make uninstall leaves a package to its package manager" 1 scripts/package/uninstall "$folder/root"
 fi

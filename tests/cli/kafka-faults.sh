@@ -9,12 +9,13 @@ write_properties()
         "default.replication.factor=$2" "min.insync.replicas=$3" \
         "offsets.topic.replication.factor=$4" >"$folder/server.properties"
 }
-# Writes row.json, the starter scenario for one fault on that cluster. Arguments: fault, flags of `new`.
+# Generates row.json with `raftsim new`: a scenario with one fault on the cluster that server.properties describes.
+# Arguments: fault, flags of `new`.
 write_fault_scenario()
 {
     "$program" new --preset kraft --settings "$folder/server.properties" --fault "$@" >"$folder/row.json"
 }
-# Runs the starter scenario for one fault, without its objectives. Arguments: fault, flags of `new`.
+# Generates row.json for one fault, and runs that scenario without its objectives. Arguments: fault, flags of `new`.
 run_fault() { write_fault_scenario "$@" && "$program" run "$folder/row.json" --set objectives=null; }
 
 for roles in broker broker,controller; do

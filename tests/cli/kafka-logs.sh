@@ -14,7 +14,7 @@ log_broker_fenced() { log_controller_line "$1" "Fencing broker $2 at epoch 7 bec
 # Logs that the controller unfenced a broker. Arguments: time, broker.
 log_broker_unfenced() { log_controller_line "$1" "The request from broker $2 to unfence has been granted because it has caught up."; }
 # Prints a PartitionRegistration as Kafka logs it. Arguments: replicas, ISR, leader, leader epoch, partition epoch.
-registration()
+print_partition_registration()
 {
     echo "PartitionRegistration(replicas=[$1], directories=[], isr=[$2], removingReplicas=[]," \
         "addingReplicas=[], elr=[], lastKnownElr=[], leader=$3, leaderRecoveryState=RECOVERED," \
@@ -23,7 +23,7 @@ registration()
 # Logs that the controller created a partition. Arguments: time, partition, replicas.
 log_partition_created()
 {
-    log_controller_line "$1" "Replayed PartitionRecord for new partition $2 with topic ID $id and $(registration "$3" "$3" "${3%%,*}" 0 0)."
+    log_controller_line "$1" "Replayed PartitionRecord for new partition $2 with topic ID $id and $(print_partition_registration "$3" "$3" "${3%%,*}" 0 0)."
 }
 # Logs that a broker became a partition's leader.
 # Arguments: broker, time, partition, leader epoch, partition epoch, ISR.
@@ -53,7 +53,7 @@ start_new_logs()
 }
 # Runs `diagnose -v` and saves its output in $folder/out and $folder/err.
 run_diagnose() { "$program" diagnose -v "$@" >"$folder/out" 2>"$folder/err"; }
-# Checks a part of diagnose's JSON. Arguments: claim, jq filter, expected result, log files and flags.
+# Checks a part of diagnose's JSON. Arguments: test name, jq filter, expected result, log files and flags.
 check_diagnosis()
 {
     "$program" diagnose --format json "${@:4}" 2>"$folder/err" | jq -c "$2" >"$folder/out"
@@ -149,7 +149,7 @@ for i in 1000 1001 1002; do log_partition_created 00:02,000 "$long-$i" "0, 1, 2"
 log_became_leader 1 00:03,000 "$long-1000" 40 2147483647 1,2,0
 append_log_line b0 00:03,000 "Partition $long-1001 broker=0" "ISR updated to 0,2  and version updated to 1"
 append_log_line b1 00:03,000 "Broker id=1" "Skipped the become-follower state change for $long-1002 with topic id Some($id)," \
-    "partition registration $(registration "0, 1, 2" "" -1 1 1) and isNew=false since it is already a follower."
+    "partition registration $(print_partition_registration "0, 1, 2" "" -1 1 1) and isNew=false since it is already a follower."
 check_diagnosis "topics with the longest names keep their leader, ISR and min.insync.replicas" \
     '[.partitions[1:][] | [(.name | length), .state, .leader, .isr]]' \
     '[[254,"well",1,[1,2,0]],[254,"under-min-isr",0,[0,2]],[254,"no-leader",null,[]]]' "$folder"/*.log

@@ -9,11 +9,12 @@ plan a '{"name": "short term outage", "description": "a term of ours", "duration
 sed 's/term/germ/g' "$folder/a.json" >"$folder/b.json"
 # Counts the word "epoch" in a command's output. Arguments: scenario name, raftsim's arguments.
 count_word_epoch() { "$program" "${@:2}" "$folder/$1.json" | grep -oi epoch | wc -l; }
-# Succeeds if a command prints "epoch" equally often, and at least once, for a.json and b.json.
-keeps_names() { [ "$(count_word_epoch a "$@")" -eq "$(count_word_epoch b "$@")" ] && [ "$(count_word_epoch a "$@")" -gt 0 ]; }
+# Succeeds if a command does not turn "term" into "epoch" in the user's own names. Those names contain "term" in a.json
+# but not in b.json, so both outputs must have "epoch" equally often, and at least once.
+keeps_term_in_user_names() { [ "$(count_word_epoch a "$@")" -eq "$(count_word_epoch b "$@")" ] && [ "$(count_word_epoch a "$@")" -gt 0 ]; }
 
-holds "run keeps the names" keeps_names run -v
-holds "explain keeps them" keeps_names explain -v
+holds "run keeps the names" keeps_term_in_user_names run -v
+holds "explain keeps them" keeps_term_in_user_names explain -v
 "$program" run -v "$folder/a.json" >"$folder/out"
 tells "the title and the description stay" "short term outage" "a term of ours"
 "$program" explain -v "$folder/b.json" >"$folder/out"

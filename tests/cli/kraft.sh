@@ -59,7 +59,9 @@ eligible.leader.replicas.version=0 elector.elr=false
 END
 refused "a producer's setting needs a producer" "has no producer" run scenarios/leader-crash.json --set acks=1
 
-# After its pause, the leader parks the same follower's fetch twice at one instant. The expected trace hash comes from
+# A partition leader holds a follower's fetch until it has new records or a timer expires. Here the leader resumes from
+# a pause and starts to hold the same follower's fetch twice at one instant. Each of the two timers must then cost the
+# slow broker its processing time. The trace hash would change if one timer were lost; the expected hash comes from
 # commit fec8326.
 plan twice '{"cluster": {"nodes": 3}, "topics": [{"name": "t", "partitions": 6}], "timeline": [
   {"at": "12603ms", "do": "pause", "node": "n2", "for": "2200ms"}, {"at": "14804ms", "do": "slow", "node": "n2", "add": "1ms"}]}'

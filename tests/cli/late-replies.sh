@@ -2,7 +2,7 @@
 # clients.
 . tests/cli/lib/claims.sh
 
-# Runs a scenario and checks a jq condition on its metrics. Arguments: claim, condition, scenario name, flags.
+# Runs a scenario and checks a jq condition on its metrics. Arguments: test name, condition, scenario name, flags.
 check_metrics()
 {
     "$program" run "$folder/$3.json" --format json "${@:4}" >"$folder/out"

@@ -1,10 +1,10 @@
-# Tests a user's library that reports its applied entries, voters and log lines. Correct reports must pass, and a wrong
-# one must be named.
+# Tests a user's library that reports its applied entries, voters and log lines to raftsim. Correct reports must pass. A
+# wrong report must fail the run, and raftsim's output must say what was wrong.
 . tests/cli/lib/libraries.sh
 
 # Prints a sed script that makes the minimal library report each entry as applied once it is committed.
 # Arguments: C code to put before the report of entry i (such as an "if"), the value to report (optional).
-report_applies_edit()
+sed_script_to_report_applied()
 {
     printf '%s\n' 's/1 << RAFTSIM_SNAPSHOTS,/1 << RAFTSIM_SNAPSHOTS | 1 << RAFTSIM_APPLY,/' \
         "s/^    if \\(index > node->state.commit\\)/    for (uint64_t i = (node->state.commit > node->base ? node->state.commit : node->base) + 1; i <= index; i++) {\\
@@ -18,39 +18,39 @@ run_on_library() { "$program" run "$folder/$1.json" --backend "$folder/lib$2.so"
 plan restart '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "1s", "do": "crash", "node": "n2", "for": "500ms"}]}'
 
-library whole "$(report_applies_edit '')"
+build_library whole "$(sed_script_to_report_applied '')"
 expect "a state machine that applies every entry passes storms with snapshots" 0 "$program" test library \
     --backend "$folder/libwhole.so" --runs 1 --jobs 1
-library commands "$(report_applies_edit 'if (value)')"
+build_library commands "$(sed_script_to_report_applied 'if (value)')"
 expect "  and so does one that reports only commands" 0 run_on_library restart commands --set cluster.raft.snapshot.every=2
 
-finds "an entry is skipped" applied-in-order "$(report_applies_edit 'if (i != 5 || node->start.id != 3)')" "$folder/restart.json"
+check_bug_breaks_rule "an entry is skipped" applied-in-order "$(sed_script_to_report_applied 'if (i != 5 || node->start.id != 3)')" "$folder/restart.json"
 expect "  and the run fails" 3 run_on_library restart bug
 tells "  with the node and the entry" "n3 skipped entry 5:"
-library forgetful "$(report_applies_edit 'if (value \&\& node->start.entry_count < i)')"
+build_library forgetful "$(sed_script_to_report_applied 'if (value \&\& node->start.entry_count < i)')"
 expect "entries must be applied again after a restart" 3 run_on_library restart forgetful
 tells "  from the first command on" "n2 skipped entry 2 after its restart"
-library idle "$(report_applies_edit 'if (0)')"
+build_library idle "$(sed_script_to_report_applied 'if (0)')"
 expect "a state machine that never applies does not pass" 3 run_on_library restart idle
-library twice "$(report_applies_edit 'for (int k = 0; k <= (i == 4); k++)')"
+build_library twice "$(sed_script_to_report_applied 'for (int k = 0; k <= (i == 4); k++)')"
 expect "an entry must not be applied twice" 3 run_on_library restart twice
 tells "  and is named" "n1 repeated entry 4"
-library garbled "$(report_applies_edit '' 'value + (i == 3)')"
+build_library garbled "$(sed_script_to_report_applied '' 'value + (i == 3)')"
 expect "the command must be that of the log" 3 run_on_library restart garbled
 tells "  and its entry is named" "as entry 3, but its log has"
-library beyond "$(report_applies_edit 'node->host->apply(node->sim, UINT64_MAX, 0);')"
+build_library beyond "$(sed_script_to_report_applied 'node->host->apply(node->sim, UINT64_MAX, 0);')"
 expect "the entry must be in the log" 3 run_on_library restart beyond
 tells "  which is said" "which is not in its log"
-library undeclared "$(report_applies_edit '' | tail -n +2)"
+build_library undeclared "$(sed_script_to_report_applied '' | tail -n +2)"
 expect "apply without its bit is a failure of the library" 3 run_on_library restart undeclared
 tells "  which names the field" 'does not list in `takes`'
-library back 's/^    \*state = .*/&\n    if (state->applied > 4) state->applied = 0;/'
+build_library back 's/^    \*state = .*/&\n    if (state->applied > 4) state->applied = 0;/'
 expect "an applied index must not go back, also without apply" 3 run_on_library restart back
 tells "  and both are named" "the applied index of n1 went back from 4 to 0 without a restart"
 
 # ---- voters ----
 
-library fixed 's/^    \*state = .*/&\n    static const uint32_t first[] = {1, 2, 3};\n    state->voters = first;\n    state->voter_count = 3;/'
+build_library fixed 's/^    \*state = .*/&\n    static const uint32_t first[] = {1, 2, 3};\n    state->voters = first;\n    state->voter_count = 3;/'
 expect "the voters of the log pass" 0 run_on_library restart fixed
 plan grows '{"duration": "2s", "cluster": {"nodes": 4, "voters": 3}, "timeline": [{"at": "1s", "do": "add-node", "node": "n4"}]}'
 expect "a membership change that is not applied breaks a rule" 3 run_on_library grows fixed
@@ -62,14 +62,14 @@ logs='s/^    node->state.refused = 0;/&\n    node->host->log(node->sim, "<b>\\"t
 shown='<b>"term" \u001b[31m\ \udcff'
 # Prints the trace hash of restart.json. Arguments: library name.
 trace_hash_with_library() { run_on_library restart "$1" --format json | jq -e .trace_hash; }
-library talks "$(report_applies_edit '')
+build_library talks "$(sed_script_to_report_applied '')
 $logs"
 holds "log lines change no trace hash" test "$(trace_hash_with_library talks)" = "$(trace_hash_with_library whole || echo none)"
 expect "a run that passes" 0 run_on_library restart talks -v --verify
 holds "  shows no line" lacks '<b>'
 expect "a trace" 0 run_on_library restart talks --format trace
 holds "  has each line as JSON" jq -es --arg shown "$shown" 'any(.record == "user_log" and .text == $shown)' "$folder/out"
-library failing "$(report_applies_edit 'if (i != 5 || node->start.id != 3)')
+build_library failing "$(sed_script_to_report_applied 'if (i != 5 || node->start.id != 3)')
 $logs"
 expect "a run that fails" 3 run_on_library restart failing -v
 holds "  shows the lines of its node with their times, as text" says_like 'Last log lines: ([0-9. ]+ s n3: <b>[^:]*){5}again'
@@ -86,7 +86,7 @@ packed = re.search(r'id="data">(.*?)</script>', page, re.S).group(1)
 facts = json.loads(zlib.decompress(base64.b64decode(packed)).partition(b"\n")[0])
 sys.exit(sys.argv[2] not in facts["sentences"] or '<b>"term"' in page)
 END
-library dies 's/^    node->state.refused = 0;/&\n    node->host->log(node->sim, "last words");\n    node->host->fail(node->sim, "no");/'
+build_library dies 's/^    node->state.refused = 0;/&\n    node->host->log(node->sim, "last words");\n    node->host->fail(node->sim, "no");/'
 expect "a library that fails" 3 run_on_library restart dies
 tells "  has the lines of that call shown" "n1: last words"
 
@@ -106,17 +106,18 @@ write_python_raft()
 }
 plan plain '{"duration": "2s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "1s", "do": "crash", "node": "follower", "for": "300ms"}]}'
-# Runs plain.json on a copy of minimal.py. Arguments: Python code that may change `reply`.
-run_script() { write_python_raft one "$1" && "$program" run "$folder/plain.json" --backend "$folder/one.py"; }
-expect "a program may report what it applies, and its voters" 0 run_script 'reply["voters"] = [1, 2, 3]'
-expect "a program that skips an entry fails" 3 run_script \
+# Writes an edited copy of the Python Raft example, minimal.py, and runs plain.json on that copy.
+# Arguments: Python code that may change `reply`.
+run_edited_python_raft() { write_python_raft one "$1" && "$program" run "$folder/plain.json" --backend "$folder/one.py"; }
+expect "a program may report what it applies, and its voters" 0 run_edited_python_raft 'reply["voters"] = [1, 2, 3]'
+expect "a program that skips an entry fails" 3 run_edited_python_raft \
     'reply["apply"] = [one for one in reply["apply"] if one[0] != 3]; reply["log"] = ["caf\\u00e9\\tnoir"]'
 tells "  with the entry and its lines" "skipped entry 3" café
-expect "a program's applied index must not go back" 3 run_script 'reply["applied"] = node.commit % 4'
+expect "a program's applied index must not go back" 3 run_edited_python_raft 'reply["applied"] = node.commit % 4'
 tells "  which is said" "went back from 3 to 0"
-expect "  but may be below the default of an earlier answer" 0 run_script \
+expect "  but may be below the default of an earlier answer" 0 run_edited_python_raft \
     'reply |= {"applied": max(node.commit - 1, 0)} if question["call"] == "time" else {}'
-expect "a program without voters fails" 3 run_script 'reply["voters"] = []'
+expect "a program without voters fails" 3 run_edited_python_raft 'reply["voters"] = []'
 tells "  by the members' rule" members-as-logged
-expect "a log that is no list of strings is the program's failure" 3 run_script 'reply["log"] = [7]'
+expect "a log that is no list of strings is the program's failure" 3 run_edited_python_raft 'reply["log"] = [7]'
 tells "  which is said" 'answered with "log": expected a string, got 7'

@@ -1,18 +1,18 @@
 # Tests the verdicts on a user's Raft library: crashes and message floods are reported as such, a library may block on
 # its disk, and the options that it ignores are listed.
 . tests/cli/lib/libraries.sh
-# Turn off leak detection, because a node that crashed is never freed.
+# Turn off leak detection, because raftsim never frees a node whose library has crashed.
 export ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0
 
 # Prints a sed script that makes the library run some C code in every step. Arguments: the code.
-in_step_edit() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
-library minimal ''
+sed_script_for_every_step() { printf 's/^    node->now_ns = input->now_ns;/& %s/' "$1"; }
+build_library minimal ''
 plan quiet '{"duration": "1s", "cluster": {"nodes": 3}}'
 
 # ---- a failed assertion ----
 
-library asserts "s/^#include <stdlib.h>/#include <assert.h>\\n&/
-$(in_step_edit 'assert(node->state.term != 17);')"
+build_library asserts "s/^#include <stdlib.h>/#include <assert.h>\\n&/
+$(sed_script_for_every_step 'assert(node->state.term != 17);')"
 asserts=$folder/libasserts.so
 expect "test blames a crash on the library" 3 "$program" test storm-of-cuts --runs 30 --backend "$asserts"
 tells "  by name, with the assertion" 'LIBRARY FAILED' 'asserts.c:' 'node->state.term != 17'
@@ -35,51 +35,51 @@ tells "  and calls the crash a failure" 'the run no longer ends with a failure i
 holds "  not a violation" lacks -iE 'safety|rule was broken'
 expect "no baseline is saved of it" 3 "$program" baseline save "$folder/churn.json" --runs 30 --backend "$asserts"
 holds "  and the message blames the library" complained 'not saved: your code failed'
-library at-once "$(in_step_edit 'abort();')"
+build_library at-once "$(sed_script_for_every_step 'abort();')"
 expect "a crash is explained" 0 "$program" explain "$folder/quiet.json" --backend "$folder/libat-once.so"
 tells "  as one of the library" 'LIBRARY FAILED at'
 plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"},
  "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
-library later "$(in_step_edit 'if (node->state.term > 1) _exit(0);')"
+build_library later "$(sed_script_for_every_step 'if (node->state.term > 1) _exit(0);')"
 expect "one after the end of a test is no fault of raftsim" 6 "$program" test "$folder/late.json" --backend \
     "$folder/liblater.so"
 
-library outsider "$(in_step_edit 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"
+build_library outsider "$(sed_script_for_every_step 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"
 expect "a crash of a node that is asked for a change before it is a member is found" 3 \
     "$program" test members-join-quietly --quick --backend "$folder/liboutsider.so"
 
 # ---- similar failures are grouped ----
 
-# Succeeds if the last output lists exactly N separate library-failed failures. Arguments: N.
-has_failure_groups() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
+# Succeeds if `test` listed exactly N distinct failures of the library in its last output. Arguments: N.
+lists_n_library_failures() { test "$(grep -c '^    rule library-failed' "$folder/out")" = "$1"; }
 # Tests a library that calls fail() with a formatted message. Arguments: sprintf's format and arguments, as C code.
 test_with_fail_message()
 {
-    library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
-$(in_step_edit "unsigned long long now = input->now_ns; char why[400]; \\
+    build_library gives-up "s/^#include <stdlib.h>/#include <stdio.h>\\n&/
+$(sed_script_for_every_step "unsigned long long now = input->now_ns; char why[400]; \\
 if (node->state.term > 1 \\&\\& now % 7 == 0) { sprintf(why, $1); node->host->fail(node->sim, why); }")"
     "$program" test storm-of-cuts --runs 20 --backend "$folder/libgives-up.so" >"$folder/out"
 }
 test_with_fail_message '"log.c:7: %llu at 0x%llx", now % 1000, now'
-holds "one assertion is one failure, whatever its numbers and the input" has_failure_groups 1
+holds "one assertion is one failure, whatever its numbers and the input" lists_n_library_failures 1
 test_with_fail_message '"log.c:7: %llu %200s", now >> now % 32, "is cut off"'
-holds "  and if the verdict cuts it off" has_failure_groups 1
+holds "  and if the verdict cuts it off" lists_n_library_failures 1
 test_with_fail_message '"\/a%090d\/src\/log.c:%llu: no", 0, now % 2'
-holds "the same words in two lines are two failures" has_failure_groups 2
+holds "the same words in two lines are two failures" lists_n_library_failures 2
 test_with_fail_message '"file log.c, line %llu: no", now % 2'
-holds "  also if the line is named in words" has_failure_groups 2
+holds "  also if the line is named in words" lists_n_library_failures 2
 test_with_fail_message '"panic:src\/%s\/mod.rs:10", now % 2 ? "log" : "vote"'
-holds "  or in files of one name in two folders" has_failure_groups 2
+holds "  or in files of one name in two folders" lists_n_library_failures 2
 test_with_fail_message '"node %llx9 has no log", now * 2654435761'
-holds "an id in hex is a number" has_failure_groups 1
+holds "an id in hex is a number" lists_n_library_failures 1
 test_with_fail_message '"bad commit.index:%llu", now'
-holds "a field with its value is no line of a file" has_failure_groups 1
+holds "a field with its value is no line of a file" lists_n_library_failures 1
 test_with_fail_message '"panic when %s", now % 2 ? "applying" : "truncating"'
-holds "a library's own \"when\" tells its failures apart" has_failure_groups 2
+holds "a library's own \"when\" tells its failures apart" lists_n_library_failures 2
 
 # ---- a campaign that begins later than its request ----
 
-library slow 's/^    uint64_t now_ns, heard_leader_ns;/& int told;/
+build_library slow 's/^    uint64_t now_ns, heard_leader_ns;/& int told;/
 s/^        campaign\(node, 1\);/        node->told = 1, node->host->wake(node->sim, node->now_ns + 1000);/
 s/^            campaign\(node, 0\);/            campaign(node, node->told), node->told = 0;/'
 plan handed '{"duration": "6s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s", "do": "transfer", "to": "follower"},
@@ -91,11 +91,11 @@ tells "  which is named as the cause, but not of the next campaign" 'was transfe
 
 # ---- endless messages at one instant of simulated time ----
 
-library echoes 's/^    answer_reads\(node\);$/& send_append(node, node->start.id % 3 + 1);/;/^static int take_read/,/^}/s/send_append.*//'
+build_library echoes 's/^    answer_reads\(node\);$/& send_append(node, node->start.id % 3 + 1);/;/^static int take_read/,/^}/s/send_append.*//'
 expect "messages without end are a failure of the library" 3 "$program" run "$folder/quiet.json" \
     --backend "$folder/libechoes.so" --set network.latency=0ms --set disk.fsync=0ms
 tells "  and are called a flood" 'was flooded with 100000 messages at one instant, such as append'
-library restless 's/node->now_ns \+ wait_ns/node->now_ns/'
+build_library restless 's/node->now_ns \+ wait_ns/node->now_ns/'
 expect "so is a timer without end" 3 "$program" run "$folder/quiet.json" --set cluster.nodes=1 \
     --backend "$folder/librestless.so"
 tells "  which is not" 'does it wake itself at once?'
@@ -115,11 +115,11 @@ expect "so does a window that has ended" 1 "$program" run storm-of-cuts --max-ev
 
 waits="s/^    uint64_t now_ns, heard_leader_ns;/& int writes;/
 s/^ *node->host->(save|append|restore)\\(.*/& node->writes = 1;/
-$(in_step_edit 'if (node->writes \&\& input->kind != RAFTSIM_STORED) node->host->fail(node->sim, "busy"); node->writes = 0;')"
+$(sed_script_for_every_step 'if (node->writes \&\& input->kind != RAFTSIM_STORED) node->host->fail(node->sim, "busy"); node->writes = 0;')"
 needs='s/^    \.crash = crash,/& .needs = 1 << RAFTSIM_WAIT_FOR_DISK,/'
-library busy "$waits"
+build_library busy "$waits"
 expect "a node gets inputs while it writes" 3 "$program" run storm-of-cuts --backend "$folder/libbusy.so"
-library waits "$waits
+build_library waits "$waits
 $needs"
 expect "  unless its library waits for its disk" 0 "$program" run -v storm-of-cuts --backend "$folder/libwaits.so" \
     --set disk.blocks=writes
@@ -136,7 +136,7 @@ tells "  and the page says so" 'that waits for its disk'
 # Prints the trace hash of the scenario storm-of-cuts. Arguments: library name.
 trace_hash() { "$program" run storm-of-cuts --backend "$folder/lib$1.so" | grep -o 'trace [0-9a-f]*'; }
 for version in 2 3; do
-    library "v$version" "s/= RAFTSIM_NODE_VERSION/= $version/
+    build_library "v$version" "s/= RAFTSIM_NODE_VERSION/= $version/
 $needs"
     holds "a library of header $version runs as before" test "$(trace_hash "v$version")" = "$(trace_hash minimal)"
 done

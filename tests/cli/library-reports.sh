@@ -3,14 +3,14 @@
 . tests/cli/lib/libraries.sh
 
 # Prints a sed script that makes the library run some C code after it fills in its state. Arguments: the code.
-in_state_edit() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
-library minimal ''
+sed_script_for_state_report() { printf 's/^    \\*state = .*/&\\n    struct node *node = (struct node *)self;\\n    %s/' "$1"; }
+build_library minimal ''
 
 # ---- commits ----
 
 # This library reports entries as committed only once they are on its own disk, even after a snapshot from the leader.
-library late "s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
-$(in_state_edit 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
+build_library late "s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
+$(sed_script_for_state_report 'uint64_t to = state->commit < node->stored ? state->commit : node->stored;\
     state->commit = state->applied = node->handed = to > node->handed ? to : node->handed;')
 s/^    uint64_t index = node->state.applied < node->stored .*/    uint64_t index = node->handed;/"
 plan slow-disk '{"duration": "2s", "cluster": {"nodes": 3}, "disk": {"fsync": "2ms"},
@@ -31,52 +31,52 @@ s/^        node->state.commit = node->state.applied = index;/&\n    update_membe
 plan grows '{"duration": "2s", "cluster": {"nodes": 4, "voters": 3}, "disk": {"fsync": "2ms"},
  "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}, {"at": "400ms", "do": "crash", "node": "n3", "for": "600ms"},
               {"at": "500ms", "do": "add-node", "node": "n4"}], "expect": {"members.changed": ">= 1"}}'
-library applied "$applied"
+build_library applied "$applied"
 expect "a change that is committed and applied in one step is judged by the old members" 0 "$program" run \
     "$folder/grows.json" --backend "$folder/libapplied.so"
-finds "  but not without their quorum" committed-on-quorum "$applied
+check_bug_breaks_rule "  but not without their quorum" committed-on-quorum "$applied
 s/!has_quorum\\(node, node->match, index\\)/at(node, index)->kind != RAFTSIM_MEMBERS \\&\\& &/" "$folder/grows.json"
 
-library parts "$applied
+build_library parts "$applied
 s/^    uint64_t now_ns, heard_leader_ns;/&\\n    uint64_t handed;/
-$(in_state_edit 'state->commit = state->applied = node->handed = node->changed_at > node->handed ? node->changed_at : state->commit;')"
+$(sed_script_for_state_report 'state->commit = state->applied = node->handed = node->changed_at > node->handed ? node->changed_at : state->commit;')"
 sed 's/{"at": "500ms"/{"at": "490ms", "do": "cut", "from": "n1", "to": "n2", "for": "30ms"},\
  {"at": "510ms", "do": "propose", "node": "n1"}, &/' "$folder/grows.json" >"$folder/both.json"
 expect "  and so are entries that were committed with it, and are handed out later" 0 "$program" run \
     "$folder/both.json" --backend "$folder/libparts.so"
 
-library hasty 's/^        receive\(node, input->message\);/        uint64_t was = node->changed_at;\n&\
+build_library hasty 's/^        receive\(node, input->message\);/        uint64_t was = node->changed_at;\n&\
         if (node->start.id == 2 \&\& node->changed_at != was)\n            campaign(node, 1);/'
 expect "a node may campaign in the step in which it gets a change of members" 0 "$program" run "$folder/grows.json" \
     --backend "$folder/libhasty.so"
-library brittle 's/^    node->state.refused = 0;/&\n    if (input->kind == RAFTSIM_CHANGE)\n        abort();/'
-# A node that crashed is not freed.
+build_library brittle 's/^    node->state.refused = 0;/&\n    if (input->kind == RAFTSIM_CHANGE)\n        abort();/'
+# Turn off leak detection, because raftsim never frees a node whose library has crashed.
 expect "a crash at a change of members is a failure of the library" 3 env "ASAN_OPTIONS=${ASAN_OPTIONS-}:detect_leaks=0" \
     "$program" run "$folder/grows.json" --backend "$folder/libbrittle.so"
 holds "  and is not blamed on a client" says "when it had to change the members"
 
 # ---- next and match index ----
 
-finds "entries count as stored once they are sent" match-on-follower \
+check_bug_breaks_rule "entries count as stored once they are sent" match-on-follower \
     's/^    free\(body\);/&\n    node->match[peer] = node->last;\n    node->next[peer] = node->last + 1;/'
-finds "a late reply lowers the match index" match-never-back 's/if \(message->index > node->match\[peer\]\)/if (1)/'
-finds "a late refusal lowers the next index" next-above-match 's/ && message->index >= node->match\[peer\]//'
+check_bug_breaks_rule "a late reply lowers the match index" match-never-back 's/if \(message->index > node->match\[peer\]\)/if (1)/'
+check_bug_breaks_rule "a late refusal lowers the next index" next-above-match 's/ && message->index >= node->match\[peer\]//'
 expect "  and the failure is explained" 0 "$program" explain tests/mutants/storm.json --backend "$folder/libbug.so"
 holds "  by the indexes of that follower" says 'has next index'
 plan wipes '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"latency": "20ms"}, "clients": [{"propose": {"every": "5ms"}}],
  "timeline": [{"at": "1s", "do": "wipe", "node": "follower"}]}'
-library forgiving 's/^    if \(!message->reject\) \{/    if (message->reject \&\& message->index == 0)\n        node->match[peer] = 0;\n&/'
+build_library forgiving 's/^    if \(!message->reject\) \{/    if (message->reject \&\& message->index == 0)\n        node->match[peer] = 0;\n&/'
 expect "a follower that lost its disk is not its leader's bug, who may start over" 0 "$program" run "$folder/wipes.json" \
     --backend "$folder/libforgiving.so"
 
-library stranger 's/^    node->state.progress_count = count;/&\n    node->progress[0].node = 77;/'
+build_library stranger 's/^    node->state.progress_count = count;/&\n    node->progress[0].node = 77;/'
 expect "progress of a node that does not exist is a failure of the library" 3 "$program" run "$folder/wipes.json" \
     --backend "$folder/libstranger.so"
 holds "  which says so" says 'shows the progress of node 77'
 
 # ---- liveness ----
 
-library idle 's/^    propose\(node, .*RAFTSIM_EMPTY.*//'
+build_library idle 's/^    propose\(node, .*RAFTSIM_EMPTY.*//'
 plan quiet '{"duration": "10s", "cluster": {"nodes": 3}}'
 expect "a leader that appends nothing does not work" 4 "$program" run "$folder/quiet.json" --backend "$folder/libidle.so"
 holds "  and the verdict says why" says 'was elected but appended no empty entry'
@@ -84,11 +84,11 @@ holds "  and the verdict says why" says 'was elected but appended no empty entry
 # With this edit, n3 ignores its leader and therefore keeps campaigning.
 deaf='s/^    if \(kind == RAFTSIM_PREVOTE\) \{/    if (from_leader \&\& node->start.id == 3 \&\& node->last > 0)\n        return;\n&/'
 plan early '{"duration": "20s", "cluster": {"nodes": 3}, "timeline": [{"at": "1s", "do": "isolate", "node": "n3", "for": "1s"}]}'
-library refusing "$deaf
+build_library refusing "$deaf
 s/node->start.check_quorum && !body->transfer && //"
 "$program" run "$folder/early.json" --backend "$folder/librefusing.so" >"$folder/out"
 holds "a leader works although a node that it refuses campaigns in higher terms" says 'safe, live,'
-library deposing "$deaf"
+build_library deposing "$deaf"
 for seed in 1 2 3 4 5 6 7 8; do
     "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so" --set expected_harms=no-leader
 done >"$folder/out"
@@ -99,14 +99,16 @@ holds "a run that ends without a leader does not blame a fault that is long over
 
 plan compacts '{"duration": "1s", "cluster": {"nodes": 3,
   "raft": {"snapshot": {"every": 7, "keep": 3}, "max_entries": 5, "max_inflight": 9}}}'
-library plain 's/ \| 1 << RAFTSIM_SNAPSHOTS//'
+build_library plain 's/ \| 1 << RAFTSIM_SNAPSHOTS//'
 refused "a snapshot interval is refused for a library that does not take it" 'does not support "snapshot"' run \
     "$folder/compacts.json" --backend "$folder/libplain.so"
 refused "and what describes the snapshots of raftsim for any" 'supports only "every" and "keep"' run \
     "$folder/compacts.json" --backend "$folder/libminimal.so" --set cluster.raft.snapshot.make=1s
 
-# Writes NAME.py, a Raft program that prints each "start" call to stderr. It saves commit index 1 together with its log
-# entries, and later index 2 without any write. Arguments: name, additional keys for its answer to "hello".
+# Writes NAME.py, a Raft program that prints each "start" call to stderr. The program sends "save_commit": 1 together
+# with a log write, which makes that index durable. Its later "save_commit": 2 comes with no write, so a restart loses
+# it.
+# Arguments: name, additional keys for its answer to "hello".
 write_start_logger()
 {
     cat >"$folder/$1.py" <<PYTHON
@@ -145,9 +147,9 @@ s/^    uint64_t before = message->index;/&\n    if (body->transfer <= node->seen
 plan disorder '{"duration": "3s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "5ms"}}],
  "network": {"latency": {"uniform": ["1ms", "20ms"]}, "duplicate": 0.1},
  "timeline": [{"at": "1s", "do": "reorder", "probability": 0.3, "add": "50ms", "for": "1s"}]}'
-library ordered "$ordered"
+build_library ordered "$ordered"
 expect "messages overtake each other and arrive twice" 3 "$program" run "$folder/disorder.json" --backend "$folder/libordered.so"
-library ordered "$ordered
+build_library ordered "$ordered
 s/^    \\.crash = crash,/&\\n    .needs = 1 << RAFTSIM_TCP,/"
 expect "  unless the library needs tcp" 0 "$program" run -v "$folder/disorder.json" --backend "$folder/libordered.so"
 holds "  which the page says" says 'tcp (required by the library'

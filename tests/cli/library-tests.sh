@@ -1,10 +1,10 @@
-# Tests `raftsim test` on a Raft library: what it finds, skips and lists first, rules that break after the first
-# violation, and followers that do not catch up.
+# Tests `raftsim test` and related commands on a user's Raft library. Covers the scenarios that are skipped, the order
+# in which failures are listed, safety rules that break after the first violation, and followers that do not catch up.
 . tests/cli/lib/claims.sh
 example=examples/own-raft
 
 # Builds libNAME.so from the minimal library after editing its source. Arguments: name, sed script.
-library()
+build_library()
 {
     sed -E "$2" $example/minimal.c >"$folder/$1.c"
     "${CC:-cc}" -shared -fPIC -I$example -o "$folder/lib$1.so" "$folder/$1.c"
@@ -15,7 +15,7 @@ json_satisfies() { jq -e "$1" "$folder/out"; }
 # ---- skipped scenarios ----
 
 expect "the built-in core passes the tests for libraries" 0 "$program" test library --quick
-library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
+build_library plain 's/1 << RAFTSIM_(READ|SNAPSHOTS)/0/'
 plain=$folder/libplain.so
 expect "so does a library without reads and snapshots" 0 "$program" test library --quick --backend "$plain" \
     --junit "$folder/junit.xml"
@@ -37,7 +37,7 @@ expect "a mistake in a folder is still an error" 2 "$program" test "$folder/some
 
 # ---- rules that break after the first violation ----
 
-library hasty 's/!has_quorum\(node, node->match, index\)/0/'
+build_library hasty 's/!has_quorum\(node, node->match, index\)/0/'
 hasty=$folder/libhasty.so
 plan harmless '{"duration": "1s", "cluster": {"nodes": 3}, "expect": {"safety": "holds"}}'
 expect "a library that commits without a quorum fails" 3 "$program" test "$folder/harmless.json" storm-of-cuts \
@@ -75,7 +75,8 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 
 # ---- catching up ----
 
-# Runs a scenario with a check on followers.lag_ms. Arguments: claim, timeline items, bounds, exit status (default: 0).
+# Runs a scenario with a check on followers.lag_ms.
+# Arguments: test name, timeline entries, bounds, exit status (default: 0).
 check_follower_lag()
 {
     plan lag '{"duration": "5s", "cluster": {"nodes": 3, "raft": {"flavor": "etcd"}},

@@ -6,13 +6,13 @@ plan small '{"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-
 
 # Prints a text several times, with & replaced by 1, 2, 3 and so on. Arguments: count, text, separator (default: comma).
 repeat_numbered() { seq "$1" | sed "s/.*/$2/" | paste -sd "${3-,}"; }
-# Checks that a scenario is refused. Arguments: claim, part of the error, additional JSON keys.
+# Checks that a scenario is refused. Arguments: test name, part of the error, additional JSON keys.
 check_keys_refused()
 {
     printf '{"duration": "1s", "cluster": {"nodes": 20}, %s}' "$3" >above.json
     refused "$1" "$2" run above.json
 }
-# Checks that a --set value is refused. Arguments: claim, part of the error, the value.
+# Checks that a --set value is refused. Arguments: test name, part of the error, the value.
 check_set_refused() { refused "$1" "$2" run small.json --set "$3"; }
 
 head -c $((16 * 1024 * 1024 + 1)) /dev/zero | tr '\0' ' ' >large

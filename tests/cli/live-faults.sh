@@ -5,7 +5,7 @@
 
 # ---- options ----
 
-fake_etcd broken '' 'exit 3'
+write_fake_etcd broken '' 'exit 3'
 broken=(--server "etcd=$folder/broken")
 # Writes the scenario options.json. Arguments: keys of cluster.raft, other top-level keys (optional).
 write_options_scenario()
@@ -18,7 +18,7 @@ gets_to_start()
     "$program" live "$folder/options.json" "${broken[@]}" "$@" 2>&1 | tee /dev/stderr | grep -q '^raftsim live: '
 }
 # Checks that live refuses options.json and suggests flags, and that it accepts those flags.
-# Arguments: claim, the expected flags.
+# Arguments: test name, the expected flags.
 check_suggested_flags()
 {
     refused "$1" "The scenario would run with $2" live "$folder/options.json" "${broken[@]}"
@@ -50,7 +50,7 @@ refused "what no change removes is refused first" 'cannot do "campaign" to etcd:
 
 # ---- disks ----
 
-scenario stalls '"clients": [{"propose": {"every": "20ms"}}], "disk": {"fsync": "1ms"}, "timeline": [
+write_live_scenario stalls '"clients": [{"propose": {"every": "20ms"}}], "disk": {"fsync": "1ms"}, "timeline": [
 {"when": {"record": "serving"}, "do": "disk-stall", "node": "all"}],
 "until": {"record": "disk_hung", "count": 2}'
 if ! "$program" live "$folder/stalls.json" --keep "$folder/stalled" >"$folder/out" 2>"$folder/err" &&
@@ -62,16 +62,16 @@ holds "the syncs of built-in nodes hang in a stall" grep -q '"disk_hung"' "$fold
 
 # After a restart, this fake server syncs a file and then logs a new term. That line shows when the sync ended.
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd syncs 'restarted || exec sleep 600
+write_fake_etcd syncs 'restarted || exec sleep 600
 sleep 0.3; touch file; sync file; log "a$id became follower at term 7"; exec sleep 600'
-# Checks that n1's sync ends no earlier than a given time. Arguments: claim, time in ms, scenario keys, flags.
+# Checks that n1's sync ends no earlier than a given time. Arguments: test name, time in ms, scenario keys, flags.
 check_sync_ends_after()
 {
     rm -f "$folder/syncs.order"
-    scenario synced "\"until\": {\"record\": \"term\", \"node\": \"n1\"}, $3"
+    write_live_scenario synced "\"until\": {\"record\": \"term\", \"node\": \"n1\"}, $3"
     "$program" live "$folder/synced.json" --set cluster.raft.preset=etcd-3.6 --server "etcd=$folder/syncs" \
         --keep "$folder/synced" "${@:4}" >"$folder/out" 2>"$folder/err"
-    holds "$1" jq -en "$(times_ms "$folder/synced" term)[0] | debug | $2 <= . and . < 30000"
+    holds "$1" jq -en "$(print_n1_event_times_ms "$folder/synced" term)[0] | debug | $2 <= . and . < 30000"
 }
 # Syncs before time 0 are not delayed, so restart n1 just after time 0.
 again='{"at": "1ms", "do": "restart", "node": "n1"}'
@@ -91,7 +91,7 @@ old_kernel=(python3 tests/cli/lib/without_seccomp.py)
 if "${old_kernel[@]}" true; then
     expect "without seccomp a disk fault is refused" 2 "${old_kernel[@]}" "$program" live "$folder/stalls.json"
     holds "with what the kernel lacks" complained 'timeline\[0\].do: live cannot slow a disk here: .*Linux 5.19'
-    scenario brief '"disk": {"fsync": "1ms"}, "until": {"record": "started", "count": 3}'
+    write_live_scenario brief '"disk": {"fsync": "1ms"}, "until": {"record": "started", "count": 3}'
     brief=("${old_kernel[@]}" "$program" live "$folder/brief.json" --set cluster.raft.preset=etcd-3.6)
     expect "built-in nodes still have their disk.fsync" 0 "${brief[@]}" --set disk.fsync=200ms
     expect "a server's long one is refused" 2 "${brief[@]}" --server "etcd=$folder/syncs" --set disk.fsync=200ms

@@ -3,14 +3,14 @@
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
-scenario builtin '"timeline": [{"at": "1s", "do": "remove-node", "node": "n1"}]'
+write_live_scenario builtin '"timeline": [{"at": "1s", "do": "remove-node", "node": "n1"}]'
 refused "built-in nodes do not change their members" 'cannot do "remove-node" to builtin' live "$folder/builtin.json"
 
 if ! command -v etcd >/dev/null; then
     echo "skipped: changes of members: no etcd in PATH"
     exit 0
 fi
-scenario brief '"until": {"record": "started"}'
+write_live_scenario brief '"until": {"record": "started"}'
 etcd=(--server etcd --set "cluster.raft.preset=etcd-$(etcd --version | grep -om1 '[0-9]*\.[0-9]*' | head -n 1)")
 if ! "$program" live "$folder/brief.json" "${etcd[@]}" >"$folder/out" 2>"$folder/err" &&
     grep -qE 'namespace|kernel' "$folder/err"; then

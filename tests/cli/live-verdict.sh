@@ -3,10 +3,10 @@
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
-# Asserts a Python condition on the last JSON output, which is called `r`.
+# Asserts a Python condition. In the condition, the variable `r` holds the last JSON output.
 assert_json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
 # Succeeds if the last output contains a phrase, ignoring line breaks.
-words() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
+has_phrase() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
 # Writes a three-node scenario with instant disk syncs. Arguments: name, preset, additional JSON keys.
 write_preset_scenario()
 {
@@ -14,7 +14,7 @@ write_preset_scenario()
 \"disk\": {\"fsync\": \"0s\"}, $3}"
 }
 
-fake_etcd idle 'exec sleep 600'
+write_fake_etcd idle 'exec sleep 600'
 write_preset_scenario brief etcd-3.6 '"clients": [{"propose": {"every": "1s"}}], "until": {"record": "started", "count": 3}'
 brief=("$program" live "$folder/brief.json" --server "etcd=$folder/idle" --set cluster.raft.tick_phase=0s)
 if ! "${brief[@]}" >"$folder/out" 2>"$folder/err" && grep -qE 'namespace|kernel' "$folder/err"; then
@@ -25,9 +25,9 @@ fi
 # ---- settings that `live` changed ----
 
 holds "a run names what live changed" \
-    words "To run real processes, raftsim changed these settings: network.transport=tcp, clients[0].timeout="
+    has_phrase "To run real processes, raftsim changed these settings: network.transport=tcp, clients[0].timeout="
 "${brief[@]}" --runs 1 --out "$folder/chart" >"$folder/out"
-holds "so do several" words "raftsim changed these settings: network.transport=tcp, clients[0].timeout="
+holds "so do several" has_phrase "raftsim changed these settings: network.transport=tcp, clients[0].timeout="
 "${brief[@]}" --format json >"$folder/out"
 holds "the JSON has them, but not the user's own" \
     assert_json "[c.split('=')[0] for c in r['live']['changed']] == ['network.transport', 'clients[0].timeout']"
@@ -67,13 +67,13 @@ holds "each cluster of a batch gets its turn" \
 
 # ---- a process that does not do what the scenario says ----
 
-fake_etcd quits '! restarted || exit 3; exec sleep 600'
+write_fake_etcd quits '! restarted || exit 3; exec sleep 600'
 write_preset_scenario quits etcd-3.6 '"timeline": [{"at": "200ms", "do": "crash", "node": "n1", "for": "1ms"}],
 "until": {"record": "crashed", "count": 2}'
 "$program" live "$folder/quits.json" --server "etcd=$folder/quits" --runs 1 --out "$folder/chart" \
     --set cluster.raft.tick=4s >"$folder/out"
 holds "several runs tell of a process that exited by itself" \
-    words "In 1 of 1 real runs a process refused a request or exited unexpectedly"
+    has_phrase "In 1 of 1 real runs a process refused a request or exited unexpectedly"
 
 # ---- stalls that do not appear in a server's log ----
 
@@ -82,8 +82,8 @@ spike=("$program" live "$folder/spike.json" --server "etcd=$folder/idle" --runs 
     --set duration=600ms --set cluster.raft.tick=10ms)
 "${spike[@]}" >"$folder/out"
 holds "outages that begin with an unseen stall are not compared" \
-    eval 'words "Outages and failovers are not compared. In" &&
-          words "of the simulated runs the outage begins with a stalled leader, which etcd does not log. Add a client that writes often"'
+    eval 'has_phrase "Outages and failovers are not compared. In" &&
+          has_phrase "of the simulated runs the outage begins with a stalled leader, which etcd does not log. Add a client that writes often"'
 holds "the page fits 80 columns" fits
 "${spike[@]}" --format json >"$folder/out"
 holds "nor in JSON" assert_json "r['outages_compared'] is False and 'outage.total_ms' not in r['figures']"
@@ -104,7 +104,7 @@ while True:
 PYTHON
 # SIGTERM goes to the whole process group, so the Python child must ignore it.
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd transfers 'trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
+write_fake_etcd transfers 'trap "log \"a1 [term 2] starts to transfer leadership to a2\"" TERM
 [ "$id" != 1 ] || { log "a1 became candidate at term 2"; log "a1 became leader at term 2"; }
 while :; do wait; done' 'trap "" TERM; mkfifo listens
 python3 "$(dirname "$0")/acknowledges.py" & cat listens'
@@ -124,7 +124,7 @@ holds "  unless it was sent before the transfer" assert_json "len(r['episodes'])
 
 # n1 logs two terms 200 ms apart while raftsim is stopped, and the client's writes become overdue.
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd unread 'restarted || exec sleep 600
+write_fake_etcd unread 'restarted || exec sleep 600
 touch "$0.waits"; until [ -e "$0.go" ]; do sleep 0.02; done
 log "a1 became follower at term 2"; sleep 0.2; log "a1 became follower at term 3"
 touch "$0.done"; exec sleep 600'
@@ -137,7 +137,7 @@ touch "$folder/unread.go"
 wait_until test -e "$folder/unread.done"
 kill -CONT $!
 wait $!
-holds "lines that raftsim reads late keep their times" jq -en "$(times_ms "$folder/late" term) | .[1] - .[0] >= 200"
+holds "lines that raftsim reads late keep their times" jq -en "$(print_n1_event_times_ms "$folder/late" term) | .[1] - .[0] >= 200"
 
 # ---- Vault ----
 

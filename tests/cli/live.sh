@@ -3,7 +3,7 @@
 . tests/cli/lib/claims.sh
 . tests/cli/lib/live.sh
 
-# Asserts a Python condition on the last JSON output, which is called `r`.
+# Asserts a Python condition. In the condition, the variable `r` holds the last JSON output.
 assert_json() { python3 -c "import json; r = json.load(open('$folder/out')); assert $1, r"; }
 # Succeeds if the last output contains a phrase, ignoring line breaks.
 has_phrase() { tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$1"; }
@@ -11,11 +11,11 @@ etcd=(--set cluster.raft.preset=etcd-3.6 --server)
 
 # ---- scenarios that are refused before any process starts ----
 
-fake_etcd idle 'exec sleep 600'
-# Checks that live refuses a scenario. Arguments: claim, part of the error, scenario keys, flags.
+write_fake_etcd idle 'exec sleep 600'
+# Checks that live refuses a scenario. Arguments: test name, part of the error, scenario keys, flags.
 check_live_refuses()
 {
-    scenario impossible "$3"
+    write_live_scenario impossible "$3"
     refused "$1" "$2" live "$folder/impossible.json" "${@:4}"
 }
 refused "a limit on events, which real processes would ignore" "only the simulated runs" \
@@ -47,16 +47,17 @@ check_live_refuses "etcd cannot begin with learners" 'a new cluster has only vot
 refused "an unknown server gets the nearest name" "etcd" live leader-crash --server etdc
 refused "a chart needs several runs" "--out needs --runs" live leader-crash --out "$folder/chart"
 
-scenario ahead '"timeline": [{"at": "1s", "do": "crash", "node": "leader"}]'
-vote_ms()
+write_live_scenario ahead '"timeline": [{"at": "1s", "do": "crash", "node": "leader"}]'
+# Simulates the leader crash in ahead.json, and saves the JSON output in $folder/out. Arguments: flags of `run`.
+simulate_leader_crash()
 {
     "$program" run "$folder/ahead.json" --set duration=2s --set network.latency=1ms --format json "$@" >"$folder/out"
 }
-vote_ms
+simulate_leader_crash
 holds "in the simulation, a request and its vote each wait for a dial" assert_json "r['episodes'][1]['vote_ms'] == 6"
-vote_ms --set network.connections.dial_ahead=true
+simulate_leader_crash --set network.connections.dial_ahead=true
 holds "unless nodes dial ahead, as live ones do" assert_json "r['episodes'][1]['vote_ms'] == 2"
-vote_ms --set network.connections.dial_ahead=true --set 'timeline[1]={"at": "500ms", "do": "restart", "node": "follower"}'
+simulate_leader_crash --set network.connections.dial_ahead=true --set 'timeline[1]={"at": "500ms", "do": "restart", "node": "follower"}'
 holds "also after a restart" assert_json "r['episodes'][1]['vote_ms'] == 2"
 
 # Writes a scenario with election timeouts so long that followers campaign only when the timeline says so, even on a
@@ -103,7 +104,8 @@ holds "all harms were checked" assert_json "r['live']['harms_not_checked'] == []
 holds "the faults are kept as they happened" grep -qP '\tbegin\tcrash\tn[123]\t' "$folder/kept/faults.tsv"
 holds "and each node's log" [ "$(cat "$folder"/kept/n[123].log | grep -c 'becomes leader')" -ge 2 ]
 
-# Nodes must not dial before all are listening, or a failed dial would count as one of the six disconnections.
+# The next run ends after six "disconnected" records, one for each refused connection between the three nodes. It sets
+# dial_ahead=false, because a dial to a node that is not yet listening would fail and count as one of the six.
 write_scripted_scenario refusals '"timeline": [{"at": "0s", "do": "block-dial", "from": "n1", "by": "certificate"},
 {"at": "0s", "do": "block-dial", "from": "n2", "by": "cluster-id"},
 {"at": "0s", "do": "block-dial", "from": "n3", "by": "version"}, {"at": "1ms", "do": "campaign", "node": "all"}],
@@ -114,8 +116,9 @@ holds "a wrong certificate is named" has_phrase "refused a connection from n1: b
 holds "a wrong cluster id is named" has_phrase "refused a connection from n2: another cluster id"
 holds "a wrong version is named" has_phrase "refused a connection from n3: another protocol version"
 
-# Here the nodes' own timers start elections. On a slow machine, a leader may be deposed before its fault begins.
-scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
+# Here the nodes' own timers start elections. On a slow machine, a leader may be deposed before its fault begins. The
+# fault would then find no target, so the faults are marked "optional".
+write_live_scenario faults '"clients": [{"propose": {"every": "10ms"}}], "timeline": [
 {"when": {"record": "serving"}, "do": "isolate", "node": "leader", "optional": true},
 {"when": {"record": "serving", "count": 3}, "do": "heal"},
 {"when": {"record": "serving", "count": 3}, "do": "pause", "node": "leader", "optional": true},
@@ -127,7 +130,8 @@ expect "a cut, a pause, SIGTERM and a kill of all break no rule" 0 "$program" li
     --format json --set 'cluster.raft.election_timeout=["400ms", "600ms"]'
 holds "each of them costs an election" assert_json "r['metrics']['leaders.count'] >= 4"
 
-# Followers refuse commands, so n1 acknowledges each one that it applies.
+# The next run ends when the leader n1 has applied three entries, and a command must be acknowledged by then. With
+# followers=refuse, the client sends its commands to n1 directly, and n1 replies as soon as it applies them.
 write_scripted_scenario timed '"clients": [{"propose": {"every": "10ms"}, "timeout": "60s"}], "timeline": [
 {"at": "1ms", "do": "stop", "node": "n1", "for": "1ms"},
 {"when": {"record": "started", "count": 4}, "after": "10ms", "do": "campaign", "node": "n1"}],
@@ -142,7 +146,7 @@ for one in json.load(open('$folder/out'))['live']['times']['set']: print('--set=
 expect "the simulation takes those times as flags" 0 "$program" run leader-crash "${measured[@]}" --set 'expect={}'
 
 # Simulate a disk that loses synced data by repeatedly deleting the nodes' log files.
-scenario forgets '"chaos": [{"every": "300ms", "do": "restart", "node": "all"}]'
+write_live_scenario forgets '"chaos": [{"every": "300ms", "do": "restart", "node": "all"}]'
 mkdir "$folder/disk"
 while sleep 0.1; do find "$folder/disk" -name raft.wal -delete 2>/dev/null; done &
 thief=$!
@@ -159,7 +163,7 @@ holds "it counts the runs on both sides" says ": 2 real runs of the built-in cor
 # ---- harms ----
 
 # With election timeouts of an hour, no node campaigns, even on a slow machine, so the client is never served.
-scenario leaderless '"clients": [{"propose": {"every": "50ms"}}]'
+write_live_scenario leaderless '"clients": [{"propose": {"every": "50ms"}}]'
 leaderless=(live "$folder/leaderless.json" --set duration=500ms --set 'cluster.raft.election_timeout=["1h", "2h"]')
 expect "--strict fails a real run that has a harm" 1 "$program" "${leaderless[@]}" --strict --format json
 holds "the gravest comes first" assert_json "[h['name'] for h in r['harms']] == ['no-leader', 'clients-unserved']"
@@ -175,34 +179,34 @@ holds "but that is not green" has_phrase "AGREES, but all 20 runs ended without 
 
 # ---- a fake etcd server ----
 
-fake_etcd broken '' 'echo "no space left"; exit 3'
-scenario brief '"until": {"record": "became_leader", "count": 2}'
+write_fake_etcd broken '' 'echo "no space left"; exit 3'
+write_live_scenario brief '"until": {"record": "became_leader", "count": 2}'
 expect "a server that does not start is an error" 2 "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/broken"
 holds "its status and last lines are shown" eval 'complained " exited with status 3" && complained "no space left"'
 
 # shellcheck disable=SC2016 # the script expands it
-fake_etcd leads 'log "a$id became candidate at term 2"; log "a$id became leader at term 2"; exec sleep 600'
+write_fake_etcd leads 'log "a$id became candidate at term 2"; log "a$id became leader at term 2"; exec sleep 600'
 expect "two leaders in one term of a server break safety" 3 \
     "$program" live "$folder/brief.json" "${etcd[@]}" "etcd=$folder/leads"
 
-fake_etcd retries 'restarted || exec sleep 600
+write_fake_etcd retries 'restarted || exec sleep 600
 log "a1 became candidate at term 2"; sleep 0.2
 log "a1 became candidate at term 3"; log "a1 became leader at term 3"; exec sleep 600'
-scenario elects '"timeline": [{"at": "1ms", "do": "restart", "node": "n1"}], "until": {"record": "became_leader"}'
+write_live_scenario elects '"timeline": [{"at": "1ms", "do": "restart", "node": "n1"}], "until": {"record": "became_leader"}'
 "$program" live "$folder/elects.json" --format json "${etcd[@]}" "etcd=$folder/retries" --keep "$folder/retried" \
     >"$folder/out" 2>"$folder/err"
-last_round="$(times_ms "$folder/retried" became_leader)[0] - $(times_ms "$folder/retried" campaign)[1]"
+last_round="$(print_n1_event_times_ms "$folder/retried" became_leader)[0] - $(print_n1_event_times_ms "$folder/retried" campaign)[1]"
 holds "a round of votes that failed is not part of a step" assert_json "r['live']['times']['step']['p50_ms'] <= $last_round"
 
 # shellcheck disable=SC2016
-fake_etcd exits 'restarted || exec sleep 600; log "a-long-word-$(printf %0200d 0)"; exit 1'
-scenario returns '"timeline": [{"at": "1ms", "do": "restart", "node": "n2"}], "until": {"record": "crashed", "count": 2}'
+write_fake_etcd exits 'restarted || exec sleep 600; log "a-long-word-$(printf %0200d 0)"; exit 1'
+write_live_scenario returns '"timeline": [{"at": "1ms", "do": "restart", "node": "n2"}], "until": {"record": "crashed", "count": 2}'
 expect "a server that exits later does not end the run" 0 \
     "$program" live "$folder/returns.json" "${etcd[@]}" "etcd=$folder/exits"
 holds "the page tells of it" has_phrase "n2 exited with status 1"
 holds "and wraps its last line" eval 'grep -A6 PROCESSES "$folder/out" | fits -'
 
-scenario unseen '"until": {"record": "started", "count": 3}, "expect": {"messages.sent": "== 0"}'
+write_live_scenario unseen '"until": {"record": "started", "count": 3}, "expect": {"messages.sent": "== 0"}'
 expect "an expectation that cannot be checked does not pass" 6 \
     "$program" live "$folder/unseen.json" "${etcd[@]}" "etcd=$folder/idle" --format json
 holds "it is neither held nor missed" assert_json "r['expectations'][0]['held'] is None"
@@ -218,8 +222,8 @@ holds "name them too" assert_json "r['harms_not_checked'] == ['data-lost', 'foll
 # ---- no process survives the run ----
 
 # shellcheck disable=SC2016
-fake_etcd stays 'touch "$0.$id"; while sleep 1; do :; done'
-scenario long '"seed": 1'
+write_fake_etcd stays 'touch "$0.$id"; while sleep 1; do :; done'
+write_live_scenario long '"seed": 1'
 # Succeeds if no process of the fake server "stays" or of the scenario "long" is running.
 no_process_is_left() { ! pgrep -f "$folder/(stays|long)" >/dev/null; }
 # Sends a signal to a live run, and succeeds if it exits as expected and leaves no process.

@@ -1,8 +1,9 @@
-# Tests that diagnose's per-member timelines (lanes), in HTML and in the terminal, agree with its text.
+# Tests that the timeline that `diagnose` draws for each member, in HTML and in the terminal, agrees with its findings.
 . tests/cli/lib/claims.sh
 
-# Succeeds if diagnose's timelines agree with its JSON. Each input line has the arguments of one diagnosis.
-lanes_match_json() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
+# Runs diagnose once for each line on stdin, with that line as its arguments. Succeeds if the members' timelines in the
+# HTML page always agree with the JSON output.
+timelines_match_json() { python3 tests/cli/lib/lanes.py "$program" "$folder/page.html"; }
 
 for archive in tests/logs/*.tar.xz; do
     tar -xf "$archive" -C "$folder"
@@ -11,9 +12,9 @@ for cluster in "$folder"/{history,miswired}/*/; do
     echo "$cluster"n*.log >>"$folder/whole"
     echo "$cluster"n1.log >>"$folder/single"
 done
-holds "the page of each real cluster ends as its JSON does, and no lost leader leads on" lanes_match_json <"$folder/whole"
+holds "the page of each real cluster ends as its JSON does, and no lost leader leads on" timelines_match_json <"$folder/whole"
 if at_full_speed; then
-    holds "so does the page of a single log" lanes_match_json <"$folder/single"
+    holds "so does the page of a single log" timelines_match_json <"$folder/single"
 fi
 
 ids=(- 1111111111111111 2222222222222222 3333333333333333)
@@ -38,7 +39,7 @@ done
 for second in 12 14 16; do
     append_log_line 3 $second.500000 "raft: ${ids[3]} became pre-candidate at term 2"
 done
-holds "members that were killed and never started again are drawn so, with any of the logs and at any --until" lanes_match_json <<EOF
+holds "members that were killed and never started again are drawn so, with any of the logs and at any --until" timelines_match_json <<EOF
 $(echo "$folder"/m[123].log)
 $(echo "$folder"/m[13].log)
 $(echo "$folder"/m[23].log)

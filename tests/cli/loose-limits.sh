@@ -1,4 +1,5 @@
-# Tests that raftsim does not suggest an overly generous limit, and warns when a starter scenario has one.
+# Tests that raftsim does not suggest an overly generous limit on failover time. Also tests that `raftsim new` warns
+# when the scenario that it generates has such a limit.
 . tests/cli/lib/claims.sh
 
 expect "a run with short timeouts passes" 0 "$program" run scenarios/split-vote.json

@@ -1,4 +1,5 @@
-# Tests that the metric data.lost, the harm data-lost, `sweep` and `test` agree on whether data was lost.
+# Tests that raftsim reports lost data consistently in four places: the metric "data.lost", the harm "data-lost", and
+# the output of the commands `sweep` and `test`.
 . tests/cli/lib/claims.sh
 
 plan lost '{"duration": "15s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},

@@ -1,5 +1,5 @@
-# Tests that raftsim warns when a run does not do what its author meant: a fault that cannot affect anything, an
-# operator's step that never completes, and the notes below the verdict.
+# Tests that raftsim warns when a run does not do what its author meant. Covers faults that cannot affect anything,
+# operator actions that never complete, and the notes below the verdict.
 . tests/cli/lib/claims.sh
 
 etcd='"duration": "20s", "network": {"latency": "1ms"}, "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}'
@@ -9,7 +9,7 @@ kafka='"duration": "50s", "network": {"latency": "1ms"}, "topics": [{"name": "t"
     "cluster": {"nodes": 7, "controllers": 3, "raft": {"preset": "kraft-4.0"}}'
 producer='"clients": [{"produce": {"topic": "t", "every": "1s", "from": "5s"}}]'
 
-# Asserts a Python condition on the last JSON output, which is called `got`.
+# Asserts a Python condition. In the condition, the variable `got` holds the last JSON output.
 assert_json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
 # Succeeds if a run passes with exactly the expected harms. Arguments: space-separated harms, scenario keys, flags.
 has_harms()
@@ -113,8 +113,8 @@ check_no_harm "a reassignment and its rollback" "$kafka, \"timeline\": [$(reassi
 
 # ---- operator actions that never complete ----
 
-# Prints a timeline with a crash at 6 s and an operator's step at 19 s.
-# Arguments: node to crash, the step's keys, more keys for the crash (optional).
+# Prints a timeline with a crash at 6 s and an operator action at 19 s.
+# Arguments: node to crash, the action's keys, more keys for the crash (optional).
 timeline_after_crash()
 {
     printf '"timeline": [{"at": "6s", "do": "crash", "node": "%s"%s}, {"at": "19s", %s}]' "$1" "${3-}" "$2"
@@ -152,7 +152,7 @@ check_no_harm "an ordinary controlled shutdown" "$kafka, \"timeline\": [$stop]"
 # ---- Kafka's rules by default ----
 
 plan default "{$kafka, $(timeline_at_10s '"do": "crash", "node": "n1"')}"
-# Prints the line with the trace hash of default.json. Arguments: flags.
+# Runs default.json and prints the output line that has its trace hash. Arguments: flags of `run`.
 trace_hash() { "$program" run "$folder/default.json" --format json "$@" | grep trace_hash; }
 holds "a preset of Kafka has Kafka's rules" test "$(trace_hash)" = "$(trace_hash --set elector.rules=kraft)"
 holds "  also beside other keys of the elector" \

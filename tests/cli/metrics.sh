@@ -56,7 +56,7 @@ done
 holds "a histogram may be named" have_same_trace "$folder/inline.json" "$folder/file.json" \
     --set "disk.fsync={\"histogram\": [\"$folder/metrics.txt\", \"$fsync\"]}"
 
-# Checks that a histogram is refused. Arguments: claim, part of the error, the histogram's JSON.
+# Checks that a histogram is refused. Arguments: test name, part of the error, the histogram's JSON.
 check_histogram_refused()
 {
     plan wrong "{\"cluster\": {\"nodes\": 3, \"step\": {\"histogram\": $3}}}"
@@ -86,7 +86,7 @@ started='process_start_time_seconds 1.7e+09' # This is Tue, 14 Nov 2023 22:13:20
 metrics_page_with() { printf '%s\n' "$@" | cat - "$folder/metrics.txt"; }
 # Runs `new` on the Prometheus metrics on stdin, and saves the scenario in $folder/out.
 new_from_metrics() { cat >"$folder/page.txt" && "$program" new --nodes 3 --metrics "$folder/page.txt" >"$folder/out" 2>"$folder/err"; }
-# Succeeds if a Python condition is true of the scenario in $folder/out, which is called `s`.
+# Succeeds if a Python condition is true. In the condition, the variable `s` holds the JSON in $folder/out.
 scenario_satisfies() { python3 -c "import json, sys; s = json.load(open(sys.argv[1])); sys.exit(not ($1))" "$folder/out"; }
 # Succeeds if the scenario has these measured leader changes. Arguments: count, period (optional).
 has_measured_changes() { scenario_satisfies "s['measured']['leader_changes'] == $1 and s['measured'].get('over', '') == '${2-}'"; }

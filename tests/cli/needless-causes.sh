@@ -1,5 +1,6 @@
-# Tests that the CI gates find needless elections from any cause. Preventing such elections may excuse a longer election
-# timeout, but no other slowdown.
+# Tests that the CI gates find needless elections, in which a healthy leader is replaced, whatever their cause. A gate
+# may accept a longer election timeout because it prevents such elections. It must not accept other slowdowns in the
+# same change, such as a slower disk.
 . tests/cli/lib/claims.sh
 
 plan far '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "70ms"},

@@ -1,4 +1,5 @@
-# Tests how the CI gates judge needless elections, and how recurring network cuts count in their estimated rate.
+# Tests how the CI gates judge needless elections, in which a healthy leader is replaced. Also tests which recurring
+# network cuts `tune` includes when it estimates the rate of such elections.
 . tests/cli/lib/claims.sh
 
 disk='{"mixture": [[200000, "2ms"], [4, "600ms"], [1, "1500ms"]]}'
@@ -32,7 +33,7 @@ tells "  and that rule is etcd's" "etcd recommends at least 10 round trips"
 expect "so do more heartbeats, with which a leader survives a usual pause" 0 "${gate[@]}" --both disk.fsync=2ms \
     --both cluster.raft.preset=paper --both clients=null --set cluster.raft.heartbeat=20ms --runs 100
 
-# Compares a shorter election timeout on a scenario with a crash and then a second fault.
+# Compares an election timeout of 500 ms with etcd's default of 1 s, on a scenario with a crash and then a second fault.
 # Arguments: the second fault's keys.
 compare_with_second_fault()
 {

@@ -1,13 +1,13 @@
-# Tests the estimated rate of needless elections against ordinary runs and hand calculations, and the cases in which it
-# must be reported as unknown.
+# Tests `tune --needless`, which estimates how often a healthy leader is replaced (a needless election). The estimate
+# must agree with ordinary runs and with hand calculations. Where raftsim cannot estimate the rate, it must say so.
 . tests/cli/lib/claims.sh
 
 plan etcd '{"duration": "1h", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
   "network": {"transport": "tcp", "latency": {"uniform": ["1ms", "2ms"]}}, "disk": {"fsync": "1ms"}}'
 etcd=$folder/etcd.json
-# Estimates needless elections with `tune`, and checks its exit status. Arguments: claim, exit status, flags.
+# Estimates needless elections with `tune`, and checks its exit status. Arguments: test name, exit status, flags.
 estimate_needless() { expect "$1" "$2" "$program" tune "$etcd" --needless --format json "${@:3}"; }
-# Succeeds if a Python condition is true. Its variables are the fields of "needless" in the last JSON output.
+# Succeeds if a Python condition is true. Its variables are the fields of the object "needless" in the last JSON output.
 estimate_satisfies()
 {
     python3 -c "

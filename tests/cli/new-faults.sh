@@ -2,13 +2,14 @@
 . tests/cli/lib/claims.sh
 
 # Runs `new` and saves the scenario as new.json. Arguments: flags of `new`.
-write_starter() { "$program" new "$@" >"$folder/new.json" 2>"$folder/err"; }
+generate_scenario() { "$program" new "$@" >"$folder/new.json" 2>"$folder/err"; }
 # Succeeds if a jq condition is true of new.json.
 scenario_satisfies() { jq -e "$1" "$folder/new.json"; }
-# Sweeps a starter scenario and checks a jq condition on the names of its harms. Arguments: condition, flags of `new`.
+# Generates a scenario with `raftsim new` and sweeps it. Succeeds if a jq condition is true of the list of harms found,
+# such as ["not-survived"]. Arguments: condition, flags of `new`.
 harms_satisfy()
 {
-    write_starter "${@:2}" && { "$program" sweep "$folder/new.json" --runs 3 --format json || true; } |
+    generate_scenario "${@:2}" && { "$program" sweep "$folder/new.json" --runs 3 --format json || true; } |
         jq -en "input | [.harms[].name] | $1"
 }
 
@@ -22,13 +23,13 @@ holds "a zone with two of three voters is not survived" harms_satisfy 'index("no
 holds "  but the other zone is" harms_satisfy '. == []' --nodes 3 --zones x,y --fault zone:y
 holds "a new member is safe without pre-vote" harms_satisfy '. == []' --preset logcabin --nodes 3 --fault replace
 holds "Consul may remove the dead member itself" harms_satisfy '. == []' --preset consul --nodes 3 --fault replace
-write_starter --nodes 3 --fault rolling-restart
+generate_scenario --nodes 3 --fault rolling-restart
 expect "a rolling restart also suits a larger cluster" 0 "$program" run "$folder/new.json" --set cluster.nodes=7
-write_starter --pre-vote=false --fault rejoin
+generate_scenario --pre-vote=false --fault rejoin
 holds "term churn is not excused if the user turned pre-vote off" scenario_satisfies '.expected_harms == null'
 refused "a single node has no follower" "needs a second node" new --nodes 1 --fault rejoin
 
-write_starter --fault pause --objective 'client.wait_ms.p99<=5s'
+generate_scenario --fault pause --objective 'client.wait_ms.p99<=5s'
 holds "--objective replaces the suggested objectives, and gets enough seeds" scenario_satisfies '
     .objectives == {"client.wait_ms.p99": "<= 5s"} and .sweep.seeds == "1..400"'
 refused "an objective with an unknown metric" "--objective: " new --objective 'nosuch<=5s'
@@ -37,15 +38,15 @@ refused "an objective with an unknown metric" "--objective: " new --objective 'n
 
 echo 'initial-cluster: a=http://a:2380,b=http://b:2380,c=http://c:2380' >"$folder/etcd.yaml"
 echo 'election-timeout: 5000' >"$folder/slow.yaml"
-write_starter --settings "$folder/etcd.yaml"
+generate_scenario --settings "$folder/etcd.yaml"
 holds "the settings file gives the number of voters" scenario_satisfies '.cluster.nodes == 3'
-write_starter --settings "$folder/etcd.yaml" --nodes 7
+generate_scenario --settings "$folder/etcd.yaml" --nodes 7
 holds "  unless a flag does" scenario_satisfies '.cluster.nodes == 7'
 # Prints the duration, clients, timeline and "until" of the pause scenario. Arguments: two settings files.
-pause_scenario_for() { write_starter --fault pause --settings "$folder/$1" --also-for "$folder/$2" && scenario_satisfies '[.duration, .clients, .timeline, .until]'; }
+pause_scenario_for() { generate_scenario --fault pause --settings "$folder/$1" --also-for "$folder/$2" && scenario_satisfies '[.duration, .clients, .timeline, .until]'; }
 holds "--also-for gives two clusters the same fault" test "$(pause_scenario_for etcd.yaml slow.yaml)" = "$(pause_scenario_for slow.yaml slow.yaml)"
 
-write_starter --settings "$folder/etcd.yaml" --follow
+generate_scenario --settings "$folder/etcd.yaml" --follow
 holds "--follow says that the file is read again" complained "reads that file on every run"
 expect "  and the scenario passes" 0 "$program" run "$folder/new.json"
 echo 'initial-cluster: a=http://a:2380,b=http://b:2380' >"$folder/etcd.yaml"
@@ -55,7 +56,7 @@ refused "--follow with a flag that would hide the file's value" "into the settin
     new --follow --settings "$folder/slow.yaml" --election-timeout 2000
 
 printf 'default.replication.factor=3\nmin.insync.replicas=2\n' >"$folder/server.properties"
-write_starter --preset kraft --settings "$folder/server.properties" --follow
+generate_scenario --preset kraft --settings "$folder/server.properties" --follow
 expect "a Kafka scenario that follows its file passes" 0 "$program" run "$folder/new.json"
 printf 'default.replication.factor=2\nmin.insync.replicas=2\n' >"$folder/server.properties"
 expect "  until a replica is removed from the file" 1 "$program" run "$folder/new.json"

@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # Runs `new` and saves the scenario as new.json. Arguments: flags of `new`.
-write_starter() { "$program" new "$@" >"$folder/new.json"; }
+generate_scenario() { "$program" new "$@" >"$folder/new.json"; }
 # Succeeds if a jq condition is true of new.json.
 scenario_satisfies() { jq -e "$1" "$folder/new.json"; }
 
@@ -14,12 +14,12 @@ for preset in kubeadm etcd-3.4 nomad paper kraft; do
 done
 expect "the starter of each fault passes" 0 "$program" test "$folder/faults" --quick
 holds "  and all have different names" test "$(jq -r .name "$folder"/faults/* | sort -u | wc -l)" -eq 25
-write_starter --preset kubeadm
+generate_scenario --preset kubeadm
 holds "the default name is preset and fault" scenario_satisfies '.name == "kubeadm-crash"'
 
 expect "a Kafka zone that loses power" 0 "$program" run "$folder/faults/kraft-zone.json"
 tells "  stalls producers for their request timeout: the fault does not end first" "orders/0: 30 s without an acknowledgement"
-write_starter --preset kraft --brokers 4 --zones 3 --rtt 30ms,70ms,100ms --fault partition
+generate_scenario --preset kraft --brokers 4 --zones 3 --rtt 30ms,70ms,100ms --fault partition
 expect "a producer that tries a cut-off broker twice" 0 "$program" run "$folder/new.json" --seed 17
 tells "  waits for both timeouts before the partition heals" "clients waited up to 60"
 expect "the zone of a Raft cluster holds the leader in every run" 0 "$program" test \
@@ -34,7 +34,7 @@ expect "  and fail, since no quorum is left" 1 "$program" run "$folder/two.json"
 # ---- zones and round trips ----
 
 regions=(--nodes 3 --zones "us,eu,ap")
-write_starter "${regions[@]}" --rtt 30ms,70ms,100ms
+generate_scenario "${regions[@]}" --rtt 30ms,70ms,100ms
 holds "zones have the names that were given" scenario_satisfies '.cluster.zones == ["us", "eu", "ap"]'
 holds "round trips go to the pairs in order, half of each one way" scenario_satisfies '
     [.network.links[] | select(.both) | [.from, .to, .latency.lognormal[0]]] ==
@@ -51,11 +51,11 @@ refused "a zone without a name" "expected a number, or names" new --zones us,,eu
 refused "a zone whose name is a target" "settings: \"leader\" cannot be used as a name" new --zones leader,eu
 refused "more zones than nodes" "4 zones need at least as many --nodes, got 3" new --nodes 3 --zones 4
 refused "two and a half zones" "raftsim sweep kraft-stretch-cluster" new --zones 2.5
-write_starter --zones 3 --fault zone
-# Prints the golden output of new.json with seven nodes. Arguments: flags.
-golden_with_seven_nodes() { "$program" run "$folder/new.json" --set cluster.nodes=7 --format golden "$@"; }
-holds "listed zones take the nodes in turn" test "$(golden_with_seven_nodes)" = \
-    "$(golden_with_seven_nodes --set 'cluster.zones={"a": ["n1", "n4", "n7"], "b": ["n2", "n5"], "c": ["n3", "n6"]}')"
+generate_scenario --zones 3 --fault zone
+# Runs new.json with seven nodes, and prints the run's trace hash and elections. Arguments: flags of `run`.
+run_with_seven_nodes() { "$program" run "$folder/new.json" --set cluster.nodes=7 --format golden "$@"; }
+holds "listed zones take the nodes in turn" test "$(run_with_seven_nodes)" = \
+    "$(run_with_seven_nodes --set 'cluster.zones={"a": ["n1", "n4", "n7"], "b": ["n2", "n5"], "c": ["n3", "n6"]}')"
 "$program" run "$folder/new.json" --set cluster.nodes=6 --format trace >"$folder/trace"
 holds "the leader and its neighbour lose power" jq -es '
     ([.[] | select(.record == "became_leader")][0].node[1:] | tonumber % 3) as $zone |
@@ -71,10 +71,10 @@ refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 mkdir -p "$folder/my tools/bin" "$folder/my tools/share/raftsim"
 cp "$program" "$folder/my tools/bin/raftsim"
 program="$folder/my tools/bin/raftsim"
-write_starter
+generate_scenario
 holds "without a schema file, a starter names none" scenario_satisfies 'has("$schema") | not'
 "$program" schema >"$folder/my tools/share/raftsim/scenario.schema.json"
-write_starter
+generate_scenario
 holds "it names the installed one by its URL" scenario_satisfies '."$schema" |
     test("^file:///.*/my%20tools/share/raftsim/scenario.schema.json$")'
 rm -r "$folder/my tools/share"
@@ -85,7 +85,7 @@ for fault in crash rolling-restart; do
     holds "$fault with two voters is not left to look like a failover" \
         says "with fewer than 3 voters, no quorum is left while one is down." \
         "Such a cluster cannot fail over: it waits until that voter is back."
-    write_starter --nodes 2 --fault $fault 2>/dev/null
+    generate_scenario --nodes 2 --fault $fault 2>/dev/null
     expect "  and fails, whatever the objectives allow" 1 "$program" run "$folder/new.json" \
         --set 'objectives={"failover_ms": "<= 1h", "client.wait_ms": "<= 1h"}'
     tells "  because the cluster did not survive" "did not survive"

@@ -1,4 +1,4 @@
-# Tests objectives in compare, parameter studies, baselines, tune and explain.
+# Tests objectives in parameter studies, in baselines, and in the commands `compare`, `tune` and `explain`.
 . tests/cli/lib/claims.sh
 
 # Writes an etcd scenario in which the leader crashes. Arguments: name, election ticks, additional JSON keys.
@@ -10,9 +10,9 @@ write_scenario()
         "clients": [{"propose": {"every": "200ms"}, "timeout": "1s"}],
         "timeline": [{"when": {"record": "serving"}, "after": "1s", "do": "crash", "node": "leader"}], '"$3"'}'
 }
-# Runs raftsim with --format json and checks its exit status. Arguments: claim, exit status, raftsim's arguments.
+# Runs raftsim with --format json and checks its exit status. Arguments: test name, exit status, raftsim's arguments.
 expect_with_json() { expect "$1" "$2" "$program" "${@:3}" --format json; }
-# Checks a jq condition. Arguments: claim, condition, file (default: the last output).
+# Checks a jq condition. Arguments: test name, condition, file (default: the last output).
 check_json() { holds "$1" jq -e "$2" "${3:-$folder/out}"; }
 limit='{"client.wait_ms.p50": "<= 4s"}'
 seeds='"seeds": "1..40"'

@@ -1,13 +1,14 @@
-# Tests objectives on runs read from a results file, and on runs that never exercised the objective.
+# Tests objectives on runs that are read from a results file. Also tests runs that cannot show whether an objective is
+# met, for example because a fault never fired.
 . tests/cli/lib/claims.sh
 
 plan crash '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
   "clients": [{"propose": {"every": "250ms"}, "timeout": "1s"}], "windows": {"late": ["3s", "9s"]},
   "timeline": [{"at": "4s", "do": "crash", "node": "leader"}]}'
 crash=$folder/crash.json
-# Runs raftsim with --format json and checks its exit status. Arguments: claim, exit status, raftsim's arguments.
+# Runs raftsim with --format json and checks its exit status. Arguments: test name, exit status, raftsim's arguments.
 expect_with_json() { expect "$1" "$2" "$program" "${@:3}" --format json; }
-# Checks a jq condition on the last output. Arguments: claim, condition.
+# Checks a jq condition on the last output. Arguments: test name, condition.
 check_json() { holds "$1" jq -e "$2" "$folder/out"; }
 # Sweeps the crash scenario into the results file NAME.db. Arguments: name, flags.
 store_sweep() { "$program" sweep "$crash" --runs 10 --store "$folder/$1.db" "${@:2}" >/dev/null; }

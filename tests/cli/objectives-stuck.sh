@@ -10,7 +10,8 @@ plan hung '{"duration": "60s",
   "timeline": [{"at": "12s", "do": "disk-stall", "node": "b1", "for": "25s"}],
   "objectives": {"failover_ms": "<= 20s"}}'
 # Writes a modified copy of hung.json. Arguments: name, jq filter.
-variant() { jq "$2" hung.json >"$1.json"; }
+write_variant() { jq "$2" hung.json >"$1.json"; }
+# Sweeps a scenario on two seeds. Arguments: scenario name, flags.
 sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 
 # ---- the commands agree ----
@@ -28,63 +29,65 @@ expect "merge agrees, with another limit" 1 "$program" merge hung.db --objective
 "$program" baseline save hung.json --runs 2 >/dev/null 2>&1
 expect "baseline agrees" 1 "$program" baseline check hung.json
 expect "tune agrees" 1 "$program" tune hung.json --runs 2 --budget 100ms
-kafka_file a 3 2 3
-kafka_file b 3 2 3 broker.heartbeat.interval.ms=1900
-expect "compare --preset agrees" 1 kafka_change a b --runs 2 --objective 'failover_ms<=20s' --format json
-holds "  only for the hung disk" in_json "[name for name in rows if rows[name]['result'] == 'missed'] == ['hung-disk']"
+write_kafka_settings a 3 2 3
+write_kafka_settings b 3 2 3 broker.heartbeat.interval.ms=1900
+expect "compare --preset agrees" 1 compare_kafka_settings a b --runs 2 --objective 'failover_ms<=20s' --format json
+holds "  only for the hung disk" assert_comparison_json "[name for name in rows if rows[name]['result'] == 'missed'] == ['hung-disk']"
 
 # ---- what counts ----
 
-variant none 'del(.objectives)'
+write_variant none 'del(.objectives)'
 for metric in partition.failover_ms partition.total_ms partition.acked_ms failover_ms@late; do
     expect "$metric counts a stuck leader" 1 sweep none --objective "$metric<=20s"
 done
 for metric in failover.total_ms 'partition[crash].total_ms' failover_ms@early; do
     expect "$metric does not" 0 sweep none --objective "$metric<=20s"
 done
-variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
+write_variant crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
 expect "a crash does not hide the time before it" 1 sweep crash
 holds "  which adds to the failover" says_like "missed failover_ms: 2[0-9]"
-variant forever '.timeline = [{"at": "11s", "do": "stop", "node": "b3", "for": "2s"}, (.timeline[0] | .at = "20s" | del(.for))]'
+write_variant forever '.timeline = [{"at": "11s", "do": "stop", "node": "b3", "for": "2s"}, (.timeline[0] | .at = "20s" | del(.for))]'
 expect "an earlier failover does not hide a leader that stays stuck" 1 sweep forever
 tells "  which never ends" "missed failover_ms: never ended"
 
 # ---- what passes ----
 
 expect "a longer limit is met" 0 sweep hung --objective 'failover_ms<=26s'
-variant healthy 'del(.timeline)'
-variant brief '.timeline[0].for = "3s"'
+write_variant healthy 'del(.timeline)'
+write_variant brief '.timeline[0].for = "3s"'
 for name in healthy brief; do
     expect "the $name scenario meets a short limit" 0 sweep $name --objective 'failover_ms<=1s'
     tells "  without a failover" "met failover_ms: no failover"
 done
 for fault in crash isolate pause; do
-    variant $fault ".timeline[0].do = \"$fault\""
+    write_variant $fault ".timeline[0].do = \"$fault\""
     expect "a failover after $fault counts once" 0 sweep $fault --objective 'partition.failover_ms.count==2'
 done
-variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
+write_variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
 expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
 holds "  and is not shown as stuck" test -z "$(sweep ending | grep stuck)"
 
 # ---- results that were stored without the objective ----
 
-variant hung-crash '.timeline += [{"at": "45s", "do": "crash", "node": "b2"}]'
-variant stuck-crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
-variant stop '.timeline[0].do = "stop"'
-stored() # name, exit status
+write_variant hung-crash '.timeline += [{"at": "45s", "do": "crash", "node": "b2"}]'
+write_variant stuck-crash '.timeline += [{"at": "27s", "do": "crash", "node": "b1"}]'
+write_variant stop '.timeline[0].do = "stop"'
+# Sweeps a scenario without its objectives into NAME-plain.db. Then checks the exit status of `merge` when it judges
+# those stored runs against a failover limit of 20 s. Arguments: scenario name, exit status.
+check_merge_of_stored_runs()
 {
     jq 'del(.objectives)' "$1.json" >plain.json
     sweep plain --store "$1-plain.db" >/dev/null 2>&1
     expect "merge of the stored $1 scenario exits $2" "$2" "$program" merge "$1-plain.db" --objective 'failover_ms<=20s'
 }
-for name in hung hung-crash stuck-crash; do stored $name 1; done
-stored forever 6
-for name in healthy brief isolate pause stop; do stored $name 0; done
-variant killed '.timeline[0].do = "crash"'
-stored killed 0
+for name in hung hung-crash stuck-crash; do check_merge_of_stored_runs $name 1; done
+check_merge_of_stored_runs forever 6
+for name in healthy brief isolate pause stop; do check_merge_of_stored_runs $name 0; done
+write_variant killed '.timeline[0].do = "crash"'
+check_merge_of_stored_runs killed 0
 expect "a limit above the longest outage is met" 0 "$program" merge hung-plain.db --objective 'failover_ms<=5m'
-variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
-stored outlasting 6
+write_variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
+check_merge_of_stored_runs outlasting 6
 expect "report misses it too" 1 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
 expect "so does a partition's metric" 1 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
 expect "but not one that ignores stuck leaders" 0 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'

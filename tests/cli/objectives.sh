@@ -13,8 +13,9 @@ plan down '{"duration": "6s", '"$cluster, $client"',
 crash=$folder/crash.json calm=$folder/calm.json down=$folder/down.json
 slow=(--set cluster.raft.election_ticks=60)
 
-# Succeeds if a Python condition is true. It can use `page`, the last JSON output, and the fields of its last objective.
-is_true()
+# Succeeds if a Python condition is true. The variable `page` holds the last JSON output, or the first of its "rows" if
+# it has any. The fields of the last objective in `page` are variables too.
+json_satisfies()
 {
     python3 -c "
 import json, sys
@@ -24,12 +25,12 @@ globals().update(page['objectives'][-1])
 print(page['objectives'], page['light'])
 sys.exit(not ($1))"
 }
-# Runs raftsim, then checks its exit status and a condition on its JSON (see is_true).
-# Arguments: claim, exit status, condition, raftsim's arguments.
+# Runs raftsim, then checks its exit status and a condition on its JSON (see json_satisfies).
+# Arguments: test name, exit status, condition, raftsim's arguments.
 check_status_and_json()
 {
     expect "$1" "$2" "$program" "${@:4}" --format json
-    holds "  $3" is_true "$3"
+    holds "  $3" json_satisfies "$3"
 }
 
 refused "a flag without a limit is refused" "in quotes" run "$calm" --objective client.wait_ms
@@ -48,10 +49,10 @@ check_status_and_json "longer timeouts miss it" 1 "answer == 'missed' and value 
 cp "$folder/out" "$folder/swept"
 same="page['objectives'] == json.load(open('$folder/swept'))['objectives']"
 expect "merge misses it too" 1 "$program" merge "$folder/slow.db" --format json
-holds "  with the same answer" is_true "$same"
+holds "  with the same answer" json_satisfies "$same"
 expect "and so does test" 1 "$program" test "$crash" --runs 40 "${slow[@]}" --format json \
     --junit "$folder/junit.xml" --summary "$folder/summary.md"
-holds "  with the same answer" is_true "$same"
+holds "  with the same answer" json_satisfies "$same"
 holds "  in JUnit" grep -q 'message="objective missed: client.wait_ms.p90: .* s, limit &lt;= 5s"' "$folder/junit.xml"
 holds "  and in the summary" grep -q 'p90.*5s.*missed' "$folder/summary.md"
 expect "and so does report" 1 "$program" report "$folder/slow.db" --out "$folder/report"

@@ -5,7 +5,7 @@
 # Runs `explain -v` with three seeds, and saves its output in $folder/out.
 run_explain() { "$program" explain -v "$@" --seeds 3 --jobs 1 >"$folder/out"; }
 # Runs a scenario and checks a Python condition on its metrics `m` and its `harms`.
-# Arguments: claim, condition, arguments of `run`.
+# Arguments: test name, condition, arguments of `run`.
 check_run()
 {
     "$program" run "${@:3}" --format json >"$folder/out"
@@ -13,8 +13,9 @@ check_run()
 harms = [harm['name'] for harm in page['harms']]
 assert $2, (harms, {key: m.get(key) for key in ('apply.stall_ms', 'client.outage_ms', 'data.lost', 'leaders.count')})"
 }
-# Writes incident.json: three etcd nodes, n1 as first leader, and a write every 100 ms. Arguments: timeline entries.
-write_incident()
+# Writes the scenario incident.json: three etcd nodes, n1 as first leader, and a write every 100 ms.
+# Arguments: timeline entries.
+write_etcd_scenario()
 {
     plan incident '{"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "network": {"transport": "tcp", "latency": "1ms"}, "clients": [{"propose": {"every": "100ms"}}],
@@ -30,15 +31,15 @@ tells "two of three machines are lost: only a forced cluster is left" "n1 and n2
     "Too few voters still have their data" "--force-new-cluster"
 holds "  no lost machine is to be started" eval 'lacks " again. A quorum" && lacks -E "[Ss]tart or replace"'
 holds "  the first should have been replaced" advised 1 "Replace a lost machine" '"remove-node"' '"add-node"'
-write_incident '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
+write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "n2"}, {"at": "10s", "do": "crash", "node": "n3"}'
 run_explain "$file"
 tells "a machine that only crashed is started, not the lost one" "n2 lost its disk. Do not start it" "Start n3 again"
-write_incident '{"at": "10s", "do": "wipe", "node": ["n2", "n3"]}'
+write_etcd_scenario '{"at": "10s", "do": "wipe", "node": ["n2", "n3"]}'
 run_explain "$file"
 holds "nor are wiped members that panicked" eval 'says "n2 and n3 lost their disks" && lacks " again. A quorum"'
-write_incident '{"at": "10s", "do": "destroy", "node": "n1"}'
+write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "n1"}'
 check_run "one lost machine of three costs a failover and no data" "harms == [] and m['leaders.count'] == 2" "$file"
-write_incident '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"]}'
+write_etcd_scenario '{"at": "5050ms", "do": "isolate", "node": "n3"}, {"at": "10050ms", "do": "destroy", "node": ["n1", "n2"]}'
 check_run "the 50 writes that the survivor missed are lost" \
     "harms[0] == 'data-lost' and m['data.lost'] == 50" "$file"
 run_explain "$file"
@@ -46,7 +47,7 @@ tells "  and explain says where they were" "50 acknowledged writes were stored o
     "n1 and n2 lost their disks, and no other node has that data"
 check_run "  also if empty machines come at the end" "m['data.lost'] == 50" "$file" --set 'timeline[2].for=19900ms'
 check_run "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].for=19900ms' --set 'timeline[2].do=crash'
-write_incident '{"at": "10s", "do": "destroy", "node": "all"}'
+write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "all"}'
 run_explain "$file"
 holds "without any disk only the backup is left" eval 'says "Restore the latest snapshot" && lacks "--force-new-cluster"'
 plan brokers '{"duration": "45s", "cluster": {"nodes": ["b1", "b2", "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-3.9"}},
@@ -59,7 +60,7 @@ holds "the last replica in sync is not started once it is lost" \
 
 # ---- state machines that stall ----
 
-write_incident '{"at": "10s", "do": "apply-stall", "node": "all", "for": "5s"}'
+write_etcd_scenario '{"at": "10s", "do": "apply-stall", "node": "all", "for": "5s"}'
 check_run "while no node applies, no write is answered and no election begins" \
     "harms == ['apply-stalled'] and m['apply.stall_ms'] == 5000 and 4900 < m['client.outage_ms'] < 5100 and m['term.last'] == 1" "$file"
 expect "  a strict run fails" 1 "$program" run "$file" --strict
@@ -68,7 +69,7 @@ expect "  which shrink keeps" 0 "$program" shrink "$file" --strict --out "$folde
 holds "  with the stall" grep -q apply-stall "$folder/small.json"
 "$program" run "$file" --set 'clients=[{"read": {"every": "100ms"}, "timeout": "9s"}]' >"$folder/out"
 tells "reads wait too, although nothing is written" "clients waited up to 5 s"
-write_incident '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
+write_etcd_scenario '{"at": "10s", "do": "apply-stall", "node": "n2", "for": "5s"}'
 check_run "a follower that no client asks stalls without harm" "harms == [] and m['apply.stall_ms'] == 0" "$file"
 check_run "  but not if a client asks each node in turn" "harms == ['apply-stalled'] and m['apply.stall_ms'] > 4600" \
     "$file" --set 'clients[0].propose.ask=any'
@@ -85,7 +86,7 @@ refused "live cannot stall a state machine" 'live cannot do "apply-stall"' live 
 
 # ---- which harm comes first ----
 
-write_incident '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
+write_etcd_scenario '{"at": "3s", "do": "apply-stall", "node": "n1", "for": "2s"},
  {"at": "16s", "do": "crash", "node": ["n1", "n2"], "for": "7s"}'
 # Succeeds if the first pattern appears before the second in the last output.
 says_in_order() { says_like "$1.*$2"; }
@@ -138,7 +139,7 @@ check_run "a sync is delayed at most until the snapshot is made" "m['leaders.cou
 run_explain $snapshots
 tells "explain blames the snapshots" "Cause: a combination of snapshots that delay log syncs"
 holds "  and advises another disk" advised 1 "Give the Raft log its own disk"
-write_incident '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
+write_etcd_scenario '{"at": "2s", "do": "crash", "node": "n3", "for": "8s"}, {"at": "11s", "do": "crash", "node": "n2"}'
 restores=(--set 'cluster.raft.snapshot={"every": 20, "keep": 0, "restore": "5s"}')
 check_run "a follower that restores a snapshot keeps the quorum" "m['client.outage_ms'] < 200" "$file" "${restores[@]}"
 check_run "  but delays commits if that loads its disk" "m['client.outage_ms'] > 600" "$file" "${restores[@]}" \

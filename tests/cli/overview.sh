@@ -21,8 +21,8 @@ expect "a suite as JSON has its exit status" 2 "$program" test "$folder/suite" -
 holds "  and equals the file beside the page" cmp "$folder/out" "$folder/page/results.json"
 "$program" sweep "$folder/suite/limit.json" --format json >"$folder/sweep.json"
 "$program" sweep "$folder/suite/limit.json" --format csv >"$folder/sweep.csv"
-# Checks a Python condition on results.json, which is `page`; `rows` has its rows by scenario.
-# Arguments: claim, condition.
+# Checks a Python condition. The variable `page` holds the contents of results.json, and `rows` maps each scenario's
+# name to its row in that file. Arguments: test name, condition.
 check_results()
 {
     holds "$1" python3 -c "

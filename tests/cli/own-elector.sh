@@ -1,4 +1,5 @@
-# Tests a user's partition elector: the test suite must find its bugs, and its failures must be blamed on it.
+# Tests raftsim on a user's partition elector. raftsim's scenarios must find the elector's bugs. If the elector exits or
+# gives an invalid answer, raftsim must report that as the elector's failure.
 . tests/cli/lib/claims.sh
 . tests/cli/lib/elector_mistakes.sh
 example=examples/own-elector/elector.py
@@ -7,12 +8,13 @@ down=scenarios/elector/elector-broker-stays-down.json
 if at_full_speed; then
     expect "the example passes the whole suite" 0 "$program" test --elector $example
 fi
-# Checks that a planted bug leaves a partition without a leader. Arguments: bug name, the rule to accept so that the run
-# continues, scenario name, text expected in the first ten lines.
+# Checks that a planted bug leaves a partition without a leader. The bug first breaks a safety rule, which would end the
+# run, so the test tells raftsim to tolerate that violation (--accept).
+# Arguments: bug name, that rule, scenario name, text expected in the first ten lines.
 check_stays_leaderless()
 {
     expect "the mistake $1 also leaves a partition without a leader" 4 "$program" test \
-        "scenarios/elector/elector-$3.json" --runs 4 --elector "$(with_mistake "$1")" --accept "$2"
+        "scenarios/elector/elector-$3.json" --runs 4 --elector "$(write_buggy_elector "$1")" --accept "$2"
     head -n 10 "$folder/out" >"$folder/head" && mv "$folder/head" "$folder/out"
     tells "  and the first lines point to it" "$4"
 }
@@ -22,7 +24,7 @@ check_stays_leaderless no-sessions fence-on-time controller-and-broker-down "the
 
 expect "a run is the same twice" 0 "$program" run -v $down --elector $example --verify
 tells "and names the elector" "elector example (build " "--elector $example"
-lazy=$(with_mistake no-sessions)
+lazy=$(write_buggy_elector no-sessions)
 both=scenarios/elector/elector-controller-and-broker-down.json
 expect "a run that ends soon after the crash is judged by going on" 4 "$program" run $both --elector "$lazy" --set duration=22s \
     --accept fence-on-time
@@ -39,7 +41,7 @@ tells "and is not called live either" "should have had a leader by" "Raft is liv
 expect "nor does a sweep count it as live" 0 "$program" sweep scenarios/incidents/stale-elector.json --runs 3
 tells "  but only its Raft" "3 with Raft live"
 expect "a sweep that accepts a rule" 0 "$program" sweep scenarios/elector/elector-all-restart.json --runs 2 \
-    --elector "$(with_mistake any-replica)" --set 'accept=["leader-in-isr", "elect-from-isr"]'
+    --elector "$(write_buggy_elector any-replica)" --set 'accept=["leader-in-isr", "elect-from-isr"]'
 tells "  does not call its runs safe" "safe except for accepted rules"
 expect "explore does not report partitions whose brokers it leaves broken" 0 "$program" explore \
     scenarios/elector/elector-calm.json --seeds 1..25 --strict --out "$folder/found"
@@ -49,7 +51,7 @@ refused "heartbeats that no session survives are refused" "shorter than the time
 # ---- a program that fails ----
 
 # Checks that a misbehaving elector is reported.
-# Arguments: claim, shell command that handles the call "role", expected text, answer to other calls (optional).
+# Arguments: test name, shell command that handles the call "role", expected text, answer to other calls (optional).
 check_elector_fails()
 {
     printf '#!/bin/sh\nwhile read -r line; do case $line in\n*hello*) echo %s;;\n*role*) %s;;\n*) echo %s;;\nesac; done\n' \

@@ -4,7 +4,7 @@
 # Prints the trace hash in the last output.
 last_trace_hash() { grep -o 'trace [0-9a-f]\+' "$folder/out"; }
 
-library minimal ''
+build_library minimal ''
 mine=$folder/libminimal.so
 expect "a library runs a scenario" 0 "$program" run -v scenarios/leader-crash.json --backend "$mine"
 holds "the page names its build" says 'library minimal (build'
@@ -43,8 +43,8 @@ done
 expect "it keeps its last voter" 0 "$program" run scenarios/random-members-paper.json --seed 252 --backend "$mine"
 
 # Prints a sed script that makes the library run some C code when it handles a vote request. Arguments: the code.
-on_vote_edit() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; }
-library endless "$(on_vote_edit 'for (volatile int i = 1; i;) { }')"
+sed_script_for_vote_request() { printf 's/^    uint64_t log_term = .*/&\\n    %s/' "$1"; }
+build_library endless "$(sed_script_for_vote_request 'for (volatile int i = 1; i;) { }')"
 # Turn off leak detection, because raftsim does not free a library that has failed.
 given_up=${ASAN_OPTIONS:+$ASAN_OPTIONS:}detect_leaks=0
 ASAN_OPTIONS=$given_up nice -n 19 "$program" run scenarios/leader-crash.json --backend "$folder/libendless.so" \
@@ -54,32 +54,32 @@ endless=$!
 
 # ---- each planted bug must break the matching safety rule ----
 
-finds "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
-finds "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
-finds "a candidate wins without a quorum" election-safety 's/agree > voters \/ 2/agree > 1/'
-finds "a shorter log gets a vote" vote-up-to-date 's/ && free_to_vote && up_to_date/ \&\& free_to_vote/'
-finds "an append is acknowledged before it is stored" durable-before-claimed 's/reply.after_append = 1;//'
-finds "an entry is committed without a quorum" committed-on-quorum 's/!has_quorum\(node, node->match, index\)/0/'
-finds "conflicting entries are kept" log-matching 's/at\(node, before \+ same \+ 1\)->term == .*\)/1)/'
-finds "a new leader cuts its own log" leader-append-only 's/append\(node, node->last \+ 1, /append(node, node->last + (node->last == node->base), /'
-finds "an old leader is followed again" term-never-back 's/message->term < node->state.term/0/'
-finds "the commit index goes back" commit-never-back 's/if \(index > node->state.commit\)/if (index)/'
-finds "entries are applied before they are committed" applied-committed 's/^    \*state = .*/&\n    state->applied = ((const struct node *)self)->last;/'
-at_full_speed && finds "votes of an earlier term are counted" elected-by-quorum \
+check_bug_breaks_rule "a vote is not saved" durable-before-claimed 's/^    node->host->save\(.*//'
+check_bug_breaks_rule "a node votes twice" one-vote-per-term 's/free_to_vote = .*/free_to_vote = 1;/'
+check_bug_breaks_rule "a candidate wins without a quorum" election-safety 's/agree > voters \/ 2/agree > 1/'
+check_bug_breaks_rule "a shorter log gets a vote" vote-up-to-date 's/ && free_to_vote && up_to_date/ \&\& free_to_vote/'
+check_bug_breaks_rule "an append is acknowledged before it is stored" durable-before-claimed 's/reply.after_append = 1;//'
+check_bug_breaks_rule "an entry is committed without a quorum" committed-on-quorum 's/!has_quorum\(node, node->match, index\)/0/'
+check_bug_breaks_rule "conflicting entries are kept" log-matching 's/at\(node, before \+ same \+ 1\)->term == .*\)/1)/'
+check_bug_breaks_rule "a new leader cuts its own log" leader-append-only 's/append\(node, node->last \+ 1, /append(node, node->last + (node->last == node->base), /'
+check_bug_breaks_rule "an old leader is followed again" term-never-back 's/message->term < node->state.term/0/'
+check_bug_breaks_rule "the commit index goes back" commit-never-back 's/if \(index > node->state.commit\)/if (index)/'
+check_bug_breaks_rule "entries are applied before they are committed" applied-committed 's/^    \*state = .*/&\n    state->applied = ((const struct node *)self)->last;/'
+at_full_speed && check_bug_breaks_rule "votes of an earlier term are counted" elected-by-quorum \
     's/ \|\| reply->term != node->state.term//'
-at_full_speed && finds "a doubled message counts as two votes" election-safety \
+at_full_speed && check_bug_breaks_rule "a doubled message counts as two votes" election-safety \
     's/granted\[reply->peer\] = 1/granted[node->granted[reply->peer] ? reply->peer % 5 + 1 : reply->peer] = 1/'
-finds "an old term is committed by counting" own-term-commit \
+check_bug_breaks_rule "an old term is committed by counting" own-term-commit \
     's/ && at\(node, index\)->term == node->state.term//; s/^    propose\(node, .*RAFTSIM_EMPTY.*//'
-finds "a leader answers reads without asking a quorum" read-never-stale \
+check_bug_breaks_rule "a leader answers reads without asking a quorum" read-never-stale \
     's/has_quorum\(node, node->answered, node->reads\[done\].asked_ns\)/1/' scenarios/random-reads.json
-finds "a second change of members follows before the first is committed" one-change-at-a-time \
+check_bug_breaks_rule "a second change of members follows before the first is committed" one-change-at-a-time \
     's/node->changed_at > node->state.commit \|\| node->members.joint \|\|/0 ||/' scenarios/random-members-paper.json
-finds "a joint configuration counts only its new voters" elected-by-quorum \
+check_bug_breaks_rule "a joint configuration counts only its new voters" elected-by-quorum \
     's/(members->joint) = count > 1/\1 = 0/' scenarios/random-members.json
-finds "a snapshot removes entries that follow it" cut-only-at-conflict 's/\(index <= node->last && at/(0 \&\& at/'
+check_bug_breaks_rule "a snapshot removes entries that follow it" cut-only-at-conflict 's/\(index <= node->last && at/(0 \&\& at/'
 
-library bug 's/agree > voters/agree >= voters/'
+build_library bug 's/agree > voters/agree >= voters/'
 expect "a run continues after a rule that the scenario names" 3 "$program" run scenarios/random-faults-etcd.json \
     --backend "$folder/libbug.so" --set continue_after=committed-on-quorum --set cluster.raft.skip_first_ticks=true
 holds "  and shows the first break" said 'rule committed-on-quorum'
@@ -95,26 +95,26 @@ refused "a rule that does not exist is refused" 'did you mean "read-never-stale"
 # Arguments: what it does, expected message, sed script that plants the bug.
 check_library_fails()
 {
-    library wrong "$3"
+    build_library wrong "$3"
     expect "a library that $1 is a verdict" 3 env "ASAN_OPTIONS=$given_up" "$program" run \
         scenarios/leader-crash.json --backend "$folder/libwrong.so"
     holds "  which says so" said "$2"
     holds "  under its own name" said 'LIBRARY FAILED'
 }
-check_library_fails "crashes" 'crashed (Segmentation fault) when it received prevote' "$(on_vote_edit '*(volatile int *)16 = 1;')"
+check_library_fails "crashes" 'crashed (Segmentation fault) when it received prevote' "$(sed_script_for_vote_request '*(volatile int *)16 = 1;')"
 expect "  and a scenario may expect that" 0 env "ASAN_OPTIONS=$given_up" "$program" run scenarios/leader-crash.json \
     --backend "$folder/libwrong.so" --set 'expect={"safety": "broken:library-failed"}'
 holds "  and then says so" says 'PASS, with expected harm: the library failed'
-check_library_fails "exits" 'called exit() when it received prevote' "$(on_vote_edit 'exit(0);')"
-check_library_fails "ends the process" 'called _exit() when it received prevote' "$(on_vote_edit '_exit(0);')"
-check_library_fails "kills the process" 'was killed (Killed) when it received prevote' "$(on_vote_edit 'kill(getpid(), 9);')"
-check_library_fails "aborts" 'crashed (Aborted) when it received prevote' "$(on_vote_edit 'abort();')"
-check_library_fails "forks" 'called fork() when it received prevote' "$(on_vote_edit 'fork();')"
-check_library_fails "closes what is not its own" 'closed file descriptor 1 when it received prevote' "$(on_vote_edit 'close(1);')"
-check_library_fails "changes the directory" 'changed the current directory when it' "$(on_vote_edit 'chdir("\/");')"
-check_library_fails "changes the locale" 'changed the locale when it received prevote' "$(on_vote_edit 'setlocale(6, "C.UTF-8");')"
-check_library_fails "handles signals" 'handler of a signal (Terminated) when it' "$(on_vote_edit 'signal(15, (void *)1);')"
-library wrong "$(on_vote_edit 'if (node->state.term > 1) _exit(0);')"
+check_library_fails "exits" 'called exit() when it received prevote' "$(sed_script_for_vote_request 'exit(0);')"
+check_library_fails "ends the process" 'called _exit() when it received prevote' "$(sed_script_for_vote_request '_exit(0);')"
+check_library_fails "kills the process" 'was killed (Killed) when it received prevote' "$(sed_script_for_vote_request 'kill(getpid(), 9);')"
+check_library_fails "aborts" 'crashed (Aborted) when it received prevote' "$(sed_script_for_vote_request 'abort();')"
+check_library_fails "forks" 'called fork() when it received prevote' "$(sed_script_for_vote_request 'fork();')"
+check_library_fails "closes what is not its own" 'closed file descriptor 1 when it received prevote' "$(sed_script_for_vote_request 'close(1);')"
+check_library_fails "changes the directory" 'changed the current directory when it' "$(sed_script_for_vote_request 'chdir("\/");')"
+check_library_fails "changes the locale" 'changed the locale when it received prevote' "$(sed_script_for_vote_request 'setlocale(6, "C.UTF-8");')"
+check_library_fails "handles signals" 'handler of a signal (Terminated) when it' "$(sed_script_for_vote_request 'signal(15, (void *)1);')"
+build_library wrong "$(sed_script_for_vote_request 'if (node->state.term > 1) _exit(0);')"
 expect "so is each run of a sweep in which it does so" 3 "$program" sweep scenarios/leader-crash.json --runs 20 \
     --backend "$folder/libwrong.so" --format json
 holds "  whoever ran it" said '"runs":.*20'
@@ -124,7 +124,7 @@ expect "if it does so only when a run goes on, the run is undecided" 6 env "ASAN
 tells "  and says so" "when raftsim extended the run"
 expect "  and so are the runs of a sweep" 6 env "ASAN_OPTIONS=$given_up" "$program" sweep "$folder/late.json" --runs 3 --jobs 1 \
     --backend "$folder/libwrong.so"
-library wrong 's/^static void reset_timer/__attribute__((constructor)) static void begin(void) { _exit(0); }\n&/'
+build_library wrong 's/^static void reset_timer/__attribute__((constructor)) static void begin(void) { _exit(0); }\n&/'
 refused "a library that ends the process when it is loaded is refused" 'called _exit() while it was being loaded' run \
     scenarios/leader-crash.json --backend "$folder/libwrong.so"
 check_library_fails "sends to nobody" 'to node 77' 's/\.kind = kind, \.peer = id/.kind = kind, .peer = 77/'
@@ -134,7 +134,7 @@ check_library_fails "commits beyond its log" 'committed index' 's/^    \*state =
 
 plan named "{\"duration\": \"5s\", \"cluster\": {\"nodes\": 3, \"backend\": \"$mine\"}}"
 refused "a scenario cannot load a library" "cannot load a library; pass --backend" run "$folder/named.json"
-library other 's/agree > voters/agree >= 1 + voters/'
+build_library other 's/agree > voters/agree >= 1 + voters/'
 plan called '{"duration": "5s", "cluster": {"nodes": 3, "overrides": {"n2": {"backend": "mine"}}}}'
 expect "it can name one, beside another" 0 "$program" run "$folder/called.json" --backend "$mine" \
     --backend "mine=$folder/libother.so"

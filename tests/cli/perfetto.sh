@@ -3,7 +3,7 @@
 
 # Validates a Perfetto trace, then checks a Python condition on `names` (slice names by process and thread) and
 # `arrows`. Arguments: file, condition.
-trace_holds()
+perfetto_trace_satisfies()
 {
     python3 - "$@" <<'END'
 import collections, json, sys
@@ -40,28 +40,28 @@ trace=$folder/trace.json
 
 expect "a run is written for Perfetto" 0 "$program" run scenarios/split-vote.json --format perfetto
 cp "$folder/out" "$trace"
-holds "roles are slices" trace_holds "$trace" "names['n2', 'role'].count('candidate, term 2') == 1"
-holds "so are campaigns, with their votes" trace_holds "$trace" \
+holds "roles are slices" perfetto_trace_satisfies "$trace" "names['n2', 'role'].count('candidate, term 2') == 1"
+holds "so are campaigns, with their votes" perfetto_trace_satisfies "$trace" \
     "'asks for votes in term 2: gets 2, needs 3 (split vote)' in names['n2', 'campaigns']"
-holds "and why a vote was refused" trace_holds "$trace" \
+holds "and why a vote was refused" perfetto_trace_satisfies "$trace" \
     "'n3 refuses to vote for n2 in term 2: voted already' in names['n3', 'messages']"
-holds "votes are arrows from node to node" trace_holds "$trace" \
+holds "votes are arrows from node to node" perfetto_trace_satisfies "$trace" \
     "[('s', 'n2'), ('f', 'n4')] in arrows.values() and [('s', 'n4'), ('f', 'n2')] in arrows.values()"
-holds "outages have their parts" trace_holds "$trace" \
+holds "outages have their parts" perfetto_trace_satisfies "$trace" \
     "names['split-vote', 'outages'][-4:] == ['no working leader: crash', 'detect', 'vote', 'commit']"
-holds "faults have the scenario's words" trace_holds "$trace" "'crash n1' in names['split-vote', 'faults']"
+holds "faults have the scenario's words" perfetto_trace_satisfies "$trace" "'crash n1' in names['split-vote', 'faults']"
 
 expect "faults that overlap" 0 "$program" run scenarios/random-faults.json --format perfetto --out "$trace"
-holds "get threads of their own" trace_holds "$trace" "names['random-faults', 'faults 2']"
+holds "get threads of their own" perfetto_trace_satisfies "$trace" "names['random-faults', 'faults 2']"
 holds "and lost messages their reason" grep -q '"append to n[1-9] lost: ' "$trace"
 expect "partitions are written" 0 "$program" run scenarios/kraft-broker-crash.json --format perfetto --out "$trace"
-holds "with their leaders" trace_holds "$trace" "names['partitions', 'orders/1'][1:4] ==
+holds "with their leaders" perfetto_trace_satisfies "$trace" "names['partitions', 'orders/1'][1:4] ==
     ['n2 leads', 'no leader: its leader\\'s broker crashed', 'n3 leads']"
 holds "nothing is printed then" test ! -s "$folder/out"
 
 plan hostile '{"name": "\"}]</script>\u0007\\", "cluster": {"nodes": 3}, "duration": "2s", "expect": {}}'
 expect "any name can be written" 0 "$program" run "$folder/hostile.json" --format perfetto --out "$trace"
-holds "as it is" trace_holds "$trace" "names['\"}]</script>\\\\u0007\\\\', 'outages']"
+holds "as it is" perfetto_trace_satisfies "$trace" "names['\"}]</script>\\\\u0007\\\\', 'outages']"
 
 expect "a file that cannot be written exits 74" 74 \
     "$program" run scenarios/split-vote.json --format perfetto --out /no/such/folder/trace.json

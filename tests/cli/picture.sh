@@ -1,8 +1,10 @@
 # Tests the HTML page that `plot` writes for one run. `make pages` tests its behaviour in a browser.
 . tests/cli/lib/claims.sh
 
-# Checks a Python condition on the page just written. The condition can use `page` (the HTML), `facts` (its embedded
-# JSON), `records` (the size of its records in bytes) and `arrows` (sentence pairs: a trace event, its second cause).
+# Checks a Python condition on the HTML page just written. The condition can use these variables: `page` (the HTML),
+# `facts` (its embedded JSON), `records` (the size of its trace events in bytes), `said` (each event's description) and
+# `arrows`. An event can have up to two causes. For each event with a second cause, `arrows` holds the descriptions of
+# the event and of that cause.
 page_satisfies()
 {
     python3 - "$folder/pictures" "$1" <<'END'

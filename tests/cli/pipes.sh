@@ -8,16 +8,16 @@ echo 'election-timeout: 700' >etcd.yaml
 printf 'rtt_seconds_bucket{le="%s"} %s\n' 0.01 0 0.02 90 0.04 100 +Inf 100 >metrics.txt
 
 # Prints all numbers in the JSON on stdin, except wall-clock timings.
-numbers() { jq -c '[paths(numbers) as $at | select($at | tostring | test("wall|elapsed|per_s") | not) | getpath($at)]'; }
+print_json_numbers() { jq -c '[paths(numbers) as $at | select($at | tostring | test("wall|elapsed|per_s") | not) | getpath($at)]'; }
 # Succeeds if raftsim prints the same numbers for a file and for a pipe with its contents.
 # Arguments: file, raftsim's arguments with @ in place of the file.
 same_from_pipe()
 {
     local file=$1 wanted
     shift
-    wanted=$("$program" "${@//@/$file}" --format json | numbers)
+    wanted=$("$program" "${@//@/$file}" --format json | print_json_numbers)
     [ -n "$wanted" ] &&
-        diff <(echo "$wanted") <("$program" "${@//@//dev/fd/7}" --format json 7< <(cat "$file") | numbers)
+        diff <(echo "$wanted") <("$program" "${@//@//dev/fd/7}" --format json 7< <(cat "$file") | print_json_numbers)
 }
 while read -r -a words; do
     holds "${words[0]} reads a scenario from a pipe" same_from_pipe crash.json "${words[@]}" @

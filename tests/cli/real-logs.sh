@@ -18,29 +18,31 @@ scripts/diagnose/score-diagnose "$program" --windows $windows "$folder/miswired"
     >"$folder/scores" 2>&1
 
 # Succeeds if a cluster's diagnosis was scored as right, and otherwise prints why not. Arguments: cluster name.
-is_right()
+was_scored_right()
 {
     sed -n "/^$1: /,/^[^ ]/{/^ /p}" "$folder/scores"
     grep -qx "$1: right" "$folder/scores"
 }
 for cluster in {etcd,nomad,kafka}-{name,port,certificate,cluster,dead} etcd-{allowed,plaintext} \
     nomad-subject kafka-{authorizer,password-3.9}; do
-    holds "the first sentence names the mistake in $cluster, also from each single log" is_right "$cluster"
+    holds "the first sentence names the mistake in $cluster, also from each single log" was_scored_right "$cluster"
 done
 for history in "${histories[@]}"; do
-    holds "each lost leader of $history is explained, and the leader at the end is told" is_right "$history"
+    holds "each lost leader of $history is explained, and the leader at the end is told" was_scored_right "$history"
 done
 
-# Succeeds if the scores have no finding of one kind, and otherwise prints those findings. Arguments: kind.
-has_no_finding()
+# Succeeds if score-diagnose reported no mistake of the given kind in diagnose's answers, and otherwise prints those
+# mistakes. Arguments: kind, either "false" (a false statement) or "destructive" (advice that needlessly loses data).
+has_no_mistake_of_kind()
 {
     grep -q '^| \*\*all excerpts' "$folder/scores" && ! grep -B1 "^    $1: " "$folder/scores"
 }
-holds "no single log and no window gets a false statement" has_no_finding false
-holds "no single log and no window gets a destructive step that its cluster did not need" has_no_finding destructive
+holds "no single log and no window gets a false statement" has_no_mistake_of_kind false
+holds "no single log and no window gets a destructive step that its cluster did not need" has_no_mistake_of_kind destructive
 holds "of the excerpts that show a cause, 80 % have it named or quoted" \
     grep -qE '^\| \*\*all excerpts.*\(([89][0-9]|100) %\)' "$folder/scores"
 
+# Succeeds if diagnose finds exactly three members in the given log.
 has_three_members() { "$program" diagnose --advice-seeds 1 --format json "$1" | jq -e '.members | length == 3'; }
 holds "a log of Nomad in JSON is the member that joined its gossip first, not a fourth one" \
     has_three_members "$folder/history/nomad-json-11/n3.log"
@@ -58,7 +60,7 @@ done | cat <(printf '2026-12-17 20:24:00.000 I | a1 %s\n' "switched to configura
 holds "a voter that is asked in five rounds of pre-votes counts once" said "a quorum is 2 of 3 voters"
 
 # Checks that the scorer notices a wrong answer, by editing the recorded truth and leaving the logs unchanged.
-# Arguments: claim, expected reason, file to edit, sed command.
+# Arguments: test name, expected reason, file to edit, sed command.
 check_scorer_notices()
 {
     rm -rf "$folder/false-1"

@@ -1,4 +1,4 @@
-# Tests the recovery steps that diagnose and explain suggest: their order, the evidence that each requires, and each
+# Tests the recovery steps that `diagnose` and `explain` suggest: their order, the evidence that each requires, and each
 # system's commands.
 . tests/cli/lib/claims.sh
 
@@ -7,22 +7,22 @@ run_diagnose() { "$program" diagnose --advice-seeds 1 "$@" "$folder/a.log" >"$fo
 
 # This jq condition requires that steps are ordered from mild to drastic, and that a step that can lose data follows a
 # check and says what it loses.
-is_ladder='def rank: . as $rung | ["look", "start", "network", "members", "force"] | index($rung);
+is_safe_order='def rank: . as $rung | ["look", "start", "network", "members", "force"] | index($rung);
     (map(.rung | rank) | . == sort) and
     (. as $all | all(to_entries[] | select(.value.destructive);
         (.value.text | test("This (loses|can lose)")) and
         (.value.rung as $rung | any($all[:.key][]; .what == "check" and .rung == $rung))))'
-# Succeeds if diagnose's steps for a.log satisfy is_ladder and a jq condition. Arguments: condition, flags.
+# Succeeds if diagnose's steps for a.log satisfy $is_safe_order and a jq condition. Arguments: condition, flags.
 diagnose_steps_satisfy() {
     "$program" diagnose --advice-seeds 1 --format json "${@:2}" "$folder/a.log" >"$folder/json"
-    jq -en "input | .end.steps | ($is_ladder) and ($1)" "$folder/json" >/dev/null
+    jq -en "input | .end.steps | ($is_safe_order) and ($1)" "$folder/json" >/dev/null
 }
-# Succeeds if explain's recovery steps satisfy is_ladder and a jq condition.
+# Succeeds if explain's recovery steps satisfy $is_safe_order and a jq condition.
 # Arguments: preset, timeline for five nodes, condition.
 explain_steps_satisfy() {
     plan lost '{"duration": "120s", "cluster": {"nodes": 5, "raft": {"preset": "'"$1"'"}}, "timeline": '"$2}"
     "$program" explain "$folder/lost.json" --seeds 1 --format json >"$folder/out"
-    jq -en "input | .recovery | ($is_ladder) and ($3)" "$folder/out" >/dev/null
+    jq -en "input | .recovery | ($is_safe_order) and ($3)" "$folder/out" >/dev/null
 }
 harmless='all(.destructive | not)'
 forces='any(.rung == "force" and .destructive)'
@@ -175,9 +175,9 @@ holds "DM, which has the same format, gets neither PD's commands nor etcd's" \
     diagnose_steps_satisfy "$harmless"' and (tostring | contains("no commands for DM") and (test("pd-|etcd[cu]tl") | not))' --gone
 sed -i '1,2s/ .component=.*//' "$folder/a.log"
 holds "  also if its first lines do not name it" diagnose_steps_satisfy 'tostring | contains("no commands for DM")' --gone
-# Prints a Milvus log line about a shutdown. Arguments: time as MM:SS.
-client_shutdown_line() { echo "milvus  | [2026/03/04 09:$1.000 +00:00] [WARN] [grpc/client.go:4] [\"received signal; shutting down\"]"; }
-{ client_shutdown_line 00:00 && etcd_survivor_log 3.5.5 06 | sed 's/^/etcd  | /' && client_shutdown_line 07:00; } >"$folder/a.log"
+# Prints a shutdown line from Milvus, an etcd client that uses the same log format as PD. Arguments: time as MM:SS.
+print_milvus_shutdown_line() { echo "milvus  | [2026/03/04 09:$1.000 +00:00] [WARN] [grpc/client.go:4] [\"received signal; shutting down\"]"; }
+{ print_milvus_shutdown_line 00:00 && etcd_survivor_log 3.5.5 06 | sed 's/^/etcd  | /' && print_milvus_shutdown_line 07:00; } >"$folder/a.log"
 holds "a client with that format does not make PD of etcd" \
     diagnose_steps_satisfy 'tostring | contains("etcdctl") and (contains("pd-") | not)' --gone
 
@@ -245,7 +245,8 @@ done <<'END'
 3.7.0 true
 END
 
-# diagnose must try its advice on a scenario with the preset for the version in the logs.
+# diagnose tests its advice on a scenario that it builds from the logs. That scenario's preset must match the etcd
+# version in the logs.
 printf '2026-03-04 09:00:0%s\n' "0.000000 I | etcdmain: etcd Version: 3.7.4" \
     "1.000000 I | raft: 1111111111111111 became candidate at term 2" \
     "1.100000 I | raft: 1111111111111111 became leader at term 2" >"$folder/a.log"

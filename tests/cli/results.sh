@@ -7,7 +7,7 @@ for name in leader-crash half-link cloudflare-2020 kraft-broker-crash kraft-zone
 done
 
 crash=scenarios/leader-crash.json
-# Succeeds if a Python condition is true of `r`, the "results" of the last JSON output.
+# Succeeds if a Python condition is true. The variable `r` holds the object "results" of the last JSON output.
 results_satisfy() { python3 -c "import json, sys; r = json.load(open('$folder/out'))['results']; sys.exit(not ($1))"; }
 
 # ---- results that would depend on the run's length ----

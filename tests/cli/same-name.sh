@@ -25,8 +25,8 @@ tells "terminal rows name the file of each" "twin (a/n3.json)" "twin (a/n5.json)
 holds "but not that of a unique name" lacks "only ("
 holds "Markdown rows name it too" test "$(grep -o 'twin ([ab]/n[35].json)' s.md | sort -u | wc -l)" = 3
 
-# Checks the first path that a command prints. Hides gnuplot to save time.
-# Arguments: claim, expected path, raftsim's arguments.
+# Checks the first path that a command prints. Sets PATH=/none so that raftsim does not find gnuplot, which is slow.
+# Arguments: test name, expected path, raftsim's arguments.
 check_output_path()
 {
     holds "$1" diff <(echo "$2") <(PATH=/none "$program" "${@:3}" 2>"$folder/err" | sed -n 1p)

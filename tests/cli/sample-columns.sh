@@ -1,5 +1,6 @@
-# Tests which column of a table raftsim reads samples from: the one that the scenario names, or else the one that fits
-# the key. A table without such a column is refused.
+# Tests which column of a table raftsim reads delay samples from. The scenario may name the column. Otherwise raftsim
+# picks the column whose header suits the setting, such as "RTT (ms)" for network.rtt. A table without such a column is
+# refused.
 . tests/cli/lib/claims.sh
 program=$(realpath "$program")
 cd "$folder" || exit
@@ -11,9 +12,10 @@ write_samples() { printf '%b' "$1" >data; }
 trace_hash() { "$program" run "$@" --format json | tee out | jq -r .trace_hash; }
 # Succeeds if a run has the reference trace hash, $wanted. Arguments: those of `run`.
 matches_reference() { [ -n "$wanted" ] && [ "$(trace_hash "$@")" = "$wanted" ]; }
-# Checks that a file gives the same run as the reference samples. Arguments: claim, file contents, flags.
+# Checks that a samples file gives the same run as the reference samples.
+# Arguments: test name, file contents, flags of `run`.
 check_samples_read() { write_samples "$2" && holds "$1" matches_reference net.json "${@:3}"; }
-# Checks that a file is refused. Arguments: claim, part of the error, file contents, flags.
+# Checks that a samples file is refused. Arguments: test name, part of the error, file contents, flags of `run`.
 check_samples_refused() { write_samples "$3" && refused "$1" "$2" run net.json "${@:4}"; }
 write_samples '0.5ms\n2ms\n31ms\n'
 cp data list

@@ -7,12 +7,13 @@ cd "$folder" || exit
 plan net '{"duration": "3s", "cluster": {"nodes": 3}, "network": {"rtt": {"empirical": "data"}}}'
 # Writes the samples file "data", expanding backslash escapes. Arguments: contents.
 write_samples() { printf '%b' "$@" >data; }
+# Runs net.json and prints its trace hash.
 hash_of_run() { "$program" run net.json --format json | jq -r .trace_hash; }
 # Succeeds if net.json has the reference trace hash, $wanted, and reports three samples.
 matches_reference() { [ -n "$wanted" ] && [ "$(hash_of_run)" = "$wanted" ] && "$program" run -v net.json >out && says "data (3 samples)"; }
-# Checks that a file gives the same run as the reference samples. Arguments: claim, file contents.
+# Checks that a file gives the same run as the reference samples. Arguments: test name, file contents.
 check_samples_read() { write_samples "${@:2}" && holds "$1" matches_reference; }
-# Checks that a file is refused. Arguments: claim, part of the error, file contents.
+# Checks that a file is refused. Arguments: test name, part of the error, file contents.
 check_samples_refused() { write_samples "${@:3}" && refused "$1" "$2" run net.json; }
 
 write_samples '0.5ms\n2ms\n31.25ms\n'

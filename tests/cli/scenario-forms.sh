@@ -14,7 +14,8 @@ same_run()
     one=$("$program" run "${first[@]}" --format golden) && other=$("$program" run "${@:2}" --format golden) &&
         [ "${one%%$'\n'*}" = "${other%%$'\n'*}" ]
 }
-# Checks that a scenario file is refused. Arguments: claim, file extension, contents (for printf %b), part of the error.
+# Checks that a scenario file is refused.
+# Arguments: test name, file extension, contents (for printf %b), part of the error.
 check_file_refused()
 {
     printf '%b' "$3" >"x.$2"

@@ -2,10 +2,10 @@
 . tests/cli/lib/claims.sh
 
 # At most this many sentences may match no check. Lower the number when you add checks.
-unclaimed=216
-holds "the sentences about random runs are true, and no more than $unclaimed of them are unchecked" \
-    python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$unclaimed"
+max_unchecked=216
+holds "the sentences about random runs are true, and no more than $max_unchecked of them are unchecked" \
+    python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$max_unchecked"
 
-unclaimed=21
+max_unchecked=21
 holds "so are those about partition outages, with faults on clients' links and on single kinds of message" \
-    python3 -B tests/sentences/check.py --partitions "$program" "$folder" 1 11 "$unclaimed"
+    python3 -B tests/sentences/check.py --partitions "$program" "$folder" 1 11 "$max_unchecked"

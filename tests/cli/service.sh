@@ -1,7 +1,7 @@
 # Tests that a run is green only if its clients were served, apart from waits during ordinary failovers.
 . tests/cli/lib/claims.sh
 
-# Checks that a run has exactly the expected harms. Arguments: claim, space-separated harms, scenario name, flags.
+# Checks that a run has exactly the expected harms. Arguments: test name, space-separated harms, scenario name, flags.
 check_harms()
 {
     "$program" run "$folder/$3.json" "${@:4}" --format json >"$folder/json"
@@ -10,7 +10,7 @@ check_harms()
 }
 # Checks a jq condition on a metric of the last check_harms run. Arguments: metric, condition.
 metric_satisfies() { jq -e ".metrics[\"$1\"] | $2" "$folder/json"; }
-# Checks the exit status of a run with --strict. Arguments: claim, exit status, scenario name, flags.
+# Checks the exit status of a run with --strict. Arguments: test name, exit status, scenario name, flags.
 check_strict_run() { expect "$1" "$2" "$program" run "$folder/$3.json" --strict "${@:4}"; }
 # Writes a scenario for three etcd nodes in three zones. Arguments: name, duration, clients, additional JSON keys.
 write_etcd_scenario()

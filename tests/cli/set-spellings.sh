@@ -16,22 +16,22 @@ print_random_scenario()
 scenario_satisfies() { print_random_scenario "${@:2}" >drawn && jq -e "$1" drawn; }
 # Succeeds if two --set values give the same random scenario.
 # Arguments: the two values, then values to set before either.
-give_same_scenario() { print_random_scenario 2 "${@:3}" "$1" >one && print_random_scenario 2 "${@:3}" "$2" >other && diff one other; }
+is_same_scenario_with() { print_random_scenario 2 "${@:3}" "$1" >one && print_random_scenario 2 "${@:3}" "$2" >other && diff one other; }
 
 expect "the swarm runs with a preset that is not KRaft's" 0 "$program" test swarm --runs 6 --set cluster.raft.preset=etcd-3.6
 holds "a KRaft preset selects KRaft" scenario_satisfies '.cluster.backend == "kraft"' 2 cluster.raft.preset=kraft
 holds "an option that KRaft lacks selects the other core" scenario_satisfies '.cluster.backend != "kraft"' 1 cluster.raft.read=lease
 for change in 'cluster.backend="kraft"' '$.cluster.backend=kraft' 'cluster["backend"]=kraft'; do
-    holds "$change selects the backend" give_same_scenario cluster.backend=kraft "$change"
+    holds "$change selects the backend" is_same_scenario_with cluster.backend=kraft "$change"
 done
 holds "a backend that is removed again selects none" scenario_satisfies '.cluster.raft.preset == "paper"' 2 cluster.backend=kraft cluster.backend=null
-holds "Kafka's name for an elector's option selects partitions" give_same_scenario elector.elr=true eligible.leader.replicas.version=1
-holds "times are drawn for the changed timeouts" give_same_scenario cluster.raft.election_ticks=40 '$.cluster.raft.election_ticks=40'
-holds "  also under a system's name" give_same_scenario cluster.raft.election-timeout=4000 election-timeout=4000 cluster.raft.preset=etcd
+holds "Kafka's name for an elector's option selects partitions" is_same_scenario_with elector.elr=true eligible.leader.replicas.version=1
+holds "times are drawn for the changed timeouts" is_same_scenario_with cluster.raft.election_ticks=40 '$.cluster.raft.election_ticks=40'
+holds "  also under a system's name" is_same_scenario_with cluster.raft.election-timeout=4000 election-timeout=4000 cluster.raft.preset=etcd
 echo 'election-timeout: 4000' >etcd.yaml
 holds "the swarm reads a settings file" scenario_satisfies '.cluster.raft.election_ticks == 40' 2 cluster.raft.preset=etcd cluster.raft.settings=etcd.yaml
 expect "  and refuses one that changes nothing" 2 "$program" test swarm --runs 2 --settings etcd.yaml
-holds "strict mode has any spelling" give_same_scenario strict=true '$.strict=true'
+holds "strict mode has any spelling" is_same_scenario_with strict=true '$.strict=true'
 
 plan etcd '{"duration": "3s", "max_events": 9, "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}}'
 expect "a limit of events can be removed" 0 "$program" run etcd.json --set max_events=null --format json

@@ -1,10 +1,11 @@
-# Tests that the first lines of output name any node of a user's library that never sends, replies or campaigns.
+# Tests a user's library in which a node never sends, never replies or never campaigns. raftsim must point out that node
+# in the first lines of its output.
 . tests/cli/lib/libraries.sh
 
 plan three '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}, "expect": {"liveness": "holds"}}'
 three=$folder/three.json
 # Builds a library that fails to send some messages. Arguments: name, C condition that selects those messages.
-build_dropping_library() { library "$1" "s/^    node->host->send\\(node->sim, &message\\);/    if (!($2))\\n    &/"; }
+build_dropping_library() { build_library "$1" "s/^    node->host->send\\(node->sim, &message\\);/    if (!($2))\\n    &/"; }
 # Succeeds if the first ten lines of output, joined, match a pattern.
 first_lines_match() { head -n 10 "$folder/out" | tr -s ' \n' ' ' | grep -qE -- "$1"; }
 # Succeeds if a list in the last JSON output has the note "silent-node". Arguments: jq path of the list.
@@ -27,7 +28,7 @@ tells "  and no setting is tried" "tried no other settings"
 holds "  or advised" lacks 'cluster.raft'
 
 # Checks that `run` begins by naming a silent node.
-# Arguments: claim, C condition for the unsent messages, expected pattern, flags.
+# Arguments: test name, C condition for the unsent messages, expected pattern, flags.
 check_silent_node_named()
 {
     build_dropping_library some "$2"
@@ -41,12 +42,12 @@ check_silent_node_named "so is a node that answers no pre-vote" 'message.kind ==
     'asked for [0-9]+ pre-votes and sent no reply' --set cluster.raft.pre_vote=true
 check_silent_node_named "one silent node is named although the run passes" 'node->start.id == 3' 'PASS.* n3 .* sent no message'
 
-library idle 's/^            campaign\(node, 0\);/            reset_timer(node);/'
+build_library idle 's/^            campaign\(node, 0\);/            reset_timer(node);/'
 "$program" run "$three" --backend "$folder/libidle.so" >"$folder/out"
 holds "a node that never campaigns is named" first_lines_match 'n1 did not hear from a leader for 3 s but never campaigned.* at most 300 ms'
 
-library minimal ''
-# Checks that explain does not blame the library when a fault silences a node. Arguments: claim, timeline entries.
+build_library minimal ''
+# Checks that explain does not blame the library when a fault silences a node. Arguments: test name, timeline entries.
 check_library_not_blamed()
 {
     "$program" explain -v "$three" --backend "$folder/libminimal.so" --set "timeline=[$2]" --seeds 1 >"$folder/out"

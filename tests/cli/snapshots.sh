@@ -1,4 +1,4 @@
-# Tests what run, sweep, explain and compare report about followers that need a snapshot.
+# Tests how the commands `run`, `sweep`, `explain` and `compare` describe followers that need a snapshot.
 . tests/cli/lib/claims.sh
 
 loop=scenarios/reported/snapshot-loop.json

@@ -1,5 +1,5 @@
-# Tests that every preset passes the standard faults, and that each row of `test --preset` matches a sweep of the
-# scenario that `new` writes for that fault.
+# Tests that every preset passes the standard faults. Also tests that each fault's results in `test --preset` match a
+# sweep of the scenario that `new` writes for that fault.
 . tests/cli/lib/claims.sh
 cd "$folder" && program=$(cd "$OLDPWD" && realpath "$program") || exit 1
 

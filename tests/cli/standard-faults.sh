@@ -1,7 +1,7 @@
 # Tests `test --preset`: its terminal output, the files that it writes, and its errors.
 . tests/cli/lib/deployments.sh
-etcd_file three 3
-etcd_file two 2
+write_etcd_settings three 3
+write_etcd_settings two 2
 # Run raftsim from PATH, because a long path would wrap the printed commands.
 PATH=${program%/*}:$PATH
 # Runs the standard faults on the kubeadm preset. Arguments: flags.
@@ -29,10 +29,10 @@ expect "three voters in two zones fail" 1 test_etcd --zones 2
 holds "  and the first lines say why" first_lines_contain "Zone a holds 2 of 3 voters"
 expect "an election timeout below the round trip fails" 1 test_etcd --election-timeout 500 --rtt 700ms
 holds "  and the first lines say why" first_lines_contain "is not above the round trip"
-kafka_file no-spare 2 2 3
+write_kafka_settings no-spare 2 2 3
 expect "a replication factor equal to min ISR fails" 1 test_kafka --settings no-spare.properties
 holds "  and the first lines say why" first_lines_contain "With replication factor 2 and min ISR 2"
-kafka_file one-offsets 3 1 1
+write_kafka_settings one-offsets 3 1 1
 expect "one offsets replica fails" 1 test_kafka --settings one-offsets.properties
 holds "  and the first lines say why" first_lines_contain "The offsets topic has 1 replica"
 

@@ -7,7 +7,7 @@ plan kafka '{"duration": "8s", "cluster": {"nodes": 3},
     "timeline": [{"at": "4s", "do": "crash", "node": "follower"}]}'
 kafka=$folder/kafka.json lean=$folder/page/runs.db whole=$folder/whole.db
 limit='partition[start].total_ms<=1h'
-# Runs `report` without gnuplot, which is slow. Arguments: claim, exit status, arguments of `report`.
+# Runs `report` without gnuplot, which is slow. Arguments: test name, exit status, arguments of `report`.
 check_report() { expect "$1" "$2" env PATH= "$program" report "${@:3}"; }
 # Succeeds if a results file stores exactly N first elections of partitions. Arguments: file, N.
 has_first_elections() { [ "$(sqlite3 "$1" "SELECT count(*) FROM partition_episode WHERE cause = 'start'")" = "$2" ]; }

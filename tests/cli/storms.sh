@@ -1,32 +1,33 @@
 # shellcheck shell=bash
-# Tests storms (random runs with repeated faults) in `test` and `explore`, on the built-in cores, electors and
-# libraries. Also tests the shrunk failure that ends a test's output, and --accept.
+# Tests the random-fault scenarios that `test` and `explore` run, on the built-in Raft cores, on electors and on
+# libraries. Also tests --accept, and the small failing scenario that `test` prints at the end of its output.
 . tests/cli/lib/libraries.sh
 program=$(realpath "$program")
 
 # Runs random scenarios (`test swarm`) on one worker. Arguments: run count, flags.
-run_swarm() { "$program" test swarm --jobs 1 --runs "$@"; }
+test_random_scenarios() { "$program" test swarm --jobs 1 --runs "$@"; }
 # Runs a command in the test's temporary folder.
 in_temp_folder() { (cd "$folder" && "$@"); }
-# Saves the command that replays the shrunk failure, from the last output, in $folder/shrunk.
+# `test` shrinks a failure to a small scenario, and prints a command that runs it. Copies that command from the last
+# output to $folder/shrunk.
 save_shrunk_command() { sed -n "/<<'EOF'\$/,/^EOF\$/p" "$folder/out" >"$folder/shrunk"; }
-# Replays the saved shrunk failure on a library. Arguments: library name.
+# Runs the command in $folder/shrunk with another library in place of libbug.so. Arguments: library name.
 replay_shrunk() { sed "s/libbug/lib$1/" "$folder/shrunk" | sh; }
 
 for change in cluster.backend=raft cluster.backend=kraft elector.rules=fixed elector.rules=kraft; do
-    expect "storms raise no alarm with $change" 0 run_swarm 60 --strict --set $change
+    expect "storms raise no alarm with $change" 0 test_random_scenarios 60 --strict --set $change
 done
 saved_schedule "a follower that is cut off for good is not behind" cut-off-follower \
     '.["snapshots.behind"] == 1 and .["followers.behind"] == 0'
 saved_schedule "a snapshot may stay unfinished if the last leader is lost" last-leader-lost \
     '.["snapshots.behind"] == 1 and .["followers.behind"] == 1'
-expect "an elector without epochs fails its storms" 3 run_swarm 10 --set elector.rules=chronik-2.2.3
+expect "an elector without epochs fails its storms" 3 test_random_scenarios 10 --set elector.rules=chronik-2.2.3
 save_shrunk_command
 expect "  and so does the shrunk scenario" 3 sh "$folder/shrunk"
-expect "replicas that never leave the ISR are found" 1 run_swarm 20 --set elector.replica_lag=0s
+expect "replicas that never leave the ISR are found" 1 test_random_scenarios 20 --set elector.replica_lag=0s
 
 . tests/cli/lib/elector_mistakes.sh
-expect "the storms of a user's elector find its mistake" 3 run_swarm 10 --elector "$(with_mistake no-epoch)"
+expect "the storms of a user's elector find its mistake" 3 test_random_scenarios 10 --elector "$(write_buggy_elector no-epoch)"
 save_shrunk_command
 expect "  and the shrunk one replays it" 3 sh "$folder/shrunk"
 refused "explore draws no clusters for an elector" "needs FILE" explore --swarm --elector examples/own-elector/elector.py
@@ -36,26 +37,26 @@ tells "  and counts them" "in 30 schedules and 30 storms of repeated faults"
 expect "a storm has a name" 0 "$program" explore --swarm --schedule s7
 refused "  but cannot be changed" "unknown schedule" explore --swarm --schedule s7+1
 
-library sound ''
+build_library sound ''
 for name in 275 23+294 s2978; do
     "$program" explore --swarm --strict --schedule $name --backend "$folder/libsound.so" >"$folder/out"
     holds "a membership change that leaves no leader is no finding of schedule $name" lacks HARM
 done
 
-library bug 's/return take_read\(/return node->state.term > 1 || take_read(/'
+build_library bug 's/return take_read\(/return node->state.term > 1 || take_read(/'
 expect "explore finds a library that does not recover from a storm" 1 \
     "$program" explore --swarm --runs 2 --backend "$folder/libbug.so" --out "$folder/found"
 tells "  and names what it missed" "RECOVERY read.count@calm"
 found=$(find "$folder/found" -name 'read-count-*' | head -n 1)
 expect "  its scenario fails" 1 "$program" run "$found" --backend "$folder/libbug.so"
 expect "  but not with a sound library" 0 "$program" run "$found" --backend "$folder/libsound.so"
-expect "test finds it too" 1 run_swarm 30 --backend "$folder/libbug.so"
+expect "test finds it too" 1 test_random_scenarios 30 --backend "$folder/libbug.so"
 save_shrunk_command
 expect "  its shrunk storm fails" 1 replay_shrunk bug
 expect "  but not with a sound library" 0 replay_shrunk sound
 
-library bug 's/agree > voters/agree >= voters/'
-expect "a test of a library that breaks a rule" 3 run_swarm 20 --backend "$folder/libbug.so"
+build_library bug 's/agree > voters/agree >= voters/'
+expect "a test of a library that breaks a rule" 3 test_random_scenarios 20 --backend "$folder/libbug.so"
 holds "  ends with one shrunk failure" [ "$(grep -c '^SHRUNK' "$folder/out")" -eq 1 ]
 save_shrunk_command
 expect "  whose command fails" 3 replay_shrunk bug
@@ -63,9 +64,9 @@ replay_shrunk sound >"$folder/out"
 tells "  until the bug is fixed" "safe,"
 
 late='s/if \(message->index > node->match\[peer\]\)//'
-library bug "$late"
-expect "a known failure fails the test" 3 run_swarm 60 --backend "$folder/libbug.so"
-expect "  unless its rule is accepted" 0 run_swarm 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
+build_library bug "$late"
+expect "a known failure fails the test" 3 test_random_scenarios 60 --backend "$folder/libbug.so"
+expect "  unless its rule is accepted" 0 test_random_scenarios 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
 holds "  and then it is listed" says_like "ACCEPTED match-never-back was violated in [0-9]+ runs"
 seed=$(tr -d "\\\\" <"$folder/out" | tr -s ' \n' ' ' | grep -oE 'ACCEPTED match-never-back[^-]*--schedule [0-9]+' | grep -oE '[0-9]+$')
 in_temp_folder "$program" test --schedule "$seed" --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match >/dev/null
@@ -74,8 +75,8 @@ tells "  and is not called safe" "safe except for accepted rules" "ACCEPTED matc
 expect "  explore accepts it too" 0 "$program" explore --swarm --runs 4 --backend "$folder/libbug.so" \
     --accept match-never-back --accept next-above-match
 tells "  and says so" "An accepted rule was violated in"
-library bug "$late
+build_library bug "$late
 s/agree > voters/agree >= voters/"
-expect "an accepted rule hides no other" 3 run_swarm 60 --backend "$folder/libbug.so" --accept match-never-back
+expect "an accepted rule hides no other" 3 test_random_scenarios 60 --backend "$folder/libbug.so" --accept match-never-back
 refused "only a rule can be accepted" "expected a safety rule" test swarm --accept library-failed
 refused "  also in a scenario" "unknown rule" run scenarios/leader-crash.json --set accept=nosuch

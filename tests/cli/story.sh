@@ -13,7 +13,7 @@ log_kafka() { printf '%s | [2026-05-11 14:30:%s] INFO %s\n' "$@" >>"$log"; }
 clear_log() { : >"$log"; }
 # Succeeds if the last output has a text and does not match a pattern. Arguments: text, pattern.
 says_but_not() { says "$1" && if says_like "$2"; then cat "$folder/out" && false; fi; }
-# Runs diagnose on the log and checks its answer. Arguments: claim, required text, forbidden pattern (optional).
+# Runs diagnose on the log and checks its answer. Arguments: test name, required text, forbidden pattern (optional).
 check_diagnosis()
 {
     "$program" diagnose -v --advice-seeds 1 "$log" >"$folder/out" 2>"$folder/err"
@@ -35,18 +35,19 @@ log_unconfirmed_leader()
     log_etcd m1 22.000 "raft: $a became follower at term 4"
     log_etcd m1 22.000 "raft: raft.node: $a changed leader from $a to $c at term 4"
 }
-m2_wins()
+# Logs that m2 wins the election of term 5.
+log_m2_win()
 {
     log_etcd m2 23.200 "raft: $b became candidate at term 5"
     log_etcd m1 23.202 "raft: raft.node: $a lost leader $c at term 5"
     log_etcd m3 23.202 "raft: $c became follower at term 5"
     log_etcd m2 23.205 "raft: $b became leader at term 5"
 }
-log_unconfirmed_leader MsgAppResp && m2_wins
+log_unconfirmed_leader MsgAppResp && log_m2_win
 check_diagnosis "a member whose own log shows no win was not elected" "m3 had been campaigning on its own" "m3 was elected|leader twice"
 log_unconfirmed_leader MsgAppResp && log_etcd m3 23.100 "raft: $c is starting a new election at term 4"
 check_diagnosis "nor does it lead at the end" "m3 had been campaigning on its own" "m3 was elected|m3 is the leader|m3 leader since"
-log_unconfirmed_leader MsgHeartbeat && m2_wins
+log_unconfirmed_leader MsgHeartbeat && log_m2_win
 check_diagnosis "a heartbeat proves a win whose line is missing" "m3 was elected"
 clear_log
 log_etcd m1 01.000 "raft: $a became leader at term 2"
@@ -59,7 +60,8 @@ check_diagnosis "so does its own warning of a late heartbeat" "m3 was elected" "
 
 # Logs that a member becomes a candidate. Arguments: member number, seconds, term, logger name (optional).
 log_campaign() { log_hashicorp "m$1" "$2" "${4:-nomad.raft}: entering candidate state: node=\"Node at 10.1.0.$1:7 [Candidate]\" term=$3"; }
-wins()
+# Logs that a member campaigns and becomes leader. Arguments: member number, seconds, term, logger name (optional).
+log_win()
 {
     log_campaign "$@"
     log_hashicorp "m$1" "$2" "${4:-nomad.raft}: entering leader state: leader=\"Node at 10.1.0.$1:7 [Leader]\""
@@ -69,13 +71,13 @@ for line in 'failed to appendEntries to: peer="{Voter x 10.1.0.2:7}" error="no r
     'pipelining replication: peer="{Voter x 10.1.0.2:7}"'; do
     clear_log
     log_hashicorp m1 10.000 "nomad.raft: $line"
-    wins 1 13.000 9
+    log_win 1 13.000 9
     check_diagnosis "a member that logs '${line%%:*}' was leading" "m1 was elected again" "no other leader"
 done
 unreachable='failed to make requestVote RPC: target="{Voter x 10.1.0.1:7}" error="connection refused"'
 clear_log
 log_hashicorp m2 10.000 "nomad.raft: $unreachable"
-wins 2 13.000 9
+log_win 2 13.000 9
 check_diagnosis "a member that asks for votes was not" "no other leader"
 
 # ---- a missing shutdown line ----
@@ -85,7 +87,7 @@ check_diagnosis "a member that asks for votes was not" "no other leader"
 log_unannounced_restart()
 {
     clear_log
-    wins 1 01.000 2 "$1"
+    log_win 1 01.000 2 "$1"
     log_campaign 2 20.000 3 "$1"
     log_hashicorp m2 20.001 "$1: $unreachable"
     log_hashicorp m2 20.005 "$1: entering leader state: leader=\"Node at 10.1.0.2:7 [Leader]\""
@@ -146,29 +148,33 @@ log_listen_and_campaign 127.0.0.1 127.0.0.1
 check_diagnosis "nor in a cluster on one host" "no leader" loopback
 log_listen_and_campaign 10.1.0.2 10.1.0.1 127.0.0.1
 check_diagnosis "nor beside a reachable listener" "no leader" loopback
-json_listens()
+# Starts a new log in which m1 campaigns, and lists its peer URLs in a line in etcd's JSON format.
+# Arguments: the URLs as comma-separated JSON strings.
+log_json_peer_listeners()
 {
     log_listen_and_campaign 10.1.0.2
     echo 'm1 | {"level":"info","ts":"2026-05-11T14:30:09.000Z","msg":"configuring peer listeners","listen-peer-urls":['"$1"']}' >>"$log"
 }
-json_listens '"http://localhost:2380"'
+log_json_peer_listeners '"http://localhost:2380"'
 check_diagnosis "a loopback listener in JSON is reported" "m1 uses a loopback address"
-json_listens '"http://localhost:2380","http://10.1.0.1:2380"'
+log_json_peer_listeners '"http://localhost:2380","http://10.1.0.1:2380"'
 check_diagnosis "unless the list has another" "m1" loopback
 clear_log
 log_hashicorp m2 10.000 'nomad.raft: entering candidate state: node="Node at 127.0.0.1:7 [Candidate]" term=3'
 log_hashicorp m2 10.001 "nomad.raft: $unreachable"
 check_diagnosis "a server that advertises loopback is reported" "uses a loopback address"
-kafka_listens()
+# Starts a new log in which a Kafka controller listens on localhost, campaigns, and cannot reach its peer on port 9093.
+# Arguments: the port that it listens on.
+log_kafka_loopback_listener()
 {
     clear_log
     log_kafka k1 01,000 "Awaiting socket connections on localhost:$1. (kafka.network.DataPlaneAcceptor)"
     log_kafka k1 02,000 "[RaftManager id=1] Completed transition to CandidateState(localId=1, epoch=2) from Unattached(epoch=1)"
     log_kafka k1 02,100 "[RaftManager id=1] Connection to node 2 (k2/10.1.0.2:9093) could not be established."
 }
-kafka_listens 9093
+log_kafka_loopback_listener 9093
 check_diagnosis "a controller's loopback listener is reported" "uses a loopback address"
-kafka_listens 9092
+log_kafka_loopback_listener 9092
 check_diagnosis "one for clients is not" "no leader" loopback
 
 clear_log

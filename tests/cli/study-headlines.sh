@@ -1,9 +1,10 @@
-# Tests that a parameter study's headline names the deciding result, the values at which it changes, and any trade-off.
+# Tests the headline of a parameter study (`report --matrix`). It must name the metric by which the parameter's values
+# are ranked, such as the client wait. It must also name the values at which that metric changes, and any trade-off.
 . tests/cli/lib/claims.sh
 
 # Runs `report` without gnuplot, to save time. Arguments: those of `report`.
 run_study() { PATH=/none "$program" report "$@" --out "$folder/page" >"$folder/out" 2>&1; }
-# Checks a jq condition on the study's results.json. Arguments: claim, condition.
+# Checks a jq condition on the study's results.json. Arguments: test name, condition.
 check_results() { holds "$1" jq -e "$2" "$folder/page/results.json"; }
 etcd='"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}}, "network": {"latency": "1ms"},
     "clients": [{"propose": {"every": "200ms"}}]'

@@ -1,5 +1,5 @@
-# Tests that a sweep and its baseline check share their runs, and that a setting counts as exercised if any scenario in
-# the suite exercises it.
+# Tests that `test` runs each seed only once for both a sweep and its baseline check. Also tests a changed setting that
+# affects no run of one scenario: the verdict is undecided, unless the setting affects another scenario in the suite.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/suite" "$folder/other"
@@ -16,7 +16,7 @@ write_scenario suite/crash nomad "$(leader_fault crash 6s), $(leader_fault crash
 write_scenario suite/isolate nomad "$(leader_fault isolate 6s)"
 write_scenario other/isolate hashicorp "$(leader_fault isolate 6s)"
 suite=$folder/suite crash=$folder/suite/crash.json
-# Runs raftsim and checks its exit status. Arguments: claim, exit status, raftsim's arguments.
+# Runs raftsim and checks its exit status. Arguments: test name, exit status, raftsim's arguments.
 check_exit_status() { expect "$1" "$2" "$program" "${@:3}"; }
 check_exit_status "the baselines are saved" 0 baseline save "$suite" "$folder/other"
 

@@ -12,8 +12,9 @@ etcd=(--set cluster.raft.preset=etcd-3.6)
 
 # Prints a timeline entry. Arguments: action, node, duration, time (default: 30s).
 fault_entry() { echo "{\"do\": \"$1\", \"node\": \"$2\", \"for\": \"$3\", \"at\": \"${4:-30s}\"}"; }
-# Checks that a run has exactly the given harms.
-# Arguments: claim, harms (in parentheses if the scenario expects them), scenario name, timeline entries, flags.
+# Checks that a run has exactly the given harms. Write a harm in parentheses, as in "(not-survived)", if raftsim must
+# mark it as expected.
+# Arguments: test name, space-separated harms, scenario name, timeline entries, flags.
 check_harms()
 {
     "$program" run "$folder/$3.json" --set "timeline=[$4]" --format json "${@:5}" >"$folder/out" 2>"$folder/err"
@@ -91,7 +92,7 @@ check_harms "  while another objective changes nothing" long-outage "${slow[@]}"
 check_harms "an outage that never ends stays a harm" "no-leader clients-unserved not-survived" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
-# ---- a green verdict prints its limit ----
+# ---- a green verdict prints the limit on failover time that it applied ----
 
 limit="Limit: 45 s per failover; set yours with --objective 'client.wait_ms<=40s'."
 for command in run "sweep --runs 2" test "report --runs 2 --out $folder/report"; do

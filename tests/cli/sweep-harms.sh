@@ -1,4 +1,5 @@
-# Tests that sweep, merge and report name the harms of their runs, and are never green for a broken cluster.
+# Tests that the commands `sweep`, `merge` and `report` name the harms of their runs, and never give a broken cluster a
+# green verdict.
 . tests/cli/lib/claims.sh
 
 # Sweeps a scenario in $folder. Arguments: scenario name, flags.
@@ -7,7 +8,7 @@ run_sweep() { "$program" sweep "$folder/$1.json" "${@:2}"; }
 run_report() { "$program" report "$@" --out "$folder/page" 2>&1; }
 # Succeeds if the report's index.html contains the text.
 page_contains() { grep -qF -- "$1" "$folder/page/index.html"; }
-# Asserts a Python condition on the last JSON output, which is called `got`.
+# Asserts a Python condition. In the condition, the variable `got` holds the last JSON output.
 assert_json() { python3 -c "import json; got = json.load(open('$folder/out')); assert $1, got"; }
 
 # ---- a quorum that is lost for good ----

@@ -2,12 +2,13 @@
 . tests/cli/lib/claims.sh
 
 # Prints p50, p90, p99 and p99.9 from the last TOTAL row of a sweep's output, followed by their confidence intervals.
-sweep_total()
+print_sweep_total()
 {
     grep -A 1 '^  TOTAL' "$folder/out" | tail -n 2 |
         awk '/TOTAL/ { print $3, $4, $5, $6 } /\[/ { gsub(/[][,]/, ""); print }' | xargs
 }
-report_total()
+# Prints the same values as print_sweep_total, from the last total row of an HTML report. Arguments: HTML file.
+print_report_total()
 {
     local row
     row=$(grep '<tr class="total">' "$1" | tail -n 1)
@@ -23,18 +24,19 @@ check_totals_agree()
     expect "a sweep of $1" 0 "$program" sweep -v "${3:-scenarios/$1.json}" --runs "$2" --store "$folder/$1.db"
     "$program" report "$folder/$1.db" --out "$folder/$1" >/dev/null 2>&1
     holds "and its report show the same quantiles and intervals" \
-        [ "$(sweep_total)" = "$(report_total "$folder/$1/index.html")" ]
+        [ "$(print_sweep_total)" = "$(print_report_total "$folder/$1/index.html")" ]
 }
 jq 'del(.sweep)' scenarios/leader-crash.json >"$folder/unchecked.json"
 check_totals_agree leader-crash 50 "$folder/unchecked.json"
-holds "50 failovers have intervals for p50 and p90" [ "$(sweep_total | wc -w)" -eq 8 ]
+holds "50 failovers have intervals for p50 and p90" [ "$(print_sweep_total | wc -w)" -eq 8 ]
 check_totals_agree kraft-broker-crash 6
-holds "outages of partitions have no intervals" [ "$(sweep_total | wc -w)" -eq 4 ]
+holds "outages of partitions have no intervals" [ "$(print_sweep_total | wc -w)" -eq 4 ]
 
 # With these seeds, the median is significantly worse at 95 % confidence, but not at 99 %.
 expect "a comparison" 0 "$program" compare -v scenarios/leader-crash.json --runs 200 \
     --set cluster.raft.pre_vote=false --summary "$folder/summary.md"
-# Prints each statistic of a comparison table with two flags: marked worse, marked better. Arguments: file.
+# For each statistic in a comparison table, prints its name and two digits, as in "p50 1 0". The first digit is 1 if the
+# statistic is marked worse, and the second if it is marked better. Arguments: file.
 significance_marks() { tr -d '|' <"$1" | awk '$1 ~ /^(p[0-9]+|mean)$/ && $2 ~ /^[0-9]/ { print $1, /worse/, /better/ }' | xargs; }
 holds "marks the same rows in the terminal and in Markdown" \
     [ "$(significance_marks "$folder/out")" = "$(significance_marks "$folder/summary.md")" ]

@@ -1,4 +1,5 @@
-# Tests the time that a process takes to handle an event, to start and to stop, as set by the scenario or its preset.
+# Tests how long a simulated process takes to handle an event, to start and to stop, as set by the scenario or its
+# preset.
 . tests/cli/lib/claims.sh
 
 plan bare '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "kraft-4.3"}},
@@ -6,7 +7,7 @@ plan bare '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "kraft
 # Saves the trace of $scenario (default: bare.json) in $folder/out. Arguments: flags.
 save_trace() { "$program" run "${scenario:-$folder/bare.json}" --format trace "$@" >"$folder/out" 2>"$folder/err"; }
 # Runs the scenario and checks a Python condition on its trace. In the condition, at(record, node) gives the times of
-# those records in seconds. Arguments: claim, condition, flags.
+# those records in seconds. Arguments: test name, condition, flags.
 check_trace_times()
 {
     save_trace "${@:3}"
@@ -49,11 +50,12 @@ holds "steps of elections do not slow a producer" kafka_metrics_satisfy "m['prod
 check_trace_times "a preset's step needs connections" "at('became_leader')[0] - at('became_candidate')[-1] < 0.0021"
 check_trace_times "over tcp it holds" "at('became_leader')[0] - at('became_candidate')[-1] > 0.003" --set network.transport=tcp
 
-# Real Kafka 4.3 had a split vote in 14 of 24 such elections.
+# In the next scenario, the leader is paused once. Real Kafka 4.3 had a split vote in 14 of 24 such elections.
 expect "controllers that are connected to each other split most votes" 0 "$program" sweep live-pauses --runs 200 \
     --set cluster.raft.preset=kraft-4.3 --set duration=15s --set 'chaos=[]' --set 'expect={}' \
     --set 'timeline=[{"at": "6s", "do": "pause", "node": "leader"}]' \
     --set 'sweep={"expect": {"failover.split_votes.mean": "> 0.5", "failover.split_votes.p10": "== 0"}}'
-# Real Kafka 4.3 splits about one vote in ten here. Without the time to reconnect, it would be seven in ten.
+# In the next scenario, the leader is paused ten times in a row. Real Kafka 4.3 has a split vote in about one of ten
+# such elections. If reconnecting to the former leader took no time, seven of ten would split.
 expect "a controller that must dial the former leader again seldom splits the vote" 0 "$program" sweep live-pauses \
     --runs 20 --set cluster.raft.preset=kraft-4.3 --set 'sweep={"expect": {"failover.split_votes.mean": "< 0.3"}}'

@@ -1,5 +1,5 @@
-# Tests that explain and diagnose never wrongly report that all is well, and that their short answers keep the important
-# findings.
+# Tests that `explain` and `diagnose` never wrongly report that all is well, and that their output without -v keeps the
+# important findings.
 . tests/cli/lib/claims.sh
 
 # Runs explain on s.json and saves its output. Arguments: flags.
@@ -56,7 +56,8 @@ holds "  and the long list ends after a whole name" complained ', \.\.\.$'
 
 # Prints an etcd log line as journalctl shows it. Arguments: time, message.
 journal_line() { echo "2026-05-06T$1+0000 m1 etcd[7]: {\"level\":\"info\",\"ts\":\"2026-05-06T$1.000Z\",\"msg\":\"$2\"}"; }
-elected()
+# Prints the journal lines in which m1 campaigns and becomes leader of term 4.
+print_election_lines()
 {
     journal_line 08:00:00 "aaaa became candidate at term 4"
     journal_line 08:00:01 "aaaa became leader at term 4"
@@ -64,24 +65,24 @@ elected()
 # Runs diagnose on j.log. Arguments: flags.
 run_diagnose() { "$program" diagnose "$folder/j.log" "$@"; }
 for mark in "-- Reboot --" "-- Boot 5f0c2d --" "2026-05-06T08:30:00+0000 m1 kernel: Linux version 6.1.0"; do
-    { elected && echo "$mark"; } >"$folder/j.log"
+    { print_election_lines && echo "$mark"; } >"$folder/j.log"
     expect "a leader is in doubt after '$mark'" 6 run_diagnose
     tells "  and the reboot is named" "The host of m1 rebooted (j.log:3)"
 done
-{ elected && echo "-- Reboot --"; } | tac >"$folder/j.log"
+{ print_election_lines && echo "-- Reboot --"; } | tac >"$folder/j.log"
 sed -i '1i 2026-05-06T08:30:00+0000 m1 systemd[1]: Started.' "$folder/j.log"
 expect "  also if the newest line comes first" 6 run_diagnose
 # Prints a line 20,000 times.
 repeat_line() { yes "$1" | head -n 20000; }
 {
-    elected && repeat_line "$(journal_line 08:10:00 compacted)"
+    print_election_lines && repeat_line "$(journal_line 08:10:00 compacted)"
     echo "-- Boot 5f0c2d --" && repeat_line "2026-05-06T08:30:00+0000 m1 cron[3]: tick"
 } >"$folder/j.log"
 expect "  and in a long journal" 6 run_diagnose
 expect "a reboot after --until does not count" 0 run_diagnose --until 08:05:00
-{ journal_line 07:00:00 compacted && echo "-- Reboot --" && elected; } >"$folder/j.log"
+{ journal_line 07:00:00 compacted && echo "-- Reboot --" && print_election_lines; } >"$folder/j.log"
 expect "nor does one before the election" 0 run_diagnose
-{ elected && echo "-- Boot 5f0c2d --" && echo "2026-05-06T08:00:02+0000 m2 cron[3]: tick"; } >"$folder/j.log"
+{ print_election_lines && echo "-- Boot 5f0c2d --" && echo "2026-05-06T08:00:02+0000 m2 cron[3]: tick"; } >"$folder/j.log"
 run_diagnose --format text >"$folder/out"
 holds "a mark between the lines of two hosts is no reboot" lacks rebooted
 

@@ -1,8 +1,9 @@
-# Tests runs that "until" ends before their duration, including the starter scenario, which relies on it.
+# Tests the scenario key "until", which can end a run before its "duration". The scenarios that `raftsim new` generates
+# rely on this key.
 . tests/cli/lib/claims.sh
 
 "$program" new --preset etcd-3.5 >"$folder/new.json"
-# Succeeds if each of 5 runs of the starter scenario lasts a simulated time within bounds.
+# Sweeps new.json on 5 seeds, and succeeds if the simulated time of every run is within bounds.
 # Arguments: minimum and maximum in seconds, flags.
 runs_last_between()
 {

@@ -30,8 +30,9 @@ refused "a misspelled name gets the nearest" "did you mean built-in:scenarios/sp
 refused "a baseline cannot be saved beside a built-in scenario" "is built into raftsim" baseline save split-vote
 holds "nothing was written" test "$(ls -A)" = raftsim
 
-page() { PATH=/none "$program" plot split-vote "$@" 2>/dev/null | head -n 1; }
-holds "a built-in scenario keeps its page when a setting changes" test "$(page)" = "$(page --set duration=5s)"
+# Plots split-vote without gnuplot, and prints the path of the HTML page. Arguments: flags of `plot`.
+print_plot_path() { PATH=/none "$program" plot split-vote "$@" 2>/dev/null | head -n 1; }
+holds "a built-in scenario keeps its page when a setting changes" test "$(print_plot_path)" = "$(print_plot_path --set duration=5s)"
 
 mkdir scenarios
 sed 's/"split-vote"/"my-own"/' "$top/scenarios/split-vote.json" >scenarios/split-vote.json

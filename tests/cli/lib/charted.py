@@ -27,39 +27,41 @@ def assert_rows_close(drawn, wanted):
         assert all(math.isclose(a, b, rel_tol=1e-4, abs_tol=1e-6) for a, b in zip(one, other)), (one, other)
 
 
-def failover(page, series):
-    """Checks that tune's failover chart shows each candidate's p50 and p99 from the JSON."""
-    def rows(candidates, quantile):
+def check_failover_chart(page, series):
+    """Checks that tune's failover chart shows each candidate timeout's p50 and p99 from the JSON."""
+    def expected_points(candidates, quantile):
+        """Returns [election timeout, quantile, lower bound, upper bound] for each candidate that has the quantile."""
         estimates = [(c["timeout_ms"], c["failover_ms"][quantile]) for c in candidates]
         return [[x, e["at"], e["low"] or e["at"], e["high"] or e["at"]] for x, e in estimates if e["at"]]
 
     tried = [c for c in page["candidates"] if not c["present"]]
     now = [c for c in page["candidates"] if c["present"]]
-    assert_rows_close(series.pop("p50"), rows(page["candidates"], "p50"))
-    assert_rows_close(series.pop("p99"), rows(page["candidates"], "p99"))
-    assert_rows_close(series.pop("p99 now"), rows(now, "p99"))
+    assert_rows_close(series.pop("p50"), expected_points(page["candidates"], "p50"))
+    assert_rows_close(series.pop("p99"), expected_points(page["candidates"], "p99"))
+    assert_rows_close(series.pop("p99 now"), expected_points(now, "p99"))
     chosen = [c for c in tried if c["recommended"]]
-    assert_rows_close(series.pop("p99 recommended", []), rows(chosen, "p99"))
+    assert_rows_close(series.pop("p99 recommended", []), expected_points(chosen, "p99"))
     assert not series, series
 
 
-def unplanned(page, series):
-    """Checks that tune's chart of needless elections shows the limit, the measured rates and the upper bounds."""
+def check_needless_chart(page, series):
+    """Checks that tune's chart of needless elections shows the allowed rate, measured rates and upper bounds."""
     limit = page["allowed_a_day"] * 30
     rates = [(c["failover_ms"]["p99"]["at"], c["needless"]) for c in page["candidates"]]
 
-    def drawn(*numbers):
+    def clamp_to_chart_floor(*numbers):
         """Raises each rate to the lowest value that the chart plots."""
         return [max(number, limit / 1000) for number in numbers]
 
     assert_rows_close([row[1:] for row in series.pop("limit (--spurious)")], [[limit], [limit]])
-    assert_rows_close(series.pop("measured"), [[x, *drawn(n["per_month"], n["low"], n["high"])] for x, n in rates if n["per_month"]])
-    assert_rows_close(series.pop("at most"), [[x, *drawn(n["high"])] for x, n in rates if n["method"].endswith("bound")])
+    assert_rows_close(series.pop("measured"), [[x, *clamp_to_chart_floor(n["per_month"], n["low"], n["high"])] for x, n in rates if n["per_month"]])
+    assert_rows_close(series.pop("at most"), [[x, *clamp_to_chart_floor(n["high"])] for x, n in rates if n["method"].endswith("bound")])
     assert sorted(name.partition(":")[0] for name in series) == ["now", "recommended"], series
 
 
-def tails(page, series):
-    """Checks that the curves of A and B pass through their p50 and p90, to within one plotted point."""
+def check_tails_chart(page, series):
+    """Checks compare's chart of the slowest failovers, which has a curve for A (the original scenario) and B (the
+    changed one). Each curve must pass through its p50 and p90, to within one plotted point."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
@@ -69,8 +71,8 @@ def tails(page, series):
             assert before <= changes[quantile][side] <= after < 1.2 * before, (side, quantile, before, after)
 
 
-def curves(page, series):
-    """Checks that the curves of A and B have the p50, p90, p99 and longest failover from the JSON."""
+def check_curves_chart(page, series):
+    """Checks that compare's curves for both scenarios have the p50, p90, p99 and longest failover from the JSON."""
     changes = page["comparisons"][0]["changes"]
     for side in "ab":
         (rows,) = [rows for name, rows in series.items() if name.startswith(side.upper() + ": ")]
@@ -82,4 +84,6 @@ def curves(page, series):
 
 
 chart, page, data = sys.argv[1:]
-globals()[chart](json.load(open(page)), read_series(data))
+check = {"failover": check_failover_chart, "unplanned": check_needless_chart, "tails": check_tails_chart,
+         "curves": check_curves_chart}[chart]
+check(json.load(open(page)), read_series(data))

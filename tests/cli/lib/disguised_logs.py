@@ -31,13 +31,13 @@ def sorted_timestamps(logs):
     return sorted({parse_timestamp(stamp) for text in logs.values() for stamp in STAMP.finditer(text)})
 
 
-def midnight(logs, _):
+def shift_across_midnight(logs, _):
     """Shifts all timestamps so that the logs cross midnight."""
     times = sorted_timestamps(logs)
     return change_timestamps(logs, lambda at: datetime.datetime(2026, 1, 1) + (at - times[len(times) // 2]))
 
 
-def days(logs, folder):
+def spread_over_days(logs, folder):
     """Shifts the timestamps to insert two days into each quiet period between outages."""
     answer = diagnose(program, sorted(folder.glob("*.log")))
     busy = sorted_timestamps({"": json.dumps(answer)})
@@ -50,12 +50,12 @@ def days(logs, folder):
     return change_timestamps(logs, lambda at: at + datetime.timedelta(days=2 * sum(cut < at for cut in cuts)))
 
 
-def names(logs, _):
+def lengthen_node_names(logs, _):
     """Replaces the node names n1, n2, ... with long host names."""
     return {re.sub(r"n(\d)", HOST, name): re.sub(r"\bn(\d)\b", HOST, text) for name, text in logs.items()}
 
 
-def addresses(logs, _):
+def replace_ips_with_host_names(logs, _):
     """Replaces some IP addresses with host names that spell out the same address."""
     own = r'(Node at |dial tcp |node )10\.77\.0\.(\d):'
     return {name: re.sub(own, r"\1IP-10-77-0-\2.internal:", text) for name, text in logs.items()}
@@ -65,7 +65,7 @@ def terms_and_causes(answer):
     return [(told.get("term"), told["cause"]) for told in answer["losses"] + answer.get("handovers", [])]
 
 
-def score(answer, folder):
+def score_diagnosis(answer, folder):
     """Scores an existing diagnosis against the recorded truth, by making the scorer use it instead of raftsim."""
     score_history.__globals__["diagnose"] = lambda *_: answer
     return sum(finding.verdict for finding in score_history(program, folder))
@@ -79,12 +79,13 @@ def diagnosis_is_unchanged(folder):
             pathlib.Path(copy, name).write_text(text)
         told = json.dumps(diagnose(program, sorted(pathlib.Path(copy).iterdir())))
     after = json.loads(re.sub(HOST.replace(r"\1", r"(\d)"), r"n\1", told))
-    if terms_and_causes(before) == terms_and_causes(after) and score(after, folder) <= score(before, folder):
+    if terms_and_causes(before) == terms_and_causes(after) and score_diagnosis(after, folder) <= score_diagnosis(before, folder):
         return True
     print(f"{folder.name} differs: {terms_and_causes(before)} became {terms_and_causes(after)}")
     return False
 
 
 program = str(pathlib.Path(sys.argv[1]).resolve())
-disguise = {one.__name__: one for one in (names, midnight, days, addresses)}[sys.argv[2]]
+disguise = {"names": lengthen_node_names, "midnight": shift_across_midnight, "days": spread_over_days,
+            "addresses": replace_ips_with_host_names}[sys.argv[2]]
 sys.exit(not all([diagnosis_is_unchanged(pathlib.Path(folder)) for folder in sys.argv[3:]]))

@@ -1,7 +1,7 @@
-# Provides with_mistake, which plants a bug in the example elector.
+# Provides write_buggy_elector, which plants a bug in the example elector.
 
 # Writes a copy of the example elector with one bug, and prints its path. Arguments: bug name.
-with_mistake()
+write_buggy_elector()
 {
     local edit
     case $1 in

@@ -21,7 +21,8 @@ def log(words: str) -> None:
     os.write(1, f"2026-01-01T00:00:00.000Z [INFO]  storage.raft: {words}\n".encode())
 
 
-def save_and_log_state(how: str) -> None:
+def record_cluster_entry(how: str) -> None:
+    """Saves and logs how this server entered the cluster: "initialised" or "joined". The file survives a restart."""
     Path("data").write_text(how)
     log(how)
 
@@ -56,7 +57,7 @@ class Api(BaseHTTPRequestHandler):
     def do_PUT(self) -> None:
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if self.path == "/v1/sys/init":
-            save_and_log_state("initialised")
+            record_cluster_entry("initialised")
             self.send_json(200, {"keys": ["the-key"], "root_token": "the-token"})
         elif self.path == "/v1/sys/storage/raft/join":
             self.handle_join(body["leader_api_addr"])
@@ -72,7 +73,7 @@ class Api(BaseHTTPRequestHandler):
         except OSError:
             self.send_json(500)
             return
-        save_and_log_state("joined")
+        record_cluster_entry("joined")
         self.send_json(200)
 
 

@@ -1,7 +1,7 @@
-"""Compares what `raftsim diagnose` draws with what it says: lanes.py PROGRAM PAGE
+"""Checks that the members' timelines in the HTML page of `raftsim diagnose` agree with its JSON output.
 
-Each line of the input holds the arguments of one diagnosis. Prints each disagreement between the
-lanes of its page and its JSON, and exits 1 if there is one."""
+Usage: lanes.py PROGRAM PAGE, where PAGE is the HTML file to write. Runs diagnose once for each line
+on stdin, with that line as its arguments. Prints each disagreement, and exits 1 if there is one."""
 import base64
 import json
 import re
@@ -11,7 +11,7 @@ import zlib
 from datetime import datetime
 
 CAMPAIGNS = {"precandidate", "candidate"}
-# Maps a member's final state in the JSON to the styles in which its drawn timeline (lane) may end. The leader is
+# Maps a member's final state in the JSON to the styles in which its drawn timeline may end. The leader is
 # checked separately.
 ENDS = {
     "unknown": {"unknown"},
@@ -31,16 +31,16 @@ def read_page_data(path):
 
 
 def disagreements(told, drawn):
-    """Yields a sentence for each difference between diagnose's JSON (`told`) and its page's data (`drawn`)."""
+    """Yields a sentence for each difference between diagnose's JSON (`told`) and its HTML page's data (`drawn`)."""
     names = [member["name"] for member in told["members"]]
 
-    def lane_style_at(name, at_us):
+    def timeline_style_at(name, at_us):
         lane = drawn["nodes"][names.index(name)]["lane"]
         return drawn["lookNames"][([0] + [item[1] for item in lane if item[0] <= at_us])[-1]]
 
     for member in told["end"]["members"]:
         name, state = member["name"], member["state"]
-        last = lane_style_at(name, drawn["end"])
+        last = timeline_style_at(name, drawn["end"])
         if last not in ({"leader"} if name == told["end"]["leader"] else ENDS[state]):
             yield f"at the end {name} is {state}, but drawn as {last}"
     for loss in told["losses"]:
@@ -54,7 +54,7 @@ def disagreements(told, drawn):
             yield f"{loss['leader']} is lost at {loss['at_latest']}, but drawn as the leader"
         at = datetime.strptime(loss["at_earliest"], "%Y-%m-%dT%H:%M:%S.%f%z")
         at_us = (round(at.timestamp() * 1000) - 1 - drawn["origin"]) * 1000
-        if loss["cause"] == "exit" and at_us > 0 and lane_style_at(loss["leader"], at_us) == "down":
+        if loss["cause"] == "exit" and at_us > 0 and timeline_style_at(loss["leader"], at_us) == "down":
             yield f"{loss['leader']} crashed at {loss['at_earliest']}, but is drawn as down before"
 
 

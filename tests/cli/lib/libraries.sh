@@ -3,7 +3,7 @@
 example=examples/own-raft
 
 # Builds libNAME.so from the minimal library after editing its source. Arguments: name, sed script.
-library()
+build_library()
 {
     sed -E "$2" $example/minimal.c >"$folder/$1.c"
     if [ -n "$2" ] && cmp -s "$folder/$1.c" $example/minimal.c; then
@@ -12,7 +12,7 @@ library()
     "${CC:-cc}" -shared -fPIC -I$example -include unistd.h -include signal.h -include locale.h -o "$folder/lib$1.so" "$folder/$1.c"
 }
 # Succeeds if libbug.so breaks a safety rule within 100 seeds. Arguments: rule, scenario file.
-breaks()
+libbug_breaks_rule()
 {
     for seeds in 1..4 5..20 21..50 51..100; do
         "$program" sweep "$2" --seeds $seeds --backend "$folder/libbug.so" --format json 2>"$folder/err" |
@@ -23,8 +23,8 @@ breaks()
 }
 # Plants a bug in the minimal library and checks that a rule catches it.
 # Arguments: description of the bug, rule, sed script, scenario file (optional).
-finds()
+check_bug_breaks_rule()
 {
-    library bug "$3"
-    holds "$1: $2" breaks "$2" "${4:-tests/mutants/storm.json}"
+    build_library bug "$3"
+    holds "$1: $2" libbug_breaks_rule "$2" "${4:-tests/mutants/storm.json}"
 }

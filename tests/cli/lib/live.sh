@@ -1,16 +1,17 @@
 # Provides functions for the tests of `raftsim live`. Source claims.sh first.
 : "${folder:?}"
 # Writes a scenario for three nodes over TCP. Arguments: name, additional JSON keys.
-scenario()
+write_live_scenario()
 {
     plan "$1" "{\"duration\": \"60s\", \"cluster\": {\"nodes\": 3, \"raft\": {\"preset\": \"paper\"}},
 \"network\": {\"transport\": \"tcp\"},
 $2}"
 }
-# Writes a shell script that imitates an etcd member; its number is in $id. The run's clock stays at 0 until all members
-# have started, so commands that depend on time must run after a restart.
+# Writes a shell script that imitates an etcd member; its number is in $id. A live run's clock stays at 0 until all
+# members have started, so a member's first start happens at time 0. To act while the clock runs, restart the member in
+# the timeline, and guard the commands with `restarted`.
 # Arguments: file name, commands to run after Raft has started, commands to run before (optional).
-fake_etcd()
+write_fake_etcd()
 {
     cat >"$folder/$1" <<SCRIPT
 #!/bin/sh
@@ -27,7 +28,7 @@ SCRIPT
 }
 # Prints the times of n1's trace records of one kind, as a JSON list of milliseconds.
 # Arguments: the --keep folder, record kind.
-times_ms()
+print_n1_event_times_ms()
 {
     jq -sc --arg record "$2" 'map(select(.record == $record and .node == "n1") | .at_ns / 1e6)' "$1/trace.jsonl"
 }

@@ -127,6 +127,7 @@ def loki_result(lines: list[Line]) -> Any:
 
 
 def shift_time_zone(line: Line) -> str:
+    """Returns the line's text with its first timestamp converted to UTC+05:30."""
     def shift_timestamp(found: re.Match[str]) -> str:
         at = datetime.datetime.fromisoformat(found[1].replace("/", "-")) + EAST
         return at.strftime(f"%Y{found[1][4]}%m{found[1][4]}%d{found[1][10]}%H:%M:%S") + found[2] + "+05:30" * len(found[3])
@@ -141,8 +142,9 @@ def pretty_json(line: Line) -> str:
 
 
 def with_filler_before(make: Callable[[Logs], Files]) -> Callable[[Logs], Files]:
-    """Prepends a megabyte of filler to each file. Past that point, diagnose decodes only lines that pass its
-    prefilter."""
+    """Prepends a megabyte of filler to each file, to test how diagnose reads large files.
+
+    After the first megabyte, diagnose saves time by skipping most lines that contain no known Raft message."""
     return lambda logs: {name: (b"#" * 4095 + b"\n") * 257 + content for name, content in make(logs).items()}
 
 
@@ -210,7 +212,7 @@ def drop_start_of_one_log(logs: Logs, rng: random.Random) -> Files:
     return plain({**logs, member: logs[member][rng.randrange(len(logs[member])):]})
 
 
-LESS: dict[str, Callable[[Logs, random.Random], Files]] = {
+PARTIAL_LOGS: dict[str, Callable[[Logs, random.Random], Files]] = {
     "without one log": lambda logs, rng: dict(rng.sample(sorted(plain(logs).items()), max(1, len(logs) - 1))),
     "from one log": lambda logs, rng: dict([rng.choice(sorted(plain(logs).items()))]),
     "with a log that begins late": drop_start_of_one_log,
@@ -233,8 +235,10 @@ def diagnose(program: str, folder: pathlib.Path, files: Files) -> Any:
 
 
 def comparable_parts(said: Any) -> Any:
-    """Returns the parts of a diagnosis to compare. Members are identified by id, because joined logs lack their
-    names."""
+    """Returns the parts of a diagnosis to compare.
+
+    Identifies members by id instead of by name. A member's name may come from its log's file name, and is then lost
+    when all logs are concatenated into one file."""
     ids = {member["name"]: member["id"] for member in said["members"]}
     end = said.get("end") or {}
     return {"end": (end.get("has_leader"), ids.get(end.get("leader")), end.get("reason")),
@@ -254,32 +258,34 @@ def list_differences(full: Any, said: Any) -> Any:
             or [pair for pair in lengths if abs(pair[0] - pair[1]) > 1000])
 
 
-def time_error_seconds(true: Any, loss: Any) -> float:
+def time_error_seconds(true_loss: Any, loss: Any) -> float:
     """Returns by how many seconds the reported ranges for an outage's start and length miss the true values."""
     wanted, got = ([datetime.datetime.fromisoformat(one[key]).timestamp() for key in ("at_earliest", "at_latest")]
-                   for one in (true, loss))
+                   for one in (true_loss, loss))
     misses = [0, got[0] - wanted[1], wanted[0] - got[1]]
-    if true["next_leader"] and loss["next_leader"]:
-        misses += [(loss["without_leader_least_ms"] - true["without_leader_ms"]) / 1000,
-                   (true["without_leader_ms"] - loss["without_leader_most_ms"]) / 1000]
+    if true_loss["next_leader"] and loss["next_leader"]:
+        misses += [(loss["without_leader_least_ms"] - true_loss["without_leader_ms"]) / 1000,
+                   (true_loss["without_leader_ms"] - loss["without_leader_most_ms"]) / 1000]
     return round(float(max(misses)), 1)
 
 
-def has_other_cause(true: Any, loss: Any) -> bool:
-    """Returns whether the reported cause is wrong.
+def has_wrong_cause(true_loss: Any, loss: Any) -> bool:
+    """Returns whether `loss` is reported with a different cause than `true_loss`, its diagnosis from the full logs.
 
     To other members a shutdown looks like a transfer or a crash, so any text that mentions a shutdown is accepted."""
-    return loss["cause"] not in (None, true["cause"]) and not (true["cause"] == "stop" and "shut down" in loss["text"])
+    return loss["cause"] not in (None, true_loss["cause"]) and not (true_loss["cause"] == "stop" and "shut down" in loss["text"])
 
 
-def list_contradictions(full: Any, said: Any) -> Any:
-    """Lists the leader losses for which the partial logs' diagnosis, `said`, contradicts that of the full logs.
+def list_contradictions(full: Any, partial: Any) -> Any:
+    """Lists the leader losses for which the diagnosis of partial logs contradicts that of the full logs.
 
-    A loss counts if the full logs confirm it, and its cause differs or its time is off by more than 1 s."""
+    Checks only losses whose cause the full logs confirm. A contradiction is a different cause, or a time that is off by
+    more than 1 s."""
     known = {loss["term"]: loss for loss in full["losses"] if loss["sure"]}
-    pairs = [(known[loss["term"]], loss) for loss in said["losses"] if loss["term"] in known]
-    return [(true["term"], true["cause"], loss["cause"], loss["sure"], time_error_seconds(true, loss)) for true, loss in pairs
-            if has_other_cause(true, loss) or time_error_seconds(true, loss) > 1]
+    pairs = [(known[loss["term"]], loss) for loss in partial["losses"] if loss["term"] in known]
+    return [(true_loss["term"], true_loss["cause"], loss["cause"], loss["sure"], time_error_seconds(true_loss, loss))
+            for true_loss, loss in pairs
+            if has_wrong_cause(true_loss, loss) or time_error_seconds(true_loss, loss) > 1]
 
 
 def main() -> None:
@@ -299,16 +305,16 @@ def main() -> None:
                 # compare with plain logs that have the same fractions.
                 found = list_differences(diagnose(program, folder, file_per_member(lambda line: f"{iso_timestamp(line)} {line.text}")(logs)), said)
             faults.setdefault(f"real logs give the same answer {name}", []).extend(f"{history.name}: {one}" for one in found)
-            name = list(LESS)[turn % len(LESS)]
+            name = list(PARTIAL_LOGS)[turn % len(PARTIAL_LOGS)]
             if turn - number * count < (count + 1) // 2:
-                said = diagnose(program, folder, LESS[name](logs, random.Random(turn)))
+                said = diagnose(program, folder, PARTIAL_LOGS[name](logs, random.Random(turn)))
                 # diagnose cannot notice lines missing from the middle of a log, so check only confirmed losses there.
                 kind = "sure loss" if "tenth" in name else "loss"
                 said["losses"] = [loss for loss in said["losses"] if loss["sure"] or kind == "loss"]
                 faults.setdefault(f"a {kind} keeps its cause and time, or becomes open, {name}", []).extend(
                     f"{history.name}: {one}" for one in list_contradictions(full, said))
-    for claim, found in faults.items():
-        print(("not ok " if found else "ok ") + claim + "".join(f"\n    {one}" for one in found))
+    for test_name, found in faults.items():
+        print(("not ok " if found else "ok ") + test_name + "".join(f"\n    {one}" for one in found))
 
 
 main()

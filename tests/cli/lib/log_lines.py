@@ -69,16 +69,16 @@ def check_line_grouping() -> None:
     noise = [etcd_line(1 + i / 10, "W", f"store: shard {i} of 10.0.{i}.1:99 (id {i * 7919:x}f0) lags by {i}ms") for i in range(40)]
     routine = [etcd_line(6, "W", "auth: simple token is not cryptographically signed")] * 99
     files: Files = {"m1.log": LEADS + noise + routine + [etcd_line(7, "E", "store: odd"), etcd_line(8, "C", "store: gives up")]}
-    unread = diagnose_json(files)["unread"]
-    report_check("lines that differ in numbers, ids and addresses are one group", unread[2:] == [
+    unrecognised = diagnose_json(files)["unread"]
+    report_check("lines that differ in numbers, ids and addresses are one group", unrecognised[2:] == [
         {"text": noise[0][28:], "count": 40, "member": "0000a1", "first": "2026-03-04T02:10:01.000Z", "file": "m1.log",
-         "line": 3, "level": "warning"}], unread)
-    report_check("a fatal line leads, and routine warnings are left out", [one["level"] for one in unread] == ["fatal", "error", "warning"], unread)
+         "line": 3, "level": "warning"}], unrecognised)
+    report_check("a fatal line leads, and routine warnings are left out", [one["level"] for one in unrecognised] == ["fatal", "error", "warning"], unrecognised)
     report_check("an all-clear is qualified by unread errors", "The logs also contain 1 fatal line, 1 error and 40 warnings" in diagnose_text(files))
     report_check("routine warnings do not qualify it", "does not recognise" not in diagnose_text({"m1.log": LEADS + routine}))
     failed = [etcd_line(2, "W", "etcdserver: failed to reach the peerURL (dial tcp: connection refused)")] * 30
-    unread = diagnose_json({"m1.log": LEADS + failed + noise[:1]})["unread"]
-    report_check("a routine warning of a failed connection comes last", [one["count"] for one in unread] == [1, 30], unread)
+    unrecognised = diagnose_json({"m1.log": LEADS + failed + noise[:1]})["unread"]
+    report_check("a routine warning of a failed connection comes last", [one["count"] for one in unrecognised] == [1, 30], unrecognised)
     late = diagnose_json(files, "--until", "02:10:01.950")["unread"]
     report_check("errors after --until are not quoted", [one["count"] for one in late] == [10], late)
     levels = ["2026-03-04T02:10:01.000Z [ERROR] a: odd", "2026-03-04T02:10:01.000Z\terror\ta/b.go:1\todd",
@@ -179,7 +179,8 @@ def check_collector_formats() -> None:
     timed = sorted((json.loads(line)["@timestamp"], int(name[1:]), line) for name in logs for line in logs[name] if line.startswith("{"))
 
     def losses_and_warning(said: Any) -> Any:
-        """Returns the cause and term of each leader loss, and the warning about mixed members."""
+        """Returns the cause and term of each leader loss, and any warning that diagnose may have confused the lines of
+        different members."""
         return [(loss["cause"], loss["term"]) for loss in said["losses"]], said["mixed_members"]
 
     def diagnose_merged_log(form: Callable[[str, int], str]) -> Any:
@@ -227,8 +228,8 @@ def check_archives() -> None:
     with zipfile.ZipFile(packed, "w") as archive:
         archive.writestr("büro/m1.log", "\n".join(LEADS + [etcd_line(1, "E", "odd")]))
     plain = packed.getvalue()
-    unread = diagnose_json({"a.zip": plain})["unread"]
-    report_check("a path in a zip keeps its letters", unread[0]["file"] == "a.zip/büro/m1.log", unread)
+    unrecognised = diagnose_json({"a.zip": plain})["unread"]
+    report_check("a path in a zip keeps its letters", unrecognised[0]["file"] == "a.zip/büro/m1.log", unrecognised)
     said = run_diagnose({"a.zip": plain[:6] + bytes([plain[6] | 1]) + plain[7:]}).stderr
     report_check("an encrypted zip is not called damaged", "is encrypted" in said, said)
     said = run_diagnose({"a.zst": b"\x28\xb5\x2f\xfd\x00\xa8\x11\x00\x00x\n"}).stderr
@@ -258,7 +259,8 @@ def check_known_warnings() -> None:
     report_check("every warning of the recorded logs is summarised, unread or routine", len(paths) > 30 and not lost, lost)
 
 
-def check_failure_reasons() -> None:
+def check_reasons_and_unicode_spaces() -> None:
+    """Checks that diagnose finds why a connection failed in any kind of line, and treats Unicode spaces as plain."""
     filler = [etcd_line(1, "I", "x " * 100)] * 6000
     for words, reason in {"gate: lookup m2: no such host": "does not resolve", "gate: cluster ID mismatch": "cluster ids differ"}.items():
         bare = f"2026-03-04 {format_clock_time(9)} {words}"
@@ -291,6 +293,6 @@ def check_kafka_ids() -> None:
         report_check(f"bootstrap servers are named by their hosts: {reason}", all(one in answer for one in ("q2", "q3", reason)), answer)
 
 
-for part in (check_known_warnings, check_failure_reasons, check_kafka_ids, check_line_grouping, check_stack_traces,
+for part in (check_known_warnings, check_reasons_and_unicode_spaces, check_kafka_ids, check_line_grouping, check_stack_traces,
              check_errors_cast_doubt, check_large_files, check_line_counts, check_collector_formats, check_archives):
     part()

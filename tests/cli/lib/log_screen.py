@@ -1,4 +1,6 @@
-"""Compares the default page of `diagnose` with its JSON. Usage: PROGRAM FOLDER"""
+"""Checks that the text that `diagnose` prints without -v is short, and omits nothing important from its JSON.
+
+Usage: log_screen.py PROGRAM FOLDER, where FOLDER holds the unpacked archives of tests/logs."""
 import json
 import pathlib
 import re
@@ -19,15 +21,15 @@ def diagnose(cluster: pathlib.Path, *flags: str) -> str:
 
 def omissions(page: str, cluster: pathlib.Path, *flags: str) -> list[str]:
     """Lists what diagnose's JSON has but its default text output, `page`, leaves out."""
-    facts = json.loads(diagnose(cluster, "--format", "json", *flags))
-    wanted = [facts["answer"], "Add -v", *(step["text"] for step in facts["end"]["steps"])]
-    wanted += [f"({pathlib.Path(group['file']).name}:{group['line']})" for group in facts["known_warnings"]]
-    if routine := facts["lines"]["routine_warnings"]:
+    diagnosis = json.loads(diagnose(cluster, "--format", "json", *flags))
+    wanted = [diagnosis["answer"], "Add -v", *(step["text"] for step in diagnosis["end"]["steps"])]
+    wanted += [f"({pathlib.Path(group['file']).name}:{group['line']})" for group in diagnosis["known_warnings"]]
+    if routine := diagnosis["lines"]["routine_warnings"]:
         wanted.append(f"{routine:,} routine warning")
     missing = [words for words in wanted if words not in " ".join(page.split())]
     section = page.partition("UNRECOGNISED LINES\n")[2].partition("\n\n")[0]
     counts = re.findall(r"(?m)^  (\d+) (?:more|fatal|error|warning|line)", section.replace(",", ""))
-    if sum(map(int, counts)) < facts["lines"]["errors_and_warnings"]:
+    if sum(map(int, counts)) < diagnosis["lines"]["errors_and_warnings"]:
         missing.append("unrecognised lines")
     return [f"{cluster.name}: {words}" for words in missing]
 

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Checks that every call in the guide's table was made, and that each of its fields took more than one value.
+"""Checks that raftsim sent an elector every kind of call in the elector protocol, and that each field of each kind
+took more than one value.
 
-Usage: protocol_varies.py GUIDE CALLS"""
+Usage: protocol_varies.py GUIDE CALLS
+GUIDE is docs/own-elector.md, which has a table of the calls. CALLS holds the JSON lines that the elector received."""
 import collections
 import json
 import re

@@ -126,8 +126,9 @@ def check_phases_chart():
 
 
 def check_brokers_chart():
-    """Checks the brokers chart of kraft-zone-lost: two of its six partitions lose their leader, and all end with
-    one."""
+    """Checks the chart of how many partitions each broker leads, for the scenario kraft-zone-lost.
+
+    Two of the six partitions lose their leader during the run. At the end, all six have a leader again."""
     assert (folder / "brokers.dat").exists() == ("partitions" in results)
     if "partitions" in results:
         boxes = dict(read_chart("brokers"))["leads partitions"]

@@ -26,10 +26,11 @@ def read_trace(seed):
     return [json.loads(line) for line in lines if line.split('"', 6)[5] in READ]
 
 
-def cut_links(item):
-    ends = [item[key] if isinstance(item[key], list) else [item[key]] for key in ("from", "to")]
+def links_cut_by(entry):
+    """Returns the (from, to) pairs of nodes that a "cut" entry of the timeline disconnects."""
+    ends = [entry[key] if isinstance(entry[key], list) else [entry[key]] for key in ("from", "to")]
     links = {(a, b) for a in ends[0] for b in ends[1]}
-    return links | {(b, a) for a, b in links} if item.get("both") else links
+    return links | {(b, a) for a, b in links} if entry.get("both") else links
 
 
 def raft_elections(records):
@@ -51,7 +52,7 @@ def raft_elections(records):
         elif kind == "crashed":
             running.discard(node)
         elif kind in ("action_begin", "action_end") and scenario["timeline"][r["item"]]["do"] == "cut":
-            cut ^= cut_links(scenario["timeline"][r["item"]])
+            cut ^= links_cut_by(scenario["timeline"][r["item"]])
         elif kind == "term":
             terms[node] = r["term"]
         elif kind == "follows":
@@ -127,7 +128,9 @@ def longest_producer_wait(records):
 
 
 def longest_client_wait(records):
-    """Returns the only client's longest wait. Every log entry counts as its command, except a leader's no-op."""
+    """Returns the longest time that a client waited for a commit, in nanoseconds.
+
+    Assumes that the scenario has one client, so every log entry except a new leader's no-op is a command from it."""
     since, longest, committed = None, None, 0
     empty: set = set()
     for r in records:
@@ -221,7 +224,9 @@ def format_cause_label(subject, cause):
 
 
 def expected_phrases(found, runs):
-    """Yields the phrases that the first lines of output must contain."""
+    """Yields the phrases that `run` or `sweep` must print in its first 14 lines.
+
+    `found` holds the results that expected_results() calculated from the traces, and `runs` is the number of runs."""
     term, raft = ("epoch", "controller: ") if topics else ("term", "")
     churn, wait = found["term_churn"], found["failover"]["client_wait"]
     first, won = found["convergence"]["won_in_first_term"], found["convergence"]["won"]

@@ -1,6 +1,7 @@
 """Writes each scenario of scenarios/ again, as block-style YAML and as JSON with comments and trailing
-commas, and compares the runs with the goldens: rewritten.py PROGRAM FOLDER [whole]
+commas. Compares each copy's run with the accepted output in tests/golden.
 
+Usage: rewritten.py PROGRAM FOLDER [whole]
 To save time, only the first events of a long run are compared, unless `whole` is given."""
 import json
 import pathlib
@@ -51,7 +52,7 @@ def json_with_comments(value: Any) -> str:
     return json_scalar(value)
 
 
-def golden_output(program: str, path: pathlib.Path, flags: list[str]) -> str:
+def run_and_summarize(program: str, path: pathlib.Path, flags: list[str]) -> str:
     done = subprocess.run([program, "run", str(path), "--format", "golden", *flags], capture_output=True,
                           text=True, check=False)
     return done.stdout or f"{path}: {done.stderr}"
@@ -65,11 +66,11 @@ def main() -> int:
         wanted, flags = (pathlib.Path("tests/golden") / f"{path.stem}.txt").read_text(), []
         if not whole and int(re.findall(r"(\d+) events?", wanted)[0]) > LONG:
             flags = ["--max-events", str(FIRST)]
-            wanted = golden_output(program, path, flags)
+            wanted = run_and_summarize(program, path, flags)
         for ending, text in (".scenario.yaml", "\n".join(yaml_lines(scenario))), (".json", json_with_comments(scenario)):
             copy = folder / (path.stem + ending)
             copy.write_text(text)
-            got = golden_output(program, copy, flags)
+            got = run_and_summarize(program, copy, flags)
             if got != wanted:
                 failed += 1
                 print(f"{copy.name}: {got}")

@@ -1,4 +1,5 @@
-"""Checks that a parameter study's charts agree with its JSON, its CSV, and a separate sweep of each row.
+"""Checks that a parameter study's charts agree with its JSON, its CSV, and a separate sweep of each combination
+of parameter values.
 
 Usage: studied.py FOLDER SWEEP_COMMAND..."""
 import csv
@@ -12,7 +13,7 @@ from pathlib import Path
 folder = Path(sys.argv[1])
 study = json.loads((folder / "results.json").read_text())
 rows, main_result = study["rows"], study["main_result"]
-FIGURES = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"), ("failover", "p50"),
+STATISTICS = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"), ("failover", "p50"),
            ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
 
 
@@ -26,7 +27,7 @@ def round_to_3_places(numbers):
     return tuple(round(float(one), 3) if one not in (None, "") and math.isfinite(float(one)) else None for one in numbers)
 
 
-def sweep_row(row):
+def sweep_one_combination(row):
     """Sweeps one of the study's parameter combinations on its own, and returns the results."""
     sets = [word for key, value in row["keys"].items() for word in ("--set", f"{key}={value}")]
     results = json.loads(subprocess.run([*sys.argv[2:], *sets, "--format", "json"], capture_output=True).stdout)["results"]
@@ -57,9 +58,9 @@ def check_chart(path, result, names):
 
 
 for row, line in zip(rows, csv.DictReader((folder / "results.csv").open()), strict=True):
-    alone = sweep_row(row)
+    alone = sweep_one_combination(row)
     assert all(line[key] == value for key, value in row["keys"].items()), line
-    for result, name in FIGURES:
+    for result, name in STATISTICS:
         column = f"{result}.{name}{'' if name == 'mean' else '_ms'}"
         in_csv = round_to_3_places(line[column + end] for end in ("", "_low", "_high"))
         assert statistic_with_bounds(row[result], name) == statistic_with_bounds(alone[result], name) == in_csv, (row["keys"], result, name)
@@ -71,8 +72,8 @@ for name, _, data in read_data_blocks(curves):
     (row,) = [row for row in rows if " / ".join(row["keys"].values()) == re.sub(r" (ms|nodes)\b", "", name)]
     assert round_to_3_places(line[0] for line in data) == round_to_3_places(row["percentiles_ms"]), name
 is_grid = (folder / f"{stem}-map.dat").exists()
-for result in dict(FIGURES):
-    names = [name for one, name in FIGURES if one == result and any(statistic_with_bounds(row[result], name)[0] for row in rows)]
+for result in dict(STATISTICS):
+    names = [name for one, name in STATISTICS if one == result and any(statistic_with_bounds(row[result], name)[0] for row in rows)]
     base = stem if result == "failover" else f"{stem}-{result}"
     for some in [[name] for name in names] if is_grid else [names] * bool(names):
         check_chart(folder / f"{base}{'-p99' * (some == ['p99'])}.dat", result, some)
