@@ -1,8 +1,10 @@
-"""Checks the advice of `explain` on random incidents. It must not depend on how the scenario is written, and on
-fresh seeds the first advice must reduce the most serious harm without adding another.
+"""Checks the fixes that `explain` advises for random scenarios with faults.
+
+An equivalent scenario, with other node names and time units for example, must get the same advice. On seeds that
+`explain` did not use, its top-ranked fix must reduce the most serious harm without adding another harm.
 
 usage: advice.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each failure; those scenarios stay in FOLDER. The last line has the counts."""
+Prints each failure, and the counts in the last line. The scenarios stay in FOLDER."""
 import json
 import random
 import re
@@ -62,10 +64,10 @@ def equivalent_scenario(scenario: Json) -> Json:
     other["cluster"] |= {"nodes": names, "voters": names}
     other["network"] = {"rtt": "4ms", "transport": "messages"}
     other["timeline"].reverse()
-    for item in other["timeline"]:
-        item["at"] = re.sub(r"^(\d+)s", r"\g<1>000ms", item["at"])
-        if isinstance(item.get("node"), str):
-            item["node"] = [item["node"]]
+    for entry in other["timeline"]:
+        entry["at"] = re.sub(r"^(\d+)s", r"\g<1>000ms", entry["at"])
+        if isinstance(entry.get("node"), str):
+            entry["node"] = [entry["node"]]
     return other
 
 
@@ -82,13 +84,14 @@ def explain_scenario(path: Path, scenario: Json) -> Json:
 
 
 def helpful_advice(explained: Json) -> list[str]:
-    """Returns the text of each advice that helps, with node names replaced by NODE."""
+    """Returns the text of each advised fix that helps, with node names replaced by NODE."""
     return [re.sub(rf"\b(n\d|{'|'.join(NAMES)})\b", "NODE", one["does"]) for one in explained["advice"] if one["helps"]]
 
 
 def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Counter[str], Counter[str], float]:
-    """Runs unused seeds. Returns the run count per harm, those counts with implied harms added, and the sum of the
-    metrics that measure the harm `worst`."""
+    """Runs the scenario, changed by the --set values `sets`, on seeds that `explain` did not use. Returns three values.
+    The first counts the runs that have each harm. The second counts the runs that have or imply each harm. The third is
+    the size of the harm `worst`, such as the outage time, summed over all runs."""
     flags = [word for one in sets for word in ("--set", one)]
     had: Counter[str] = Counter()
     covered: Counter[str] = Counter()
@@ -107,9 +110,10 @@ def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
     path, other = folder / f"advice-{seed}.json", folder / f"advice-{seed}-rewritten.json"
     scenario = random_scenario(seed)
     explained, again = explain_scenario(path, scenario), explain_scenario(other, equivalent_scenario(scenario))
-    # Which packets are lost depends on the fault's index in the timeline, so reversing it may change the run.
+    # The equivalent scenario lists its faults in reverse order. A loss fault then drops other packets, because its
+    # random choices depend on its position in the list. If the two runs may differ, compare only the top-ranked fix.
     same_run = explained["headline"].split()[:3] == again["headline"].split()[:3] and not any(
-        item["do"] == "loss" for item in scenario["timeline"])
+        entry["do"] == "loss" for entry in scenario["timeline"])
     compared = slice(None) if same_run else slice(1)
     wrong = []
     if helpful_advice(explained)[compared] != helpful_advice(again)[compared]:

@@ -1,8 +1,12 @@
-"""Checks that the fast path for undisturbed routes changes no result. Random TCP scenarios must give the same
-distributions when a negligible bandwidth limit and duplication rate force all routes onto the slow path.
+"""Checks that a shortcut in the TCP simulation changes no result.
+
+While no fault affects the connections between two nodes, raftsim delivers whole messages (the fast path) instead of
+simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path everywhere.
+Random TCP scenarios must give the same mean metrics with and without these settings.
 
 usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
-Prints each metric that differs, and then fails; the scenarios stay in FOLDER."""
+Fails if a metric differs, and prints its mean on the fast path ("calm") and on the slow path ("awake").
+The scenarios stay in FOLDER."""
 import csv
 import json
 import math
@@ -13,11 +17,11 @@ import sys
 from pathlib import Path
 from typing import Any
 
-AWAKE = ["--set", "network.bandwidth=100Gbit/s", "--set", "network.duplicate=0.000000001"]
+FORCE_SLOW_PATH = ["--set", "network.bandwidth=100Gbit/s", "--set", "network.duplicate=0.000000001"]
 PRESETS = ["etcd-3.6", "nomad", "kraft-4.3", "hashicorp-1.6", "paper", "etcd-3.4", "vault", "nomad"]
 LATENCIES = ["1ms", {"uniform": ["500us", "2ms"]}, {"uniform": ["4ms", "6ms"]}, {"uniform": ["20ms", "24ms"]},
              {"uniform": ["60ms", "70ms"]}, {"exponential": "10ms"}]
-FIGURES = ["leaders.count", "terms.begun", "campaigns", "outage.total_ms", "commit_gap_ms", "entries.committed",
+METRICS = ["leaders.count", "terms.begun", "campaigns", "outage.total_ms", "commit_gap_ms", "entries.committed",
            "failover.elected_ms.max", "startup.total_ms", "client.outage_ms", "command.latency_ms",
            "read.latency_ms", "produce.acked", "produce.latency_ms"]
 # A difference counts only if it exceeds both this many standard errors and this share of the larger mean.
@@ -26,46 +30,46 @@ STANDARD_ERRORS, SHARE = 4, 0.05
 Json = dict[str, Any]
 
 
-def random_fault(draw: random.Random, at_ms: int, scale: int) -> Json:
+def random_fault(chance: random.Random, at_ms: int, scale: int) -> Json:
     def random_duration(low_ms: int, high_ms: int) -> str:
-        return f"{draw.randint(low_ms, high_ms) * scale}ms"
-    node = draw.choice(["leader", "leader", "follower"])
-    links: Json = {"from": node, "to": "others", "both": draw.random() < 0.7}
+        return f"{chance.randint(low_ms, high_ms) * scale}ms"
+    node = chance.choice(["leader", "leader", "follower"])
+    links: Json = {"from": node, "to": "others", "both": chance.random() < 0.7}
     flap: Json = {"do": "flap", **links, "down": random_duration(100, 800), "up": random_duration(300, 900),
                   "for": random_duration(3000, 4000)}
     faults: list[Json] = [
         flap, flap, flap,
         {"do": "isolate", "node": node, "for": random_duration(200, 1500)},
-        {"do": "cut", **links, "reset": draw.random() < 0.5, "for": random_duration(200, 3000)},
-        {"do": "loss", **links, "probability": draw.choice([0.05, 0.3]), "for": random_duration(500, 2000)},
+        {"do": "cut", **links, "reset": chance.random() < 0.5, "for": random_duration(200, 3000)},
+        {"do": "loss", **links, "probability": chance.choice([0.05, 0.3]), "for": random_duration(500, 2000)},
         {"do": "delay", **links, "add": random_duration(50, 900), "for": random_duration(500, 2000)},
         {"do": "reset-connection", **links},
         {"do": "block-dial", "from": node, "to": "others", "by": "firewall", "for": random_duration(1000, 4000)},
-        {"do": draw.choice(["crash", "stop", "pause"]), "node": node, "for": random_duration(200, 3000)},
+        {"do": chance.choice(["crash", "stop", "pause"]), "node": node, "for": random_duration(200, 3000)},
         {"do": "crash", "node": node, "power": True, "for": random_duration(200, 3000)},
-        {"do": draw.choice(["pause", "disk-stall"]), "node": node, "for": random_duration(200, 3000)},
+        {"do": chance.choice(["pause", "disk-stall"]), "node": node, "for": random_duration(200, 3000)},
         {"do": "disk-slow", "node": node, "fsync": random_duration(20, 700), "for": random_duration(1000, 3000)},
         {"do": "slow", "node": node, "add": random_duration(5, 60), "for": random_duration(1000, 3000)}]
     return {"at": {"uniform": [f"{at_ms * scale}ms", f"{(at_ms + 500) * scale}ms"]}, "optional": True,
-            **draw.choice(faults)}
+            **chance.choice(faults)}
 
 
 def random_scenario(seed: int) -> Json:
-    draw = random.Random(seed)
+    chance = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     scale = {"vault": 4, "kraft-4.3": 2}.get(preset, 1)
-    load: Json = {"every": f"{draw.choice([40, 100, 400]) * scale}ms", "from": f"{3 * scale}s"}
-    place: Json = {"at": "n1"} if draw.random() < 0.3 else {}
-    clients = draw.choice([[], [{"propose": load}], [{"propose": load, "timeout": "1s", **place}],
-                           [{"propose": load, "timeout": "3s", **place}, {"read": load, "timeout": "1s"}]])
+    load: Json = {"every": f"{chance.choice([40, 100, 400]) * scale}ms", "from": f"{3 * scale}s"}
+    place: Json = {"at": "n1"} if chance.random() < 0.3 else {}
+    clients = chance.choice([[], [{"propose": load}], [{"propose": load, "timeout": "1s", **place}],
+                             [{"propose": load, "timeout": "3s", **place}, {"read": load, "timeout": "1s"}]])
     brokers: Json = {}
-    if preset.startswith("kraft") and draw.random() < 0.5:
+    if preset.startswith("kraft") and chance.random() < 0.5:
         brokers = {"topics": [{"name": "t", "partitions": 1}], "elector": {"rules": "kraft"}}
         clients = [{"produce": {"topic": "t", "acks": "all", **load}, **place}]
-    return {"duration": f"{13 * scale}s", "cluster": {"nodes": draw.choice([3, 3, 5]), "raft": {"preset": preset}},
-            "network": {"transport": "tcp", "latency": draw.choice(LATENCIES), "loss": draw.choice([0, 0, 0, 0.004])},
-            "disk": {"fsync": draw.choice(["0s", "2ms", "30ms"])}, "clients": clients, **brokers,
-            "timeline": [random_fault(draw, at_ms, scale) for at_ms in [4000, 6500][:draw.randint(1, 2)]]}
+    return {"duration": f"{13 * scale}s", "cluster": {"nodes": chance.choice([3, 3, 5]), "raft": {"preset": preset}},
+            "network": {"transport": "tcp", "latency": chance.choice(LATENCIES), "loss": chance.choice([0, 0, 0, 0.004])},
+            "disk": {"fsync": chance.choice(["0s", "2ms", "30ms"])}, "clients": clients, **brokers,
+            "timeline": [random_fault(chance, at_ms, scale) for at_ms in [4000, 6500][:chance.randint(1, 2)]]}
 
 
 def sweep_metric_values(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
@@ -74,15 +78,16 @@ def sweep_metric_values(program: str, file: Path, runs: str, flags: list[str]) -
     rows = list(csv.DictReader(ran.stdout.splitlines()))
     if len(rows) != int(runs):
         sys.exit(f"{file}: {ran.stderr}")
-    return {figure: [float(row[figure]) for row in rows if row.get(figure)] for figure in FIGURES}
+    return {metric: [float(row[metric]) for row in rows if row.get(metric)] for metric in METRICS}
 
 
-def means_differ(calm: list[float], awake: list[float]) -> bool:
-    """Returns whether the fast path's mean (`calm`) differs significantly from the slow path's (`awake`)."""
-    if min(len(calm), len(awake)) < 20:
+def means_differ(fast: list[float], slow: list[float]) -> bool:
+    """Returns whether one metric has significantly different means in two sets of runs: with raftsim's shortcut for
+    fault-free TCP connections (`fast`), and with every packet simulated (`slow`)."""
+    if min(len(fast), len(slow)) < 20:
         return False
-    means = statistics.fmean(calm), statistics.fmean(awake)
-    error = math.sqrt(statistics.variance(calm) / len(calm) + statistics.variance(awake) / len(awake))
+    means = statistics.fmean(fast), statistics.fmean(slow)
+    error = math.sqrt(statistics.variance(fast) / len(fast) + statistics.variance(slow) / len(slow))
     return abs(means[0] - means[1]) > max(STANDARD_ERRORS * error, SHARE * max(means))
 
 
@@ -93,12 +98,13 @@ def main() -> None:
     for seed in range(int(first), int(last) + 1):
         file = Path(folder) / f"calm-{seed}.json"
         file.write_text(json.dumps(random_scenario(seed)))
-        calm, awake = sweep_metric_values(program, file, runs, []), sweep_metric_values(program, file, runs, AWAKE)
-        for figure in FIGURES:
-            if means_differ(calm[figure], awake[figure]):
+        fast, slow = (sweep_metric_values(program, file, runs, []),
+                      sweep_metric_values(program, file, runs, FORCE_SLOW_PATH))
+        for metric in METRICS:
+            if means_differ(fast[metric], slow[metric]):
                 differences += 1
-                print(f"{file}: mean of {figure} is {statistics.fmean(calm[figure]):.2f} calm, "
-                      f"{statistics.fmean(awake[figure]):.2f} awake")
+                print(f"{file}: mean of {metric} is {statistics.fmean(fast[metric]):.2f} calm, "
+                      f"{statistics.fmean(slow[metric]):.2f} awake")
     sys.exit(differences > 0)
 
 

@@ -1,13 +1,13 @@
 """Fails and prints the schema keys that no random scenario uses, if there are any: every_key.py PROGRAM"""
 import sys
 
-from generator import NEVER_DRAWN, Generator
+from generator import NEVER_GENERATED, Generator
 
 SEEDS = 1000
 
 
 def used_keys(value):
-    """Yields every key in a JSON value. A key of a timeline or chaos item is also yielded as (action, key)."""
+    """Yields every key in a JSON value. A key of a timeline or chaos entry is also yielded as (action, key)."""
     if isinstance(value, dict):
         yield from value
         yield from ((value["do"], key) for key in value if "do" in value)
@@ -26,9 +26,9 @@ def schema_keys(generator):
 
 def main(program):
     generator = Generator(program)
-    missing = set(schema_keys(generator)) - NEVER_DRAWN
+    missing = set(schema_keys(generator)) - NEVER_GENERATED
     for seed in range(1, SEEDS + 1):
-        missing -= set(used_keys(generator.draw(seed)))
+        missing -= set(used_keys(generator.random_scenario(seed)))
         if not missing:
             return 0
     print(f"never drawn in {SEEDS} scenarios:", *sorted(map(str, missing)))

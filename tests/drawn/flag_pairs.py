@@ -1,9 +1,14 @@
 """Runs every command but `live` with pairs of its flags, on random scenarios.
 
 usage: flag_pairs.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
-The flags come from --help. Consecutive seeds go through all pairs before they repeat one. A case fails on a signal, an
-internal error (70), an output error (74), or if it suggests a command with an unknown flag. Its files then stay in
-FOLDER/SEED, where standard input was a.json. The test also fails if too many cases are refused; --refusals prints why."""
+Each seed is one test case: a command and two of the flags that its --help lists. Consecutive seeds go through all
+pairs before they repeat one.
+
+A case fails if raftsim dies of a signal, exits with an internal error (70) or an output error (74), or suggests a
+command with an unknown flag. The files of a failed case stay in FOLDER/SEED. To repeat the case there, pipe the
+scenario a.json, if there is one, to the printed command.
+
+The test also fails if raftsim refuses too many cases as invalid; --refusals prints why."""
 import os
 import random
 import re

@@ -1,7 +1,7 @@
 """Chooses operands and flag values for the random command lines of flag_pairs.py.
 
-Paths are relative to the case's own folder.
-`Case.values` needs a row for each flag that takes an argument."""
+Each test case runs one command, with two flags under test, in a folder of its own. Paths are relative to that folder.
+`Case.values` needs an entry for each flag that takes an argument."""
 import json
 import random
 import re
@@ -18,14 +18,15 @@ CHANGES = ["network.loss=1%", "network.loss=0.45", "$.network.loss=1", "strict=t
            "expect.failover_ms=<= 10ms", "max_events=300", "continue_after=until-loss", "name=a b",
            "network.rtt=2s", 'network.rtt={"empirical": "../shared/rtt.txt"}']
 FORMATS = {"run": ["trace", "perfetto", "golden"], "sweep": ["csv"], "merge": ["csv"], "test": ["table", "csv"]}
-# NEEDED lists groups of flags that a command requires or that keep it cheap. The first flag of a group is added unless
-# the case already has one from that group.
+# The flags in RUNS limit the number of runs, and those in JOBS the number of worker processes.
 RUNS, JOBS = ["--runs", "--seeds", "--advice-seeds", "--schedule", "--quick"], ["--jobs"]
+# Maps each command to groups of alternative flags. A command line needs one flag of each group, to be valid or to
+# finish quickly. If no flag under test is in a group, the group's first flag is added.
 NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS], "test": [RUNS, JOBS],
           "compare": [RUNS, JOBS, ["--set", "--with", "--matrix", "--settings", "--with-backend", "--with-elector"]],
           "tune": [RUNS, JOBS, ["--budget"]], "explore": [RUNS, JOBS, ["--max-events"]], "diagnose": [RUNS],
           "shrink": [JOBS, ["--out"], ["--budget"]], "bench": [["--trials"], ["--seconds"], ["--partitions"]]}
-OWN_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
+USER_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
 
 
 def make_shared_files(folder):
@@ -49,8 +50,9 @@ def make_shared_files(folder):
 class Case:
     """Builds one random command line. Its `run(words)` callback runs raftsim and returns the exit status."""
 
-    def __init__(self, generator, seed, command, pair, folder, run):
-        self.generator, self.command, self.pair, self.folder, self.run = generator, command, set(pair), folder, run
+    def __init__(self, generator, seed, command, tested_flags, folder, run):
+        self.generator, self.command, self.tested_flags, self.folder, self.run = (
+            generator, command, set(tested_flags), folder, run)
         self.chance = random.Random(seed)
         self.scenario = {}
         self.times, self.rules = ["00:00"], generator.rules
@@ -61,17 +63,17 @@ class Case:
         return {
             "--objective LIMIT": ["client.wait_ms.p99<=5s", "failover_ms<=1ms", "availability>=50%"],
             "--accept RULE": self.rules, "--advice-seeds N": [1, 2], "--at TIME": ["1ms", "1.5s", "3s"],
-            "--backend FILE": [OWN_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
+            "--backend FILE": [USER_CODE["--backend"]], "--both PATH=VALUE": CHANGES, "--brokers N": [3, 6],
             "--replicas N": [2, 3], "--curves FILE": ["curves.json"],
             "--budget TIME": ["1ms", "30ms"], "--color WHEN": ["always", "never", "auto"],
-            "--elector FILE": [OWN_CODE["--elector"]], "--events N": [1, 1000],
+            "--elector FILE": [USER_CODE["--elector"]], "--events N": [1, 1000],
             "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart", "power", "pause",
                              "one-way", "hung-disk"],
             "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
-            "--jobs N": [2, 3] if "--jobs" in self.pair else [1], "--junit FILE": ["junit.xml"],
+            "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"],
             "--matrix PATH=VALUES": ["network.loss=0%,100%", "network.rtt=1ms,90ms", "disk.fsync=1ms,2s", "strict=true,false"],
-            "--max-events N": [1, 200, 3000, EVENTS] if "--max-events" in self.pair else [EVENTS],
+            "--max-events N": [1, 200, 3000, EVENTS] if "--max-events" in self.tested_flags else [EVENTS],
             "--metric NAME": ["failover_ms", "campaigns", "outage.total_ms"],
             "--metrics FILE": ["../shared/metrics.txt"], "--name NAME": ["mine", "a.b"], "--nodes LIST": ["3", "3,5"],
             "--nodes N": [3, 4, 7], "--out DIR": ["out", "out/a b", "."], "--out FILE": ["out.txt"],
@@ -89,34 +91,38 @@ class Case:
             "--with-elector FILE": ["../shared/other-elector.py"], "--zones N|NAMES": ["2", "us,eu,ap"],
         }.get(f"{flag} {argument}")
 
-    def maybe(self, probability):
+    def flip_coin(self, probability):
+        """Returns True with the given probability."""
         return self.chance.random() < probability
 
-    def own_code_flags(self):
-        """Returns the flags that load a user's library or elector, if this case's pair of flags needs them."""
-        return [word for flag, file in OWN_CODE.items() if {flag, "--with" + flag[1:]} & self.pair for word in (flag, file)]
+    def user_code_flags(self):
+        """Returns --backend or --elector with its file, which loads a user's Raft library or elector. Each is included
+        only if that flag or its --with- form, such as --with-backend, is under test."""
+        return [word for flag, file in USER_CODE.items() if {flag, "--with" + flag[1:]} & self.tested_flags
+                for word in (flag, file)]
 
     def write_random_scenario(self, file, until_failover=False):
         """Writes a random scenario to the file, trying up to 100 until raftsim accepts one with the case's flags."""
-        until_failover |= "--until-failover" in self.pair and "--elector" not in self.own_code_flags()
+        until_failover |= "--until-failover" in self.tested_flags and "--elector" not in self.user_code_flags()
         for _ in range(100):
-            scenario = self.scenario = self.generator.draw(self.chance.randrange(10**9))
-            if "--settings" in self.pair and not scenario["cluster"]["raft"]["preset"].startswith(("etcd", "kraft")):
+            scenario = self.scenario = self.generator.random_scenario(self.chance.randrange(10**9))
+            if ("--settings" in self.tested_flags
+                    and not scenario["cluster"]["raft"]["preset"].startswith(("etcd", "kraft"))):
                 continue
-            if ("--elector" in self.own_code_flags() and "topics" not in scenario) or (until_failover
-                                                                                       and "topics" in scenario):
+            if ("--elector" in self.user_code_flags() and "topics" not in scenario) or (
+                    until_failover and "topics" in scenario):
                 continue
             if self.command == "tune" and scenario["cluster"]["nodes"] in (1, 2):
                 continue
-            scenario.setdefault("max_events", EVENTS // 5 if "--elector" in self.own_code_flags() else EVENTS)
-            if until_failover or self.maybe(0.2):
+            scenario.setdefault("max_events", EVENTS // 5 if "--elector" in self.user_code_flags() else EVENTS)
+            if until_failover or self.flip_coin(0.2):
                 scenario["timeline"] = [CRASH]
                 for key in "chaos", "until", "expect", "sweep":
                     scenario.pop(key, None)
-            if self.command == "shrink" and self.maybe(0.7):
+            if self.command == "shrink" and self.flip_coin(0.7):
                 scenario["expect"] = {self.chance.choice(["failover_ms", "convergence_ms"]): "<= 10ms"}
             (self.folder / file).write_text(json.dumps(scenario))
-            if self.run(["run", file, "--max-events", "1", *self.own_code_flags(),
+            if self.run(["run", file, "--max-events", "1", *self.user_code_flags(),
                          *["--set", "until=failover"] * until_failover]) != 2:
                 break
         return file
@@ -129,10 +135,11 @@ class Case:
         (self.folder / file).write_text(json.dumps(self.scenario | {"max_events": 10 * EVENTS}))
 
     def write_random_stores(self, *stores):
-        """Runs one random sweep as shards, one per store file, and returns the file names."""
-        until_failover = "--elector" not in self.pair and self.maybe(0.3)
+        """Runs one random sweep in shards, writes each shard to one of the result databases `stores`, and returns their
+        names."""
+        until_failover = "--elector" not in self.tested_flags and self.flip_coin(0.3)
         file = self.write_random_scenario("swept.json", until_failover)
-        flags = self.own_code_flags() + ["--until-failover"] * until_failover + ["--strict"] * self.maybe(0.2)
+        flags = self.user_code_flags() + ["--until-failover"] * until_failover + ["--strict"] * self.flip_coin(0.2)
         for shard, store in enumerate(stores, 1):
             self.run(["sweep", file, "--runs", "4", "--jobs", "1", "--shard", f"{shard}/{len(stores)}", "--store", store, *flags])
         return list(stores)
@@ -142,50 +149,54 @@ class Case:
         self.times = re.findall(r"\d{4}-\d\d-\d\d[T ](\d\d:\d\d:\d\d)", logs[0].read_text(errors="replace")) or self.times
         return [str(log) for log in logs[:self.chance.choice([1, len(logs), len(logs)])]]
 
-    def baseline_operands(self):
-        save = ["save", self.write_random_scenario("a.json")] + ["--runs", "3"] * (not self.pair & set(RUNS))
-        if self.pair & {*RUNS, "--metric"} or ("--tolerance" not in self.pair and self.maybe(0.3)):
+    def prepare_baseline_operands(self):
+        """Writes a random scenario, and returns the operands that make `baseline` either save or check it. For a check,
+        first runs `baseline save`."""
+        save = ["save", self.write_random_scenario("a.json")] + ["--runs", "3"] * (not self.tested_flags & set(RUNS))
+        if self.tested_flags & {*RUNS, "--metric"} or ("--tolerance" not in self.tested_flags and self.flip_coin(0.3)):
             return save
         self.run(["baseline", *save])
         return ["check", "a.json"]
 
-    def operands(self):
+    def prepare_operands(self):
         """Returns the command's operands, and writes the files that they and the flags name."""
-        command, pair = self.command, self.pair
-        if "--with" in pair:
+        command, tested_flags = self.command, self.tested_flags
+        if "--with" in tested_flags:
             self.write_random_stores("b.db") if command == "report" else self.write_random_scenario("b.json")
-        if command == "bench" and pair & {"--scenario", "--max-events"}:
+        if command == "bench" and tested_flags & {"--scenario", "--max-events"}:
             return ["--scenario", self.write_random_scenario("a.json")]
-        if "--follow" in pair and not pair & {"--settings", "--brokers", "--replicas"}:
+        if "--follow" in tested_flags and not tested_flags & {"--settings", "--brokers", "--replicas"}:
             return ["--settings", "../shared/etcd.yaml"]
-        if command in ("new", "test") and pair & {"--brokers", "--replicas"}:
+        if command in ("new", "test") and tested_flags & {"--brokers", "--replicas"}:
             return ["--preset", "kraft"]
-        if command == "test" and pair & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:
+        if command == "test" and tested_flags & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:
             return ["--preset", "etcd"]
-        if command in ("new", "schema", "bench") or "--swarm" in pair or (command == "test" and "--schedule" in pair):
+        if command in ("new", "schema", "bench") or "--swarm" in tested_flags or (
+                command == "test" and "--schedule" in tested_flags):
             return []
-        if command == "test" and self.maybe(0.1):
+        if command == "test" and self.flip_coin(0.1):
             return ["swarm"]
         if command == "list":
             return [self.chance.choice(["actions", "metrics", "presets", "harms"])]
         if command == "diagnose":
             return self.choose_logs()
         if command == "baseline":
-            return self.baseline_operands()
+            return self.prepare_baseline_operands()
         if command == "merge":
             return self.write_random_stores("1.db", "2.db")
-        if command == "report" and pair <= {*RUNS, *JOBS, "--with", "--out"} and self.maybe(0.5):
+        if command == "report" and tested_flags <= {*RUNS, *JOBS, "--with", "--out"} and self.flip_coin(0.5):
             return self.write_random_stores("a.db")
-        if "--rule" in pair or (not self.own_code_flags() and self.maybe(0.05)):
+        if "--rule" in tested_flags or (not self.user_code_flags() and self.flip_coin(0.05)):
             self.write_unsafe_scenario("a.json")
         else:
             self.write_random_scenario("a.json")
-        return [self.chance.choice(["-", "/dev/stdin"]) if self.maybe(0.2) else "a.json"]
+        return [self.chance.choice(["-", "/dev/stdin"]) if self.flip_coin(0.2) else "a.json"]
 
     def command_line(self, table):
         """Returns the whole command line. `table` maps each of the command's flags to the name of its argument."""
-        words = [self.command, *self.operands()]
-        flags = sorted(self.pair) + [group[0] for group in NEEDED.get(self.command, []) if not self.pair & set(group)]
+        words = [self.command, *self.prepare_operands()]
+        flags = sorted(self.tested_flags) + [group[0] for group in NEEDED.get(self.command, [])
+                                             if not self.tested_flags & set(group)]
         self.chance.shuffle(flags)
         for flag in flags:
             words += [flag, str(self.chance.choice(self.values(flag, table[flag])))] if table[flag] else [flag]

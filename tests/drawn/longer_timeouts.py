@@ -1,10 +1,11 @@
-"""Checks that longer timeouts never turn a run that did not survive its fault into a green one.
+"""Checks that longer timeouts never hide a fault that the cluster did not survive. If a run has the harm
+`not-survived`, the same run with longer timeouts must not pass without a warning (which raftsim calls green).
 
 usage: longer_timeouts.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each violation; those scenarios stay in FOLDER. The last line has the counts.
+Prints each violation, and keeps its scenario in FOLDER. The last line has the counts.
 
-Timeouts decide which node leads. So faults name their nodes by role, or hit so many that the roles
-do not matter, and they begin after the first election."""
+Other timeouts may elect another Raft leader, but the fault must be equally serious in both runs. A fault on Raft nodes
+therefore hits either "leader" or at least half of the nodes. All faults begin after the first election."""
 import json
 import random
 import subprocess

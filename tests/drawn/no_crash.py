@@ -1,9 +1,11 @@
 """Checks that `run`, `plot` and `explain` do not crash on random scenarios.
 
 usage: no_crash.py PROGRAM FOLDER FIRST_SEED LAST_SEED [--refusals]
-Prints each crash, and with --refusals why scenarios were refused. Those scenarios stay in FOLDER.
-The last line has the counts. It also fails if more than a fifth are refused, or if the accepted
-ones lack an action or a preset. Later seeds are tried first, to cover the missing ones."""
+Prints each crash and, with --refusals, why raftsim refused a scenario as invalid. Scenarios that crashed or were
+refused stay in FOLDER. The last line has the counts.
+
+The test also fails if more than a fifth of the scenarios are refused, or if some action or preset occurs in no
+accepted scenario. To cover such an action or preset, the test runs extra seeds after LAST_SEED."""
 import json
 import os
 import shutil
@@ -41,10 +43,10 @@ def commands_for_seed(seed, folder):
 
 def try_seed(program, folder, seed, scenario):
     """Runs the seed's commands on the scenario, and returns any crashes or refusal."""
-    path, pictures = Path(folder, f"{seed}.json"), Path(folder, str(seed))
+    path, plots = Path(folder, f"{seed}.json"), Path(folder, str(seed))
     path.write_text(json.dumps(scenario).replace('{"do"', '\n{"do"'))
     outcome = Outcome(scenario)
-    for name, *flags in commands_for_seed(seed, pictures):
+    for name, *flags in commands_for_seed(seed, plots):
         command = [program, name, str(path), "--max-events", EVENTS, *flags]
         try:  # Without gnuplot in PATH, plot writes its data and script and draws nothing.
             done = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
@@ -59,7 +61,7 @@ def try_seed(program, folder, seed, scenario):
         reported = any(words in done.stderr for words in ("Sanitizer", "runtime error:", "assertion failed:"))
         if reported or done.returncode not in VERDICTS | {REFUSED}:
             outcome.crashes.append(f"{' '.join(command)}: exit status {done.returncode}: {done.stderr[:1500].strip()}")
-    shutil.rmtree(pictures, ignore_errors=True)
+    shutil.rmtree(plots, ignore_errors=True)
     if not outcome.crashes and not outcome.refusal:
         path.unlink()
     return outcome
@@ -67,17 +69,19 @@ def try_seed(program, folder, seed, scenario):
 
 def uncovered_presets_and_actions(generator, scenarios):
     presets = {scenario["cluster"]["raft"]["preset"] for scenario in scenarios}
-    actions = {item["do"] for scenario in scenarios for item in scenario["timeline"] + scenario.get("chaos", [])}
+    actions = {entry["do"] for scenario in scenarios for entry in scenario["timeline"] + scenario.get("chaos", [])}
     return sorted(set(generator.presets) - presets) + sorted(generator.actions["item"].keys() - actions)
 
 
 def try_extra_seeds(program, folder, generator, accepted, last):
-    """Runs later seeds that cover a preset or action missing from `accepted`, which the caller keeps extending."""
+    """Yields an Outcome for each seed after `last` whose scenario uses a preset or action that no scenario in
+    `accepted` uses. The caller appends newly accepted scenarios to that list, so the search ends when all are
+    covered."""
     for seed in range(last + 1, last + 1 + SPARE_SEEDS):
         missing = uncovered_presets_and_actions(generator, accepted)
         if not missing:
             return
-        scenario = generator.draw(seed)
+        scenario = generator.random_scenario(seed)
         if uncovered_presets_and_actions(generator, [*accepted, scenario]) != missing:
             yield try_seed(program, folder, seed, scenario)
 
@@ -89,7 +93,7 @@ def main(program, folder, first, last, *flags):
     accepted: list = []
     refused, crashed = 0, 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        outcomes = pool.map(lambda seed: try_seed(program, folder, seed, generator.draw(seed)),
+        outcomes = pool.map(lambda seed: try_seed(program, folder, seed, generator.random_scenario(seed)),
                             range(int(first), int(last) + 1))
         for outcome in chain(outcomes, try_extra_seeds(program, folder, generator, accepted, int(last))):
             if not outcome.refusal:

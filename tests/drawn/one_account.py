@@ -1,7 +1,10 @@
-"""Checks that all commands name the same most serious harm of a random scenario, and that no green run ends broken.
+"""Checks that all commands agree on which harm is the most serious in a random scenario.
+
+Also checks each run that passes without a warning (which raftsim calls green): its trace must not end without a
+working leader, with a leaderless partition, or with a client that was never served.
 
 usage: one_account.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each disagreement; those scenarios stay in FOLDER. The last line has the counts."""
+Prints each disagreement, and keeps its scenario in FOLDER. The last line has the counts."""
 import base64
 import html
 import json
@@ -45,17 +48,21 @@ def most_serious_harm(tree):
 
 
 def extended_scenario(scenario, ran_on_ms):
-    """Returns the scenario with its duration extended by the extra time for which raftsim continued the run."""
+    """Returns the scenario with `ran_on_ms` added to its duration. raftsim continued the original run for that long, to
+    see how an outage ends. In the result, recurring faults still stop at the old duration, timeline entries are
+    optional, and no "until" ends the run early."""
     duration = scenario["duration"]
-    chaos = [{"until": duration, **item} for item in scenario.get("chaos", [])]
-    timeline = [{**item, "optional": True} for item in scenario["timeline"]]
+    chaos = [{"until": duration, **entry} for entry in scenario.get("chaos", [])]
+    timeline = [{**entry, "optional": True} for entry in scenario["timeline"]]
     rest = {key: value for key, value in scenario.items() if key not in ("until", "chaos")}
     return {**rest, **({"chaos": chaos} if chaos else {}), "timeline": timeline,
             "duration": f"{int(duration.removesuffix('ms')) + int(ran_on_ms) + 1}ms"}
 
 
 def problems_at_end(commands, run):
-    """Returns the first problem that is still there at the end of the run, including any extension, or []."""
+    """Returns [sentence] for the first problem, such as a missing leader, that the trace shows at the scenario's
+    duration; or []. If raftsim continued the run past its duration, the problem must still be there at the later
+    end."""
     scenario = commands.scenario
     if run["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
         return []  # The scenario's "until" ended the run early.
@@ -68,9 +75,9 @@ def problems_at_end(commands, run):
     return broken[:1]
 
 
-def first_harm_named(text, spellings):
-    """Returns the harm that the text names first. `spellings` maps each wording to its harm."""
-    found = sorted((text.find(words), harm) for words, harm in spellings.items() if words in text)
+def first_harm_named(text, wordings):
+    """Returns the harm that the text names first. `wordings` maps each wording to its harm."""
+    found = sorted((text.find(words), harm) for words, harm in wordings.items() if words in text)
     return found[0][1] if found else None
 
 
@@ -115,7 +122,9 @@ def disagreements(commands, run, titles):
 
 
 def check_scenario(program, folder, scenario, titles):
-    """Returns the most serious harm (or else the verdict's colour) and the failures, or None if skipped."""
+    """Checks that all commands agree on the scenario's most serious harm, and that a run without warnings ends with a
+    working cluster. Returns (label, a sentence per failed check), or None if the scenario is refused or too long. The
+    label, used for counting, is that harm or, without harms, the verdict's colour, such as "green"."""
     commands = Commands(program, folder, scenario)
     cut = commands.run_json("run", "s.json", "--max-events", str(EVENTS_MAX))
     if not cut or "the limit of" in cut.get("why", ""):
@@ -138,7 +147,8 @@ def main(program, folder, first, last):
     kinds: Counter = Counter()
     failures = 0
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for result in pool.map(lambda seed: check_scenario(program, Path(folder, str(seed)).resolve(), generator.draw(seed), titles),
+        for result in pool.map(lambda seed: check_scenario(program, Path(folder, str(seed)).resolve(),
+                                                           generator.random_scenario(seed), titles),
                                range(int(first), int(last) + 1)):
             if result:
                 kinds[result[0]] += 1

@@ -1,8 +1,10 @@
-"""Checks that all commands judge a random change alike: both gates agree, swapping A and B swaps better and worse,
-and neither the first advice of `explain` nor the choice of `tune` is worse.
+"""Checks that all commands judge a random change of a scenario alike:
+- `compare --strict` and `baseline check` exit with the same status;
+- if `compare` rates the change as better, it rates the reverse change as worse, and the other way round;
+- `compare` rates neither the top fix of `explain` nor the choice of `tune` as worse than leaving the scenario as it is.
 
 usage: one_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each failure; those scenarios stay in FOLDER. The last line has the counts."""
+Prints each failure, and keeps its scenarios in FOLDER. The last line has the counts."""
 import json
 import os
 import random

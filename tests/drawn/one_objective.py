@@ -1,8 +1,8 @@
-"""Checks that all commands give the same answer and value for one objective on the same seeds.
+"""Checks that all commands agree on whether an objective is met, and on its measured value, for the same seeds.
 
 usage: one_objective.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each failure; those scenarios stay in FOLDER. The last line has the counts.
-The slow commands (tune, explain and report) take turns."""
+Prints each failure, and keeps its scenarios in FOLDER. The last line has the counts.
+tune, explain and report are slow, so each of them runs for only one seed in twelve."""
 import json
 import os
 import random
@@ -22,7 +22,8 @@ FAULTS = [{"do": "crash", "node": "leader"}, {"do": "crash", "node": "follower"}
 TIMES = ["<= 500ms", "<= 2s", "< 4s", "<= 20s"]
 LIMITS = {"client.wait_ms": TIMES, "failover.total_ms": TIMES, "failover.convergence_ms": TIMES,
           "outage.longest_ms": TIMES, "terms.begun": ["<= 2", "== 1"], "availability": [">= 60%", ">= 0.85"]}
-# Scenario A for `compare`. Its timeouts are much shorter than B's, and set the limit by which B's outages are judged.
+# `compare` compares each random scenario with this one. This one has much shorter election timeouts, and `compare` uses
+# the shorter timeouts to decide what counts as an outage. That must not change whether the objective is met.
 OTHER = {"duration": "1s", "cluster": {"nodes": 3, "raft": {"preset": "paper"}}}
 TURNS = 12
 

@@ -17,14 +17,15 @@ from itertools import accumulate
 from pathlib import Path
 from typing import Any
 
-CLEAR, VISIBLE = 1.1, 0.9
-JOIN = 5
+# Limits are multiplied by these factors, to find only clear symptoms or to find borderline ones too.
+CLEAR, BORDERLINE = 1.1, 0.9
+JOIN = 5  # A consumer may take this many seconds to join its group.
 # RAFT and KRAFT give each preset's longest election timeout, which in KRaft is the fetch timeout. A hashicorp
 # follower checks every 1 to 2 s whether the leader has been silent for 1 s, so it may take 3 s.
 RAFT = {"paper": 0.3, "logcabin": 1.0, "etcd-3.4": 1.9, "etcd-3.6": 1.9, "hashicorp": 3.0, "raft-rs-0.7": 3.9}
 KRAFT = {"kraft-3.9": 2.0, "kraft-4.0": 2.0, "kraft-4.3": 2.0}
 SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 4 may fence 1/8 of a session late.
-# When raftsim reports one of these harms, the judge must see at least one of the listed symptoms.
+# When raftsim reports one of these harms, this script must see at least one of the listed symptoms.
 SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
             "requests-failed": {"failures"}, "backlog": {"backlog"}}
 LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
@@ -109,8 +110,8 @@ def random_scenario(seed: int) -> Json:
 
 
 @dataclass
-class Stream:
-    """Tracks the commands, reads or records of one client, or the records of one partition."""
+class RequestHistory:
+    """Tracks the requests, replies and waits of one client (its commands, reads or Kafka records) or one partition."""
     limit: float
     is_partition: bool = False
     gap: float = 0  # This is the time between two records of a partition.
@@ -134,50 +135,52 @@ class Stream:
             self.waits.append((self.since, now))
 
 
-def consumer_streams(scenario: Json, records: list[Json], limit: float) -> dict[str, Stream]:
-    """Returns the consumer's Stream for each partition of t0. A Kafka record is due once it is acked or consumed."""
-    streams = {}
+def consumer_histories(scenario: Json, records: list[Json], limit: float) -> dict[str, RequestHistory]:
+    """Returns the consumer's waits and latencies for each partition of the first topic, the only topic that it reads.
+    The consumer waits while a Kafka record has been produced but not yet consumed. Kafka records that are never
+    acknowledged or consumed are ignored."""
+    histories = {}
     for partition in range(scenario["topics"][0]["partitions"]):
-        stream = streams[f"the consumer of partition {partition}"] = Stream(limit)
+        history = histories[f"the consumer of partition {partition}"] = RequestHistory(limit)
         produced = {each["produced"]: each["at_ns"] / 1e9 for each in records
                     if each["record"] == "produced" and each["partition"] == partition}
         own = [each for each in records if each.get("produced") in produced and each["record"] in ("acked", "consumed")]
-        unread = {each["produced"] for each in own}
+        unconsumed = {each["produced"] for each in own}
         receipts = [(each["at_ns"] / 1e9, each["produced"]) for each in own if each["record"] == "consumed"]
         previous = own[0]["at_ns"] / 1e9 + JOIN if own else 0
         # Halve the lag, because a consumer is allowed twice the latency of a request.
-        stream.replies = [(now, (now - produced[last]) / 2, True) for now, last in receipts if produced[last] >= previous]
+        history.replies = [(now, (now - produced[last]) / 2, True) for now, last in receipts if produced[last] >= previous]
         for now, last in [*receipts, (parse_seconds(scenario["duration"]), 0)]:
-            if unread:
-                stream.waits.append((max(previous, produced[min(unread)]), now))
-            previous, unread = now, {number for number in unread if number > last}
-    return streams
+            if unconsumed:
+                history.waits.append((max(previous, produced[min(unconsumed)]), now))
+            previous, unconsumed = now, {number for number in unconsumed if number > last}
+    return histories
 
 
-def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
+def read_histories(scenario: Json, trace: str) -> dict[str, RequestHistory]:
     """Reads the trace and returns the requests, replies and waits of each client and partition."""
     failover = max(election_and_failover_limits(scenario)[1], 1)
-    streams: dict[str, Stream] = {}
-    partitions: list[list[Stream]] = []  # Each partition has its own stream and its producer's.
+    histories: dict[str, RequestHistory] = {}
+    partitions: list[list[RequestHistory]] = []  # Each entry holds a partition's history and its producer's.
     records = [json.loads(line) for line in CLIENT_RECORD.findall(trace)]
     for number, client in enumerate(scenario["clients"], 1):
         if "consume" in client:
-            streams |= consumer_streams(scenario, records, failover + 30)
+            histories |= consumer_histories(scenario, records, failover + 30)
             continue
         sends = client.get("produce") or client["propose"]
         every = parse_seconds(sends["every"])
         limit = failover + every + min(parse_seconds(sends.get("timeout") or client["timeout"]), 30
                                        if "produce" in client else 10)
-        streams |= {f"{kind}s of client {number}": Stream(limit) for kind in ("command", "read", "record")}
+        histories |= {f"{kind}s of client {number}": RequestHistory(limit) for kind in ("command", "read", "record")}
         count = scenario["topics"][number - 1]["partitions"] if "produce" in client else 0
         for _ in range(count):
-            partition = streams[f"partition {len(partitions)}"] = Stream(limit, True, every * count)
-            partitions.append([partition, streams[f"records of client {number}"]])
-    calls: dict[int, Stream] = {}
+            partition = histories[f"partition {len(partitions)}"] = RequestHistory(limit, True, every * count)
+            partitions.append([partition, histories[f"records of client {number}"]])
+    calls: dict[int, RequestHistory] = {}
     for record in records:
         now, kind = record["at_ns"] / 1e9, record["record"]
         if kind == "called":
-            calls[record["call"]] = streams[f"{record['kind']}s of client {record['client']}"]
+            calls[record["call"]] = histories[f"{record['kind']}s of client {record['client']}"]
             calls[record["call"]].record_request(now, record["call"])
         elif kind == "answered":
             calls[record["call"]].record_reply(now, record["call"], record["outcome"] == "ok")
@@ -187,9 +190,9 @@ def read_streams(scenario: Json, trace: str) -> dict[str, Stream]:
         elif kind != "consumed":
             for each in partitions[record["partition"]]:
                 each.record_reply(now, record["produced"], kind == "acked")
-    for each in streams.values():
+    for each in histories.values():
         each.end_wait(parse_seconds(scenario["duration"]))
-    return streams
+    return histories
 
 
 def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: float) -> str:
@@ -206,16 +209,19 @@ def frequent_failures(outcomes: list[tuple[float, bool]], limit: float, scale: f
     return ""
 
 
-def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, str]:
-    """Returns the symptoms by which the stream exceeds the documented limits, each multiplied by `scale`."""
-    found, limit = {}, stream.limit * scale
-    # raftsim allows for the client's timeout only during a failover, which replies do not reveal. So the strict check
-    # (scale > 1) allows for it and the lenient check does not. A partition's stall shows up to one record gap late.
-    longest = limit if scale > 1 else failover * scale - stream.gap * stream.is_partition
+def find_symptoms(history: RequestHistory, failover: float, scale: float) -> dict[str, str]:
+    """Compares the requests of one client or partition with the limits in docs/measures.md. Returns a symptom and its
+    details for each limit that they exceed. The limits are first multiplied by `scale`. A scale above 1 finds only
+    clear symptoms; a scale below 1 also finds borderline ones."""
+    found, limit = {}, history.limit * scale
+    # Choose the longest acceptable wait. raftsim adds the client's timeout to it only during a failover, and replies do
+    # not show whether there was one. So include the timeout for clear symptoms, and leave it out for borderline ones.
+    # For borderline ones, also subtract the time between a partition's records: only the next record reveals a stall.
+    longest = limit if scale > 1 else failover * scale - history.gap * history.is_partition
     total, count, first = 0.0, 0, 0.0
-    for start, end in stream.waits:
+    for start, end in history.waits:
         if end - start > longest:
-            found["wait"] = f"unserved from {start:.2f} s to {end:.2f} s, limit {stream.limit:.2f} s"
+            found["wait"] = f"unserved from {start:.2f} s to {end:.2f} s, limit {history.limit:.2f} s"
         if end - start >= scale:  # Find the period in which waits exceed a tenth of the time by the most.
             if total <= (start - first) / 10:
                 total, count, first = 0.0, 0, start
@@ -223,16 +229,16 @@ def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, st
             excess = total - (end - first) / 10
             if excess > min(2 * longest, max(10, 3 * total / count) * scale):
                 found["many waits"] = f"waits exceed a tenth of the time by {excess:.2f} s at {end:.2f} s"
-    # Timeouts arrive later than refusals, so look for frequent failures in both request order and reply order. The
-    # strict check (scale > 1) must find them in both orders, the lenient check in either.
-    by_reply = [(now, success) for now, _, success in stream.replies]
-    by_request = sorted((round(now - latency, 6), success) for now, latency, success in stream.replies)
+    # Timeouts arrive later than refusals, so look for frequent failures in both request order and reply order. A clear
+    # symptom (scale > 1) must show in both orders, a borderline one in either.
+    by_reply = [(now, success) for now, _, success in history.replies]
+    by_request = sorted((round(now - latency, 6), success) for now, latency, success in history.replies)
     failures = [frequent_failures(outcomes, limit, scale) for outcomes in (by_request, by_reply)]
     if (all if scale > 1 else any)(failures):
         found["failures"] = failures[0] or failures[1]
-    # One quick success ends a backlog in the strict check (scale > 1). The lenient check needs four in a row.
+    # When looking for clear symptoms (scale > 1), one quick success ends a backlog. Otherwise it takes four in a row.
     since, quick = None, 0
-    for now, latency, _ in (reply for reply in stream.replies if reply[2]):
+    for now, latency, _ in (reply for reply in history.replies if reply[2]):
         quick = quick + 1 if latency <= scale else 0
         if quick:
             since = None if quick >= (1 if scale > 1 else 4) else since
@@ -243,21 +249,22 @@ def find_symptoms(stream: Stream, failover: float, scale: float) -> dict[str, st
     return found
 
 
-def find_all_symptoms(scenario: Json, streams: dict[str, Stream], scale: float) -> dict[str, str]:
-    return {symptom: f"{name}: {details}" for name, stream in streams.items()
-            for symptom, details in find_symptoms(stream, election_and_failover_limits(scenario)[1], scale).items()}
+def find_all_symptoms(scenario: Json, histories: dict[str, RequestHistory], scale: float) -> dict[str, str]:
+    return {symptom: f"{name}: {details}" for name, history in histories.items()
+            for symptom, details in find_symptoms(history, election_and_failover_limits(scenario)[1], scale).items()}
 
 
-def worse_variants(scenario: Json, outlasted: float) -> dict[str, Json]:
-    """Returns variants of the scenario that run longer or heal later. Each matches the original until the time
-    `outlasted`, by which the outage had already exceeded its limit."""
+def worse_variants(scenario: Json, exceeded_at: float) -> dict[str, Json]:
+    """Returns variants of the scenario in which the run is longer or faults heal later. `exceeded_at` is a time by
+    which an outage of the original run had already become too long. No variant differs before that time, so each has
+    that outage too."""
     duration, failover = parse_seconds(scenario["duration"]), election_and_failover_limits(scenario)[1]
     variants = {"longer": scenario | {"duration": format_ms(duration * 2)}}
     timeline = []
     for fault in scenario["timeline"]:
         length = parse_seconds(fault["for"]) if "for" in fault else duration - parse_seconds(fault["at"])
         timeline.append(fault | {"for": format_ms(length + failover)}
-                        if parse_seconds(fault["at"]) + length >= outlasted else fault)
+                        if parse_seconds(fault["at"]) + length >= exceeded_at else fault)
     if timeline != scenario["timeline"]:
         variants["healed-later"] = scenario | {"timeline": timeline, "duration": format_ms(duration + 3 * failover)}
     return variants
@@ -273,31 +280,32 @@ def check_seed(program: str, folder: Path, seed: int, counts: Counter[str], prob
         return ran.stdout
 
     scenario = random_scenario(seed)
-    result, streams = json.loads(run(scenario, "json")), read_streams(scenario, run(scenario, "trace"))
+    result, histories = json.loads(run(scenario, "json")), read_histories(scenario, run(scenario, "trace"))
     harms = {harm["name"]: harm["text"] for harm in result["harms"]}
-    clear, visible = find_all_symptoms(scenario, streams, CLEAR), find_all_symptoms(scenario, streams, VISIBLE)
+    clear, borderline = find_all_symptoms(scenario, histories, CLEAR), find_all_symptoms(scenario, histories, BORDERLINE)
     kind, duration = "Kafka" if "topics" in scenario else "Raft", parse_seconds(scenario["duration"])
     counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
                   [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))
     found = [("missed", "", f"green, but {details}") for details in clear.values() if result["light"] == "green"]
-    # Skip harms about failed offset commits, because the judge does not read those.
-    unseen = [name for name in SYMPTOMS if name in harms and "offsets" not in harms[name] and not SYMPTOMS[name] & visible.keys()]
+    # List the harms that raftsim reports but for which this script sees no symptom. Skip a consumer group's failure to
+    # commit its offsets, because this script does not read offset commits from the trace.
+    unseen = [name for name in SYMPTOMS if name in harms and "offsets" not in harms[name] and not SYMPTOMS[name] & borderline.keys()]
     if unseen and result.get("ran_on_ms"):  # raftsim ran past the end of the trace, so trace a longer run.
         counts["extended"] += 1
         extended = scenario | {"duration": format_ms(duration + result["ran_on_ms"] / 1000)}
-        visible = find_all_symptoms(extended, read_streams(extended, run(extended, "trace", "extended")), VISIBLE)
-    found += [("unseen", "", f"{name}: {harms[name]}") for name in unseen if not SYMPTOMS[name] & visible.keys()]
-    outlasted = [start + stream.limit * CLEAR for stream in streams.values() for start, end in stream.waits
-                 if end - start > stream.limit * CLEAR]
+        borderline = find_all_symptoms(extended, read_histories(extended, run(extended, "trace", "extended")), BORDERLINE)
+    found += [("unseen", "", f"{name}: {harms[name]}") for name in unseen if not SYMPTOMS[name] & borderline.keys()]
+    exceeded_at = [start + history.limit * CLEAR for history in histories.values() for start, end in history.waits
+                   if end - start > history.limit * CLEAR]
     if (result["metrics"].get("outage.longest_ms") or 0) > election_and_failover_limits(scenario)[1] * CLEAR * 1000:
-        outlasted.append(duration)
-    if seed % 3 == 0 and outlasted and harms.keys() & LONG_HARMS:
-        for name, variant in worse_variants(scenario, min(outlasted)).items():
+        exceeded_at.append(duration)
+    if seed % 3 == 0 and exceeded_at and harms.keys() & LONG_HARMS:
+        for name, variant in worse_variants(scenario, min(exceeded_at)).items():
             counts[name] += 1
             if json.loads(run(variant, "json", name))["light"] == "green":
                 found.append(("forgotten", f"-{name}", f"green, but {seed}.json has {', '.join(harms)}"))
-    for claim, suffix, details in found:
-        problems[claim].append(f"{program} run {folder}/{seed}{suffix}.json: {details}")
+    for test, suffix, details in found:
+        problems[test].append(f"{program} run {folder}/{seed}{suffix}.json: {details}")
     for path in [] if found else [folder / f"{seed}.json", *folder.glob(f"{seed}-*.json")]:
         path.unlink()
 
@@ -313,12 +321,12 @@ def main(program: str, folder: Path, seeds: range) -> int:
               "Raft client harm": 30, "longer": 50, "healed-later": 50}
     problems["rare"] = [f"{name}: {counts[name]}, wanted at least {max(1, len(seeds) // share)}"
                         for name, share in shares.items() if counts[name] < max(1, len(seeds) // share)]
-    claims = {"missed": "no green run has a client outage that the outside judge sees",
-              "unseen": "the outside judge sees every client harm",
-              "rare": "green runs and client outages are both common, with and without topics",
-              "forgotten": "a long outage never turns green when the fault heals later or the run is longer"}
-    for claim, name in claims.items():
-        print(f"{'not ok' if problems[claim] else 'ok'} {name}", *problems[claim], sep="\n    ")
+    test_names = {"missed": "no green run has a client outage that the outside judge sees",
+                  "unseen": "the outside judge sees every client harm",
+                  "rare": "green runs and client outages are both common, with and without topics",
+                  "forgotten": "a long outage never turns green when the fault heals later or the run is longer"}
+    for test, name in test_names.items():
+        print(f"{'not ok' if problems[test] else 'ok'} {name}", *problems[test], sep="\n    ")
     print(f"{len(seeds)} scenarios:", ", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
     return int(any(problems.values()))
 

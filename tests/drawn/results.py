@@ -1,7 +1,7 @@
-"""Checks properties of the three results (convergence, term churn and failover) in random scenarios.
+"""Checks properties of the three results that a run prints (convergence, term churn and failover) in random scenarios.
 
 usage: results.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints a claim for each property, and below a failed one the seeds that violate it."""
+Prints "ok" or "not ok" and a test name for each property. Below "not ok", lists the seeds that violate the property."""
 import csv
 import io
 import json
@@ -15,6 +15,7 @@ from pathlib import Path
 from generator import Generator
 
 EVENTS_MAX = 20000  # Runs with more events are skipped, to save time.
+# These are the test names.
 PRINTED = "every printed result equals its metric"
 SWEPT = "a sweep has the results and the metrics of the single run"
 UNTIL = "convergence and failover are the same with and without until"
@@ -85,7 +86,8 @@ def result_times(run):
 
 
 def check_run(scenario, run):
-    """Yields (claim, failures): the run's printed results must equal its metrics and a sweep of its seed."""
+    """Yields (test name, failures) for two tests. The run's printed results must equal its metrics. A `raftsim sweep`
+    over only this run's seed must report the same results and metrics."""
     yield PRINTED, [f"{name}: {a} is printed, the metric is {b}"
                     for name, a, b in printed_and_measured(scenario, run) if not nearly_equal(a, b)]
     row, swept = run_raftsim("sweep", scenario, form="csv"), run_raftsim("sweep", scenario)
@@ -94,20 +96,22 @@ def check_run(scenario, run):
     yield SWEPT, wrong + ["results"] * (swept["results"] != run["results"])
 
 
-def check_shortened_run(claim, scenario, whole):
+def check_shortened_run(test_name, scenario, whole):
     """Checks a scenario that stops early: if it has the same outages as the whole run, their times must match too."""
     run = run_raftsim("run", scenario)
     if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
         return
     counts["cut off"] += run["episodes"][-1]["announce_ms"] is None
-    yield claim, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
-                  for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
+    yield test_name, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
+                      for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
     yield from check_run(scenario, run)
     checked = run_raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
     yield HASH, [key for key in ("trace_hash", "metrics", "results") if checked[key] != run[key]]
 
 
-def check_scenario(scenario):
+def check_full_and_shortened_runs(scenario):
+    """Runs the scenario to its end, and again in variants that stop early. Yields (test name, failures) for each test
+    of these runs."""
     whole = run_raftsim("run", scenario, "--max-events", str(EVENTS_MAX))
     if not whole or whole["simulated_ms"] < int(scenario["duration"].removesuffix("ms")):
         return
@@ -126,12 +130,13 @@ program, folder = sys.argv[1], Path(sys.argv[2])
 folder.mkdir(parents=True, exist_ok=True)
 generator = Generator(program)
 counts: Counter = Counter()
-failures: dict = {claim: [] for claim in (PRINTED, SWEPT, UNTIL, SHORTER, HASH)}
+failures: dict = {test_name: [] for test_name in (PRINTED, SWEPT, UNTIL, SHORTER, HASH)}
 for seed in range(int(sys.argv[3]), int(sys.argv[4]) + 1):
     dropped = ("until", "expect", "expected_harms", "sweep", "max_events")
-    for claim, wrong in check_scenario({key: value for key, value in generator.draw(seed).items() if key not in dropped}):
-        counts[claim] += 1
-        failures[claim] += [f"seed {seed}: {line}" for line in wrong]
-for claim, wrong in failures.items():
-    print(f"{'not ok' if wrong or not counts[claim] else 'ok'} {claim}", *wrong, sep="\n    ")
+    for test_name, wrong in check_full_and_shortened_runs(
+            {key: value for key, value in generator.random_scenario(seed).items() if key not in dropped}):
+        counts[test_name] += 1
+        failures[test_name] += [f"seed {seed}: {line}" for line in wrong]
+for test_name, wrong in failures.items():
+    print(f"{'not ok' if wrong or not counts[test_name] else 'ok'} {test_name}", *wrong, sep="\n    ")
 print(f"{'ok' if counts['cut off'] >= 5 else 'not ok'} at least five of these runs were cut off before they converged")

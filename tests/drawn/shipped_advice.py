@@ -1,4 +1,4 @@
-"""Checks that `compare` never rates a fix that `explain` advises as worse.
+"""Applies the fixes that `explain` advises, and checks that `compare` never finds the fixed scenario worse.
 
 usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
 Prints the command for each failure, and for each fix that leaves some runs unsafe. The last line has the counts."""

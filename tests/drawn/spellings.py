@@ -1,8 +1,8 @@
 """Checks that two ways of writing the same scenario get the same verdict and advice from every command.
 
 usage: spellings.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Consecutive seeds go through all kinds of spelling. Prints each difference, and the counts last.
-The scenarios stay in FOLDER."""
+Consecutive seeds go through all pairs in equivalent_pairs, such as a cut link and a link with 100 % loss. Prints each
+difference, and the counts last. The scenarios stay in FOLDER."""
 import json
 import os
 import random
@@ -20,9 +20,11 @@ COMMANDS = {"run": ["run", "--strict"],
             "study": ["compare", *FEW, "--matrix", "election-timeout=500,2000"],
             "tune": ["tune", "--budget", "50ms", *FEW],
             "explain": ["explain", "--seeds", "3", "--jobs", "1"]}
-# Only these fields are compared, because sentences may name the fault and so differ.
-FACTS = {"verdict", "light", "harm", "flaw", "change", "state", "best", "options", "flags", "set", "method"}
-PRESENT = {"veto", "vetoes"}
+# Not all JSON fields can be compared: sentences may name the action, which is "cut" in one scenario and "isolate" in
+# its equivalent, for example. These fields must be equal.
+COMPARED_BY_VALUE = {"verdict", "light", "harm", "flaw", "change", "state", "best", "options", "flags", "set", "method"}
+# These fields say why a shorter timeout is too risky. They must be empty for both scenarios or for neither.
+COMPARED_BY_PRESENCE = {"veto", "vetoes"}
 
 
 def make_fault(action, **parameters):
@@ -30,7 +32,8 @@ def make_fault(action, **parameters):
 
 
 def equivalent_pairs(chance):
-    """Returns the two spellings of each kind, as parts of a scenario."""
+    """Returns {name: [fragment, fragment]}. The two scenario fragments of a pair describe the same fault in different
+    ways, and build_scenario completes them."""
     node, *rest = chance.sample(["n1", "n2", "n3"], 3)
     ms = chance.choice([200, 600, 700, 900, 3000])
     once, lasting = {"at": "5s", "for": f"{ms}ms"}, {"at": "5s"}
@@ -41,45 +44,48 @@ def equivalent_pairs(chance):
     delay = make_fault("delay", from_=node, add=f"{ms}ms")
     healed = chance.choice([pause, isolate, cut])
 
-    def scenario_parts(when, *faults):
+    def one_fragment_per_fault(when, *faults):
+        """Returns a scenario fragment for each fault, with the timing `when`. Recurring faults go under "chaos"."""
         return [{"chaos" if "every" in when else "timeline": [{**when, **one}]} for one in faults]
 
-    return {"factor or add": scenario_parts({**once, "for": "3s"}, *slow),
-            "total loss or cut": scenario_parts(once, loss, cut),
-            "for or heal": [*scenario_parts(once, healed), {"timeline": [{**lasting, **healed},
-                                                                         make_fault("heal", at=f"{5000 + ms}ms")]}],
-            "isolate or partition": scenario_parts(once, isolate, make_fault("partition", sides=[[node], rest])),
-            "isolate or cut": scenario_parts(once, isolate, cut),
-            "units": scenario_parts(once, pause, {**pause, "at": "5000ms", "for": f"{ms / 1000}s"}),
-            "node names": [*scenario_parts(once, pause),
-                           {**scenario_parts(once, {**pause, "node": "host-" + node[1]})[0],
+    return {"factor or add": one_fragment_per_fault({**once, "for": "3s"}, *slow),
+            "total loss or cut": one_fragment_per_fault(once, loss, cut),
+            "for or heal": [*one_fragment_per_fault(once, healed), {"timeline": [{**lasting, **healed},
+                                                                                 make_fault("heal", at=f"{5000 + ms}ms")]}],
+            "isolate or partition": one_fragment_per_fault(once, isolate, make_fault("partition", sides=[[node], rest])),
+            "isolate or cut": one_fragment_per_fault(once, isolate, cut),
+            "units": one_fragment_per_fault(once, pause, {**pause, "at": "5000ms", "for": f"{ms / 1000}s"}),
+            "node names": [*one_fragment_per_fault(once, pause),
+                           {**one_fragment_per_fault(once, {**pause, "node": "host-" + node[1]})[0],
                             "nodes": ["host-1", "host-2", "host-3"]}],
-            "a default written out": scenario_parts(once, delay, {**delay, "probability": 1}),
-            "a lasting cut": scenario_parts(lasting, cut, chance.choice([loss, isolate])),
-            "a recurring cut": scenario_parts(recurring, cut, chance.choice([loss, isolate])),
-            "a recurring slowdown": scenario_parts({**recurring, "for": "1s"}, *slow)}
+            "a default written out": one_fragment_per_fault(once, delay, {**delay, "probability": 1}),
+            "a lasting cut": one_fragment_per_fault(lasting, cut, chance.choice([loss, isolate])),
+            "a recurring cut": one_fragment_per_fault(recurring, cut, chance.choice([loss, isolate])),
+            "a recurring slowdown": one_fragment_per_fault({**recurring, "for": "1s"}, *slow)}
 
 
-def build_scenario(parts, preset):
+def build_scenario(fragment, preset):
     return {"duration": "20s", "disk": {"fsync": "2ms"}, "network": {"latency": "1ms"},
-            "cluster": {"nodes": parts.get("nodes", 3), "step": "1ms", "raft": {"preset": preset}},
-            "timeline": [make_fault("crash", at="13s", node="leader", for_="4s"), *parts.get("timeline", [])],
-            "chaos": parts.get("chaos", [])}
+            "cluster": {"nodes": fragment.get("nodes", 3), "step": "1ms", "raft": {"preset": preset}},
+            "timeline": [make_fault("crash", at="13s", node="leader", for_="4s"), *fragment.get("timeline", [])],
+            "chaos": fragment.get("chaos", [])}
 
 
 def normalize_settings(settings):
-    """Normalises advice to add nodes, whose wording depends on the file's node names and partition sides."""
+    """Returns advised --set values without the details that depend on how the scenario is written. A list of node names
+    becomes a node count. A setting that changes one side of a network partition to "others" is dropped, because only a
+    scenario with a "partition" action needs it."""
     return [f"cluster.nodes={one.count(',') + 1}" if one.startswith("cluster.nodes=[") else one
             for one in settings if not one.endswith('=["others"]')]
 
 
 def compared_fields(tree, path=""):
-    """Yields each field of a command's JSON on which the two spellings must agree."""
+    """Yields (path, value) for each field of a command's JSON output that must be equal for equivalent scenarios."""
     for key, value in tree.items() if isinstance(tree, dict) else enumerate(tree):
         if key == "set" and isinstance(value, list):
             value = normalize_settings(value)
-        if key in FACTS | PRESENT:
-            yield f"{path}/{key}", json.dumps(value if key in FACTS else bool(value)).replace("host-", "n")
+        if key in COMPARED_BY_VALUE | COMPARED_BY_PRESENCE:
+            yield f"{path}/{key}", json.dumps(value if key in COMPARED_BY_VALUE else bool(value)).replace("host-", "n")
         elif isinstance(value, (dict, list)):
             yield from compared_fields(value, f"{path}/{key}")
 
@@ -97,9 +103,9 @@ def check_seed(seed):
     kind, pair = kinds[(seed - 1) % len(kinds)]
     preset = chance.choice(["etcd-3.4", "etcd-3.6"])
     folders = [Path(sys.argv[2], f"{seed}{side}") for side in "ab"]
-    for folder, parts in zip(folders, pair):
+    for folder, fragment in zip(folders, pair):
         folder.mkdir(parents=True)
-        (folder / "s.json").write_text(json.dumps(build_scenario(parts, preset)))
+        (folder / "s.json").write_text(json.dumps(build_scenario(fragment, preset)))
         run_json(folder, "baseline", "save", *FEW)
     differences = 0
     for name, words in COMMANDS.items():
@@ -108,7 +114,8 @@ def check_seed(seed):
         for key in sorted(key for key in a.keys() | b.keys() if a.get(key) != b.get(key))[:1]:
             print(f"seed {seed}, {kind}: {name} has {key} = {a.get(key)} or {b.get(key)}")
             differences += 1
-    # Unequal hashes are not a failure: the hash covers timeline actions, such as a heal, that only one spelling has.
+    # Equivalent scenarios may have different trace hashes: the hash covers actions, such as a heal, that only one of
+    # them has.
     return differences, len({run_json(folder, "run")["page"]["trace_hash"] for folder in folders}) == 1
 
 

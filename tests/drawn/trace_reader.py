@@ -1,4 +1,7 @@
-"""Judges how a run ends from the nodes' own trace records, ignoring derived ones. one_account.py uses it."""
+"""Reads a run's trace to find out whether the cluster works at the end. one_account.py imports this module.
+
+Only direct events are read, such as role changes, commits and replies. raftsim's own conclusions, such as its
+"serving" events, are ignored, because they are what is being tested."""
 import json
 from collections import Counter
 

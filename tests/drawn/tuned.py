@@ -1,7 +1,8 @@
-"""Checks that what `tune` recommends for a random scenario is not too short, and adds no harm on fresh seeds.
+"""Checks the election timeout that `tune` recommends for a random scenario. The timeout must not be too short for the
+scenario's delays, and must add no harm on seeds that `tune` did not use.
 
 usage: tuned.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-The lower limits are recalculated here from the scenario. Prints each violation; those scenarios stay in
+The shortest acceptable timeout is calculated here from the scenario. Prints each violation, and keeps its scenario in
 FOLDER. The last line has the counts."""
 import json
 import random
@@ -21,14 +22,14 @@ FAULTS: list[dict[str, Any]] = [
 
 
 @dataclass
-class Drawn:
+class Case:
     scenario: dict[str, Any]
     floor_ms: int  # No recommended timeout may be shorter than this.
     delay_ms: int  # If tune shortens the timeout, it must stay above this pause or fsync time.
-    placeholders: bool
+    placeholders: bool  # The scenario's delays are marked as invented, so tune must not shorten the timeout.
 
 
-def random_case(seed: int) -> Drawn:
+def random_case(seed: int) -> Case:
     chance = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     is_etcd = preset.startswith(ETCD)
@@ -44,7 +45,7 @@ def random_case(seed: int) -> Drawn:
         "clients": [{"propose": {"every": "1s"}}],
         "timeline": [{"at": "20s", **chance.choice(FAULTS)}],
         "chaos": [{"every": "1h", "do": "pause", "node": "random", "for": f"{pause}ms"}] if pause else []}
-    return Drawn(scenario, 10 * 2 * (one_way + 1) if is_etcd else 0, max(pause, spike if is_etcd else 0), placeholders)
+    return Case(scenario, 10 * 2 * (one_way + 1) if is_etcd else 0, max(pause, spike if is_etcd else 0), placeholders)
 
 
 def run_json(program: str, *words: str) -> dict[str, Any]:
@@ -53,7 +54,7 @@ def run_json(program: str, *words: str) -> dict[str, Any]:
     return dict(json.loads(done.stdout))
 
 
-def violations(program: str, file: Path, drawn: Drawn, counts: Counter[str]) -> list[str]:
+def violations(program: str, file: Path, case: Case, counts: Counter[str]) -> list[str]:
     """Runs `tune` and returns a sentence for each rule that its recommendation breaks."""
     page = run_json(program, "tune", str(file), "--runs", "10", "--budget", "30ms")
     (best,) = [one for one in page["candidates"] if one["recommended"]]
@@ -61,12 +62,12 @@ def violations(program: str, file: Path, drawn: Drawn, counts: Counter[str]) -> 
     shorter = best["timeout_ms"] < now["timeout_ms"]
     counts["shorter" if shorter else page["verdict"]] += 1
     found = []
-    if best["veto"] or best["adds_harms"] or (shorter and drawn.placeholders):
+    if best["veto"] or best["adds_harms"] or (shorter and case.placeholders):
         found.append("it is vetoed")
-    if page["verdict"] != "missed" and best["timeout_ms"] < drawn.floor_ms:
-        found.append(f"{best['timeout_ms']} ms is below the floor of {drawn.floor_ms} ms")
-    if shorter and best["timeout_ms"] <= drawn.delay_ms:
-        found.append(f"{best['timeout_ms']} ms does not outlast {drawn.delay_ms} ms")
+    if page["verdict"] != "missed" and best["timeout_ms"] < case.floor_ms:
+        found.append(f"{best['timeout_ms']} ms is below the floor of {case.floor_ms} ms")
+    if shorter and best["timeout_ms"] <= case.delay_ms:
+        found.append(f"{best['timeout_ms']} ms does not outlast {case.delay_ms} ms")
     if not best["present"]:
         sets = [word for key, value in best["raft"].items() for word in ("--set", f"cluster.raft.{key}={json.dumps(value)}")]
         compared = run_json(program, "compare", str(file), *sets, "--seeds", "1001..1012")
@@ -81,9 +82,9 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
     folder.mkdir(parents=True, exist_ok=True)
     counts: Counter[str] = Counter()
     for seed in range(first, last + 1):
-        drawn, file = random_case(seed), folder / f"{seed}.json"
-        file.write_text(json.dumps(drawn.scenario))
-        found = violations(program, file, drawn, counts)
+        case, file = random_case(seed), folder / f"{seed}.json"
+        file.write_text(json.dumps(case.scenario))
+        found = violations(program, file, case, counts)
         counts["violations"] += len(found)
         if found:
             print(f"{file}: {'; '.join(found)}")

@@ -1,7 +1,7 @@
 """Checks that a clearly worse disk, link or host never gets a shorter timeout from `tune`.
 
 usage: worse_delays.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints each violation; those scenarios stay in FOLDER. The last line has the counts."""
+Prints each violation, and keeps its scenarios in FOLDER. The last line has the counts."""
 import json
 import random
 import subprocess

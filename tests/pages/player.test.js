@@ -1,4 +1,5 @@
-/* Tests the picture's player: the cursor, the cluster state at it, and the faults on offer. tests/pages/run runs it. */
+/* Tests playback on the page that `raftsim plot` writes: moving the time cursor, the cluster state shown for that time,
+ * and adding faults in the "What if?" panel. tests/pages/run runs this file. */
 import assert from 'node:assert/strict';
 import {execFileSync, spawnSync} from 'node:child_process';
 import {mkdirSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
@@ -112,9 +113,9 @@ test('cut links are shown with their direction', async () => {
   assert.equal((await readClusterPanel(await open(`${url}#at=2s`))).cut, 'n4 \u2194 n5');
 });
 
-/* Runs the plot command as `raftsim run`. Returns the trace events before `atSeconds`, and the number of faults that
- * begin at that time. The events' `item` field is dropped, because adding a timeline entry renumbers the chaos
- * entries. */
+/* Replaces `plot` with `run` in the raftsim command line, and runs the result with a trace. Returns the trace events
+ * before `atSeconds`, and the number of faults that begin at that time. The events' `item` field, which numbers the
+ * scenario's faults, is dropped: adding a fault to "timeline" renumbers the recurring faults in "chaos". */
 function traceBefore(command, place, atSeconds) {
   const trace = join(place, 'trace.jsonl'), run = command.replace(' plot ', ' run ');
   assert.notEqual(spawnSync('/bin/sh', ['-c', `${run} --trace ${trace}`], {cwd: place}).status, 2, run);
@@ -141,7 +142,8 @@ async function checkOfferedFaults(page, place, atSeconds) {
   return names;
 }
 
-async function openWithClipboard(url, name) {
+/* Opens the page with clipboard access, and creates a temporary folder called `name`. Returns [page, folder]. */
+async function openWithClipboardAndTempDir(url, name) {
   const place = join(folder, name);
   mkdirSync(place);
   return [await open(url, {permissions: ['clipboard-read', 'clipboard-write']}), place];
@@ -150,7 +152,7 @@ async function openWithClipboard(url, name) {
 for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'loss']], ['random-faults-etcd', 1.9, ['pause', 'flap']],
   ['kraft-broker-cut-off-tcp', 9, ['heartbeat-stop', 'block-dial']]])
   test(`each fault that ${scenario} offers runs, and leaves the past as it was`, async () => {
-    const [page, place] = await openWithClipboard(`${plot(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
+    const [page, place] = await openWithClipboardAndTempDir(`${plot(fileURLToPath(new URL(`scenarios/${scenario}.json`, top)))}#at=${at}s`, scenario);
     await page.locator('#ring .follower').first().click();
     const names = await checkOfferedFaults(page, place, at);
     const {x, y, width, height} = await page.locator('#ring .wire').first().boundingBox();
@@ -162,7 +164,7 @@ for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'l
 
 test('a node that is down says so, and "heal all" mends its links too', async () => {
   const timeline = 'timeline=[{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "isolate", "node": "n1"}]';
-  const [page] = await openWithClipboard(`${plot('split-vote', '--set', timeline)}#at=2s`, 'healed');
+  const [page] = await openWithClipboardAndTempDir(`${plot('split-vote', '--set', timeline)}#at=2s`, 'healed');
   await page.locator('#ring .down').click();
   assert.match(await text(page, '#copied'), /^n1 is not running/);
   await page.locator('#offers').getByText('heal all').click();
@@ -175,7 +177,7 @@ test('a node that is down says so, and "heal all" mends its links too', async ()
 test('names with markup or shell characters stay text in the cluster and its commands', async () => {
   const bad = '<img src=x>\'"$(touch a)`touch b`;!', file = join(folder, `${bad}.json`);
   writeFileSync(file, JSON.stringify({name: bad, description: bad, cluster: {nodes: ['n1', 'n2', 'n3']}, duration: '4s'}));
-  const [page, place] = await openWithClipboard(`${plot(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
+  const [page, place] = await openWithClipboardAndTempDir(`${plot(file, '--set', `description=${bad}`)}#at=3s`, 'hostile');
   await page.locator('#nodes button').first().click();
   await checkOfferedFaults(page, place, 3);
   assert.deepEqual(readdirSync(place).sort(), ['reports', 'trace.jsonl']);

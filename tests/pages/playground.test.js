@@ -16,13 +16,14 @@ const splitVoteWith = keys => JSON.stringify({...JSON.parse(SPLIT_VOTE), ...keys
 const HUGE = JSON.stringify({duration: '1s', cluster: {nodes: 30, brokers: 27, raft: {preset: 'kraft-4.3'}},
   topics: [{name: 't', partitions: 1000000, replication_factor: 9}]});
 
+/* Returns the iframe in which the playground shows the output of `raftsim plot`. */
 const picture = page => page.frameLocator('iframe:not(.loading)');
 const waitForResult = (page, tab = 'election') => page.locator(`#${tab}:not(.stale):not(.closed) :is(iframe:not(.loading), pre:not(:empty))`).waitFor();
 
 /* Defines a test that runs in the playground. It fails if the page makes a request, logs an error, violates its content
  * policy or opens a dialog. */
-function playgroundTest(claim, {fragment = '', ready = true, ...options}, use) {
-  test(claim, async () => {
+function playgroundTest(testName, {fragment = '', ready = true, ...options}, use) {
+  test(testName, async () => {
     const page = await browser.newPage({viewport: {width: 1200, height: 900}, reducedMotion: 'reduce',
       permissions: ['clipboard-read', 'clipboard-write'], ...options});
     const wrong = [];

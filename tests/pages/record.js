@@ -1,5 +1,6 @@
-/* Plays a picture and saves its frames as PNG files: node record.js PAGE FOLDER. The script controls the clock, so
- * every recording has the same frames. CHROMIUM names the browser. */
+/* Plays the animation on a page that `raftsim plot` wrote, and saves the animation's frames as PNG files. Usage:
+ * node record.js PAGE FOLDER. The script controls the clock, so every recording has the same frames. CHROMIUM names the
+ * browser. */
 import {join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {chromium} from 'playwright-core';

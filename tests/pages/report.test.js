@@ -119,7 +119,8 @@ const settings = {
   tune: ['tune', 'scenarios/leader-crash.json', '--set', 'network.transport=tcp', '--set', 'network.loss=0.02',
     '--runs', '100', '--budget', '100ms']};
 
-function settingsPage(name) {
+/* Runs the command `settings[name]`, and returns the path of the HTML page that it wrote. */
+function writeComparisonPage(name) {
   const {stdout, stderr} = spawnSync(RAFTSIM, [...settings[name], '--out', join(folder, name)], {cwd: top, encoding: 'utf8'});
   assert.match(stdout, /\nOpen .*\.html\n$/, stderr);
   return /\nOpen (.*)\n$/.exec(stdout)[1];
@@ -129,7 +130,7 @@ for (const name of Object.keys(settings))
   for (const width of [1200, 390])
     for (const scheme of ['light', 'dark'])
       test(`${name} at ${width} px, ${scheme}: no label overlaps or is too small, and nothing sticks out`, async () => {
-        const page = await open(made[name] ??= settingsPage(name), width, scheme);
+        const page = await open(made[name] ??= writeComparisonPage(name), width, scheme);
         if (SHOTS) await page.screenshot({path: join(SHOTS, `${name}-${width}-${scheme}.png`), fullPage: true});
         assert.deepEqual([await page.locator('.tile').count(), await page.locator('svg:visible').count()],
           [name === 'tune' ? 3 : 4, name === 'compare of a harm' ? 3 : 2]);
@@ -149,6 +150,7 @@ const studies = {
 const study = name => made[name] ??= raftsim('report', 'scenarios/leader-crash.json', '--set', 'expect={}', '--runs', '100',
   '--set', 'duration=30s', ...studies[name].flatMap(values => ['--matrix', values]), '--out', join(folder, name));
 
+/* Runs `raftsim test` on all shipped scenarios, and returns the path of the HTML page that lists their results. */
 function writeOverview() {
   spawnSync(RAFTSIM, ['test', 'scenarios', '--quick', '--set', 'disk.fsync=300ms', '--out', join(folder, 'overview')], {cwd: top});
   return join(folder, 'overview', 'index.html');

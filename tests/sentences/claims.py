@@ -1,14 +1,18 @@
 """Defines what the trace must show for each kind of sentence about a Raft leader to be true. check.py applies it.
 
-A claim is a pattern and a function that gets the Page and the pattern's groups. In patterns, {n} is
-a node, {ns} a list of nodes, {t} an instant, {d} a duration, {i} a number and {x} a number of times."""
+A checker is a function marked with @checks_sentence(PATTERN). It gets a Context and the pattern's parsed groups, and
+returns a true value if the trace confirms the sentence. Some checkers also store what their sentence names in the
+Context, because later sentences refer to it; those named select_... always do.
+
+In patterns, {n} is a node, {ns} a list of nodes, {t} an instant, {d} a duration, {i} a number, {x} a number of times
+and {w} any words."""
 import re
 from dataclasses import dataclass
 
 from draw import MS
 from facts import FROM_FOLLOWER, NEVER, Unknown
 
-CLAIMS: list = []
+CHECKERS: list = []
 TAKES_DOWN = ("crash", "restart", "wipe", "stop", "disk-full", "new-address", "destroy")
 NOUNS = {
     "crash": "crash", "stop": "shutdown", "restart": "restart", "wipe": "disk wipe", "destroy": "machine failure",
@@ -23,8 +27,9 @@ NOUNS = {
     "transfer": "leadership transfer", "add-node": "membership change", "remove-node": "removal",
     "replace-node": "replacement", "heartbeat-stop": "loss of broker heartbeats", "produce-stop": "pause in writes",
     "elect": "manual election", "reassign": "reassignment"}
-# Candidate states are included, because a leader may step down and campaign in one step.
-LEAVES_OFFICE = ("became_follower", "became_precandidate", "became_candidate")
+# The trace shows that a leader stepped down by one of these events. A leader may campaign again at once, without an
+# event for becoming a follower.
+STEP_DOWN_EVENTS = ("became_follower", "became_precandidate", "became_candidate")
 
 
 @dataclass
@@ -60,7 +65,7 @@ GROUPS: dict = {
     "w": (r"(.+?)", str)}
 
 
-def claim(*patterns, table=CLAIMS):
+def checks_sentence(*patterns, table=CHECKERS):
     """Returns a decorator that registers a function as the check for sentences that match any of the patterns."""
     def register(holds):
         for pattern in patterns:
@@ -71,13 +76,14 @@ def claim(*patterns, table=CLAIMS):
     return register
 
 
-class Page:
-    """Holds the context of the sentences being checked: the outage, and the node and campaign named most recently."""
+class Context:
+    """Holds what the sentences about one outage refer to: its period, the leader that was lost (`lost`) and its term,
+    and the node and campaign named most recently."""
 
-    def __init__(self, facts, episode):
+    def __init__(self, facts, outage):
         self.facts = facts
-        self.begin = round(episode["at_ms"] * MS)
-        self.end = facts.end if episode["end_ms"] is None else round(episode["end_ms"] * MS)
+        self.begin = round(outage["at_ms"] * MS)
+        self.end = facts.end if outage["end_ms"] is None else round(outage["end_ms"] * MS)
         self.noticed = min((one["at_ns"] for one in facts.find("serving", self.begin, node=None)
                             if one["at_ns"] - one["ago_ns"] == self.begin), default=0)
         served = [one for one in facts.find("serving", 0, self.noticed) if one["node"]]
@@ -109,40 +115,41 @@ class Page:
 
 # ---- faults ----
 
-def fault_on_line(page, line):
-    """Returns the fault on this line of the scenario file, where timeline item 0 is on line 2."""
-    return page.facts.faults[line - 2]
+def fault_on_line(ctx, line):
+    """Returns the fault on this line of the scenario file, where timeline entry 0 is on line 2."""
+    return ctx.facts.faults[line - 2]
 
 
 def describes_fault(fault, words):
     """Returns whether the words describe the fault: its action, only its own nodes, and the direction of its links."""
-    item = fault.item
+    entry = fault.entry
     named = [set(re.findall(r"n\d", part)) for part in words.split(" to ")]
-    if "from" in item and len(named) == 2:
-        fits = all(nodes in (set(), set(item[end])) for nodes, end in zip(named, ("from", "to")))
-    elif "sides" in item:
-        fits = not named[0] or named[0] in map(set, item["sides"])
+    if "from" in entry and len(named) == 2:
+        fits = all(nodes in (set(), set(entry[end])) for nodes, end in zip(named, ("from", "to")))
+    elif "sides" in entry:
+        fits = not named[0] or named[0] in map(set, entry["sides"])
     else:
-        fits = set().union(*named) <= (fault.nodes or set(re.findall(r"n\d", str(item))))
-    return fits and words.startswith("power loss" if item.get("power") else NOUNS[item["do"]])
+        fits = set().union(*named) <= (fault.nodes or set(re.findall(r"n\d", str(entry))))
+    return fits and words.startswith("power loss" if entry.get("power") else NOUNS[entry["do"]])
 
 
-@claim(r"(?:likely cause was|coincided with|the time of|affected by|because of) .*\(line")
-def faults_are_named(page):
+@checks_sentence(r"(?:likely cause was|coincided with|the time of|affected by|because of) .*\(line")
+def faults_are_named(ctx):
     """Checks that each fault that the sentence cites by line number is described correctly."""
     named = re.findall(r"(?:(?:was|with|time of|by|and|;) the|because of(?: an?| the)?) ([^(]+) \(line (\d+)"
-                       r"(?:, (?:from|at) ([\d.]+ s))?", page.sentences[-1])
-    return named and all(describes_fault(fault := fault_on_line(page, int(line)), words)
+                       r"(?:, (?:from|at) ([\d.]+ s))?", ctx.sentences[-1])
+    return named and all(describes_fault(fault := fault_on_line(ctx, int(line)), words)
                          and (not at or parse_instant(at).contains(fault.begin))
                          for words, line, at in named)
 
 
 # ---- how the leader was lost ----
 
-@claim("^{n} had been the leader since {t}")
-def had_led_since(page, node, since):
-    served = page.facts.find("serving", node=node, term=page.term)
-    return node == page.lost and since.contains(served[0]["at_ns"])
+@checks_sentence("^{n} had been the leader since {t}")
+def lost_leader_and_start_match(ctx, node, since):
+    """Checks that `node` is the leader that was lost, and that it began to serve at the stated time."""
+    served = ctx.facts.find("serving", node=node, term=ctx.term)
+    return node == ctx.lost and since.contains(served[0]["at_ns"])
 
 
 ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "was restarted": "restart",
@@ -150,852 +157,890 @@ ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "
            "stopped when a disk write failed": "disk-full"}
 
 
-def was_taken_down_by(page, node, how, begin, end):
+def was_taken_down_by(ctx, node, how, begin, end):
     """Returns whether the action that `how` describes hit the node between `begin` and `end`."""
-    return any(node in fault.nodes and fault.item.get("power", False) == (how == "lost power")
-               for fault in page.facts.faults_between(begin, end, ENDINGS[how]))
+    return any(node in fault.nodes and fault.entry.get("power", False) == (how == "lost power")
+               for fault in ctx.facts.faults_between(begin, end, ENDINGS[how]))
 
 
-@claim(rf"[Aa]t {{t}}:? {{n}} (?=(?:{'|'.join(ENDINGS)})(?:[;,.]| \()){{w}}(?:[;,.]| \()")
-def went_down(page, at, node, how):
-    return page.facts.find("crashed", *at, node=node) and was_taken_down_by(page, node, how, *at)
+@checks_sentence(rf"[Aa]t {{t}}:? {{n}} (?=(?:{'|'.join(ENDINGS)})(?:[;,.]| \()){{w}}(?:[;,.]| \()")
+def went_down(ctx, at, node, how):
+    return ctx.facts.find("crashed", *at, node=node) and was_taken_down_by(ctx, node, how, *at)
 
 
-@claim("[Aa]t {t}:? {n} exited")
-def exited(page, at, node):
+@checks_sentence("[Aa]t {t}:? {n} exited")
+def exited(ctx, at, node):
     """Checks that the node exited by itself, in a panic or after its removal."""
-    return any("panic" in one["why"] or "remov" in one["why"] for one in page.facts.find("crashed", *at, node=node))
+    return any("panic" in one["why"] or "remov" in one["why"] for one in ctx.facts.find("crashed", *at, node=node))
 
 
-@claim("[Aa]t {t}:? {n} was removed by an operator")
-def was_removed(page, at, node):
-    return any(node in fault.nodes for fault in page.facts.faults_between(0, at.high, "remove-node", "replace-node"))
+@checks_sentence("[Aa]t {t}:? {n} was removed by an operator")
+def was_removed(ctx, at, node):
+    return any(node in fault.nodes for fault in ctx.facts.faults_between(0, at.high, "remove-node", "replace-node"))
 
 
-@claim("^A quorum is {i} of the {i} voters")
-def quorum_is_majority(_page, quorum, voters):
+@checks_sentence("^A quorum is {i} of the {i} voters")
+def quorum_is_majority(_ctx, quorum, voters):
     return quorum == voters // 2 + 1
 
 
-@claim("[Tt]he election at startup took {d}")
-def startup_time_matches(page, length):
-    first = next(one for one in page.facts.find("serving") if one["node"])
+@checks_sentence("[Tt]he election at startup took {d}")
+def startup_time_matches(ctx, length):
+    first = next(one for one in ctx.facts.find("serving") if one["node"])
     return length.contains(first["at_ns"] - first["ago_ns"])
 
 
-@claim("^The cluster started without a leader")
-def started_without_leader(page):
-    return page.begin == 0
+@checks_sentence("^The cluster started without a leader")
+def started_without_leader(ctx):
+    return ctx.begin == 0
 
 
-@claim("[Aa]t {t}:? {n} was shut down and ")
-def got_sigterm(page, at, node):
-    return was_taken_down_by(page, node, "was shut down", *at)
+@checks_sentence("[Aa]t {t}:? {n} was shut down and ")
+def was_shut_down(ctx, at, node):
+    return was_taken_down_by(ctx, node, "was shut down", *at)
 
 
-@claim("^The disks of {ns} were wiped")
-def were_wiped(page, nodes):
-    return all(was_taken_down_by(page, node, "was wiped", page.begin, page.end) for node in nodes)
+@checks_sentence("^The disks of {ns} were wiped")
+def were_wiped(ctx, nodes):
+    return all(was_taken_down_by(ctx, node, "was wiped", ctx.begin, ctx.end) for node in nodes)
 
 
-@claim("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
-def stopped_being_voter(page, node, since, line):
-    fault = fault_on_line(page, line)
-    return node in fault.nodes and fault.begin <= since.high and fault.item["do"].endswith("-node")
+@checks_sentence("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
+def stopped_being_voter(ctx, node, since, line):
+    fault = fault_on_line(ctx, line)
+    return node in fault.nodes and fault.begin <= since.high and fault.entry["do"].endswith("-node")
 
 
-@claim("^Client 1 completed no commands between {t} and {t}")
-def client_waited(page, begin, end):
-    """Checks that no command succeeded between `begin` and `end`. Success means a commit, or a reply in scenarios
-    whose state machines stall."""
-    if page.facts.find("called"):
-        answers = page.facts.find("answered", begin.high + 1, end.low - 1)
-        return page.facts.find("called", *begin) and not any(one["outcome"] == "ok" for one in answers)
-    committed = max((one["index"] for one in page.facts.find("committed", 0, begin.high)), default=0)
-    later = max((one["index"] for one in page.facts.find("committed", 0, end.low - 1)), default=0)
-    elections = len(page.facts.find("became_leader", 0, end.low))
-    changes = sum(fault.item["do"] in ("propose", "add-node", "remove-node", "replace-node")
-                  for fault in page.facts.faults.values())
-    if changes or "topics" in page.facts.scenario or page.facts.setting.raft["preset"].startswith("kraft"):
+@checks_sentence("^Client 1 completed no commands between {t} and {t}")
+def client_waited(ctx, begin, end):
+    """Checks that no command succeeded between `begin` and `end`. If the trace has client calls, none may have got a
+    successful reply. Otherwise the commit index may have grown by at most one entry per elected leader."""
+    if ctx.facts.find("called"):
+        answers = ctx.facts.find("answered", begin.high + 1, end.low - 1)
+        return ctx.facts.find("called", *begin) and not any(one["outcome"] == "ok" for one in answers)
+    committed = max((one["index"] for one in ctx.facts.find("committed", 0, begin.high)), default=0)
+    later = max((one["index"] for one in ctx.facts.find("committed", 0, end.low - 1)), default=0)
+    elections = len(ctx.facts.find("became_leader", 0, end.low))
+    changes = sum(fault.entry["do"] in ("propose", "add-node", "remove-node", "replace-node")
+                  for fault in ctx.facts.faults.values())
+    if changes or "topics" in ctx.facts.scenario or ctx.facts.setting.raft["preset"].startswith("kraft"):
         raise Unknown
-    return page.facts.find("proposed", *begin) and later - committed <= elections
+    return ctx.facts.find("proposed", *begin) and later - committed <= elections
 
 
-@claim("^Partition leaders are elected .* no controller after {t}")
-def had_no_controller_since(page, since):
-    return not any(one["node"] for one in page.facts.find("serving", since.high + 1))
+@checks_sentence("^Partition leaders are elected .* no controller after {t}")
+def had_no_controller_since(ctx, since):
+    return not any(one["node"] for one in ctx.facts.find("serving", since.high + 1))
 
 
-@claim("[Aa]t {t}:? {n} was paused")
-def was_paused(page, at, node):
-    return any(node in fault.nodes and at.contains(fault.begin) for fault in page.facts.faults_between(*at, "pause"))
+@checks_sentence("[Aa]t {t}:? {n} was paused")
+def was_paused(ctx, at, node):
+    return any(node in fault.nodes and at.contains(fault.begin) for fault in ctx.facts.faults_between(*at, "pause"))
 
 
-@claim("[Aa]t {t}:? {n} was blocked by slow processing")
-def was_slow(page, at, node):
-    return (any(node in fault.nodes for fault in page.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
-            and (node in page.states_at_loss()[-1].blocked or is_silent(page, node)))
+@checks_sentence("[Aa]t {t}:? {n} was blocked by slow processing")
+def was_blocked_by_slow_fault(ctx, at, node):
+    return (any(node in fault.nodes for fault in ctx.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
+            and (node in ctx.states_at_loss()[-1].blocked or is_silent(ctx, node)))
 
 
-def is_silent(page, node):
+def is_silent(ctx, node):
     """Returns whether the node sent nothing for half an election timeout before the outage was noticed."""
-    return not page.facts.find("sent", page.noticed - page.facts.setting.shortest // 2, page.noticed - 1, node=node)
+    return not ctx.facts.find("sent", ctx.noticed - ctx.facts.setting.shortest // 2, ctx.noticed - 1, node=node)
 
 
-@claim("[Aa]t {t}:? {n} was cut off")
-def was_cut_off(page, at, node):
-    return any(state.cut and len(state.reachable_from(node)) < page.facts.quorum
-               for state, _ in page.facts.state_spans(*at))
+@checks_sentence("[Aa]t {t}:? {n} was cut off")
+def was_cut_off(ctx, at, node):
+    return any(state.cut and len(state.reachable_from(node)) < ctx.facts.quorum
+               for state, _ in ctx.facts.state_spans(*at))
 
 
-@claim("a disk write on {n} took {d}")
-def write_duration_matches(page, node, took):
-    ends = [one["at_ns"] for one in page.facts.find("durable", page.begin, node=node)]
-    begins = [one["at_ns"] for kind in ("write", "durable") for one in page.facts.find(kind, 0, page.noticed, node=node)]
-    return took.high > page.facts.setting.shortest // 4 and any(took.contains(end - begin) for end in ends
-                                                                for begin in begins)
+@checks_sentence("a disk write on {n} took {d}")
+def write_duration_matches(ctx, node, took):
+    ends = [one["at_ns"] for one in ctx.facts.find("durable", ctx.begin, node=node)]
+    begins = [one["at_ns"] for kind in ("write", "durable") for one in ctx.facts.find(kind, 0, ctx.noticed, node=node)]
+    return took.high > ctx.facts.setting.shortest // 4 and any(took.contains(end - begin) for end in ends
+                                                               for begin in begins)
 
 
-@claim("a disk write on {n} hung for at least {d}")
-def write_hung_until_end(page, node, hung):
-    return not page.facts.find("durable", page.facts.end - hung.low + 1, node=node)
+@checks_sentence("a disk write on {n} hung for at least {d}")
+def write_hung_until_end(ctx, node, hung):
+    return not ctx.facts.find("durable", ctx.facts.end - hung.low + 1, node=node)
 
 
-@claim("[Aa]t {t}:? disk writes on {ns} hung")
-def writes_hung(page, _at, nodes):
-    return any(nodes <= state.hung for state in page.states_at_loss())
+@checks_sentence("[Aa]t {t}:? disk writes on {ns} hung")
+def writes_hung(ctx, _at, nodes):
+    return any(nodes <= state.hung for state in ctx.states_at_loss())
 
 
-def responding_nodes(page, node, begin, end):
-    return {one["from"] for one in page.facts.received_messages(node, begin, end, FROM_FOLLOWER)} | {node}
+def responding_nodes(ctx, node, begin, end):
+    return {one["from"] for one in ctx.facts.received_messages(node, begin, end, FROM_FOLLOWER)} | {node}
 
 
-def early_outage_period(page):
+def early_outage_period(ctx):
     """Returns a period early in the outage, after the replies that were in flight at its start have arrived."""
-    end = min(page.noticed - 1, page.begin + page.facts.setting.shortest)
-    return (page.begin + 3 * end) // 4, end
+    end = min(ctx.noticed - 1, ctx.begin + ctx.facts.setting.shortest)
+    return (ctx.begin + 3 * end) // 4, end
 
 
-def lacks_replies_from_quorum(page, node):
-    return page.noticed > page.begin and len(responding_nodes(page, node,
-                                                              *early_outage_period(page))) < page.facts.quorum
+def lacks_replies_from_quorum(ctx, node):
+    return ctx.noticed > ctx.begin and len(responding_nodes(ctx, node,
+                                                            *early_outage_period(ctx))) < ctx.facts.quorum
 
 
-@claim("[Aa]t {t}:? {n} stepped down")
-def stepped_down(page, at, node):
-    left = "partition_left" if "orders/0" in page.paragraph else "stepped_down"
-    return page.facts.find("stepped_down", *at, node=node) or page.facts.find(left, *at, node=node)
+@checks_sentence("[Aa]t {t}:? {n} stepped down")
+def stepped_down(ctx, at, node):
+    left = "partition_left" if "orders/0" in ctx.paragraph else "stepped_down"
+    return ctx.facts.find("stepped_down", *at, node=node) or ctx.facts.find(left, *at, node=node)
 
 
-@claim("[Aa]t {t}:? {n} lost its quorum")
-def lost_quorum(page, _at, node):
-    return lacks_replies_from_quorum(page, node) or any(len(state.reachable_from(node) - state.hung) < page.facts.quorum
-                                            for state in page.states_at_loss())
+@checks_sentence("[Aa]t {t}:? {n} lost its quorum")
+def lost_quorum(ctx, _at, node):
+    return lacks_replies_from_quorum(ctx, node) or any(len(state.reachable_from(node) - state.hung) < ctx.facts.quorum
+                                            for state in ctx.states_at_loss())
 
 
-@claim("[Aa]t {t}:? {n} stopped getting answers from a quorum")
-def stopped_getting_answers(page, _at, node):
-    return lacks_replies_from_quorum(page, node)
+@checks_sentence("[Aa]t {t}:? {n} stopped getting answers from a quorum")
+def stopped_getting_answers(ctx, _at, node):
+    return lacks_replies_from_quorum(ctx, node)
 
 
-@claim("[Aa]t {t}:? {n} stopped committing", "[Aa]t {t}:? {n} (?:began to wait for|stopped working)")
-def stopped_committing(page, at, node):
-    return not page.facts.find("committed", at.high + 1, page.noticed - 1, node=node)
+@checks_sentence("[Aa]t {t}:? {n} stopped committing", "[Aa]t {t}:? {n} (?:began to wait for|stopped working)")
+def stopped_committing(ctx, at, node):
+    return not ctx.facts.find("committed", at.high + 1, ctx.noticed - 1, node=node)
 
 
-@claim("[Aa]t {t}:? {n} stopped applying entries")
-def stopped_applying(page, at, node):
-    return not page.facts.find("applied", at.high + 1, page.noticed - 1, node=node)
+@checks_sentence("[Aa]t {t}:? {n} stopped applying entries")
+def stopped_applying(ctx, at, node):
+    return not ctx.facts.find("applied", at.high + 1, ctx.noticed - 1, node=node)
 
 
-@claim(r"lost its quorum when {n} {w}(?:[;,.]| \()")
-def follower_became_unavailable(page, node, how):
+@checks_sentence(r"lost its quorum when {n} {w}(?:[;,.]| \()")
+def follower_became_unavailable(ctx, node, how):
     if how == "exited":
-        return exited(page, Range(0, page.noticed), node)
+        return exited(ctx, Range(0, ctx.noticed), node)
     if how in ENDINGS:
-        return was_taken_down_by(page, node, how, page.begin, page.noticed) and any(
-            node not in state.up for state in page.states_at_loss())
-    tests = {"was cut off": lambda state: (node, page.lost) in state.cut,
+        return was_taken_down_by(ctx, node, how, ctx.begin, ctx.noticed) and any(
+            node not in state.up for state in ctx.states_at_loss())
+    tests = {"was cut off": lambda state: (node, ctx.lost) in state.cut,
              "stopped responding": lambda state: node in state.blocked,
              "could not write to its disk": lambda state: node in state.hung or node not in state.up}
-    return any(tests[how](state) for state in page.states_at_loss())
+    return any(tests[how](state) for state in ctx.states_at_loss())
 
 
-@claim("stopped (?:committing|getting answers from a quorum) when {n} ")
-def follower_was_hit(page, node):
-    return any(node in fault.nodes and fault.begin <= page.noticed for fault in page.facts.faults.values())
+@checks_sentence("stopped (?:committing|getting answers from a quorum) when {n} ")
+def follower_was_target_of_fault(ctx, node):
+    """Checks that a fault had hit the node by the time the outage was noticed."""
+    return any(node in fault.nodes and fault.begin <= ctx.noticed for fault in ctx.facts.faults.values())
 
 
-@claim("[Aa]t {t}:? {n} was deposed")
-def was_deposed(page, _at, node):
-    return node == page.lost and any(page.facts.term(peer, page.noticed) > page.term for peer in page.facts.names)
+@checks_sentence("[Aa]t {t}:? {n} was deposed")
+def was_deposed(ctx, _at, node):
+    return node == ctx.lost and any(ctx.facts.term(peer, ctx.noticed) > ctx.term for peer in ctx.facts.names)
 
 
-@claim("{n} was deposed although it was healthy")
-def was_healthy(page, node):
-    return any(len(state.reachable_from(node) - state.hung) >= page.facts.quorum for state in page.states_at_loss())
+@checks_sentence("{n} was deposed although it was healthy")
+def could_reach_quorum(ctx, node):
+    """Checks that the deposed leader could still reach a quorum of nodes whose disks did not hang."""
+    return any(len(state.reachable_from(node) - state.hung) >= ctx.facts.quorum for state in ctx.states_at_loss())
 
 
-@claim("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
-       "[Aa]t {t}:? {n} (?:was shut down and )?resigned, naming {n} as")
-def transferred_leadership(page, at, node, heir):
-    return page.facts.find("transferring", 0, at.high, node=node, to=heir, term=page.term)
+@checks_sentence("[Aa]t {t}:? {n} (?:was shut down and )?(?:transferred|began to transfer) leadership to {n}",
+                 "[Aa]t {t}:? {n} (?:was shut down and )?resigned, naming {n} as")
+def transferred_leadership(ctx, at, node, heir):
+    return ctx.facts.find("transferring", 0, at.high, node=node, to=heir, term=ctx.term)
 
 
-@claim("until it aborted the transfer")
-def transfer_aborted(page):
-    return page.facts.find("transfer_aborted", page.begin, page.end, node=page.lost)
+@checks_sentence("until it aborted the transfer")
+def transfer_aborted(ctx):
+    return ctx.facts.find("transfer_aborted", ctx.begin, ctx.end, node=ctx.lost)
 
 
-@claim("^{n} could not take over")
-def successor_failed(page, heir):
-    return not page.facts.find("became_leader", page.begin, page.end, node=heir)
+@checks_sentence("^{n} could not take over")
+def successor_failed(ctx, heir):
+    return not ctx.facts.find("became_leader", ctx.begin, ctx.end, node=heir)
 
 
-@claim("^{i} commands? (?:was|were) dropped")
-def dropped_count_matches(page, count):
-    return count == len(page.facts.find("proposal_dropped", page.begin, page.end))
+@checks_sentence("^{i} commands? (?:was|were) dropped")
+def dropped_count_matches(ctx, count):
+    return count == len(ctx.facts.find("proposal_dropped", ctx.begin, ctx.end))
 
 
-@claim("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
-def stepped_down_without_quorum(page, waited):
-    waited = waited.low if waited else page.facts.setting.shortest - page.facts.setting.tick
-    answered = responding_nodes(page, page.lost, page.noticed - waited * 19 // 20, page.noticed - 1)
-    return page.facts.find("stepped_down", page.noticed, page.noticed, node=page.lost) and (
-        len(answered) < page.facts.quorum or "by its own clock" in page.sentences[-1])
+@checks_sentence("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
+def stepped_down_without_quorum(ctx, waited):
+    waited = waited.low if waited else ctx.facts.setting.shortest - ctx.facts.setting.tick
+    answered = responding_nodes(ctx, ctx.lost, ctx.noticed - waited * 19 // 20, ctx.noticed - 1)
+    return ctx.facts.find("stepped_down", ctx.noticed, ctx.noticed, node=ctx.lost) and (
+        len(answered) < ctx.facts.quorum or "by its own clock" in ctx.sentences[-1])
 
 
-@claim("^The likely cause was .*line {i}", r"^At .* \(line {i}\)\.$")
-def cited_fault_fits(page, line):
-    """Checks that the cited fault fits the named node and began in time. A disk fault may begin up to 10 ms into the
-    outage, before a normal write would have finished."""
-    fault, sentence = fault_on_line(page, line), page.sentences[-1]
-    return (sentence.startswith("The") or any(node in sentence for node in fault.nodes or [fault.item["to"]])) and (
-        not page.paragraph.count("had been the leader since") or
-        fault.begin <= (page.begin + 10 * MS if "a disk write on" in page.paragraph else page.noticed))
+@checks_sentence("^The likely cause was .*line {i}", r"^At .* \(line {i}\)\.$")
+def cited_fault_fits(ctx, line):
+    """Checks the fault that the sentence cites by its line in the scenario. A sentence that begins with "At" must name
+    a node that the fault hit. A fault blamed for the loss of a leader must have begun by the time that loss was
+    noticed. If a slow disk write is blamed, the fault must instead begin at most 10 ms into the outage: any later, a
+    normal write would already have finished."""
+    fault, sentence = fault_on_line(ctx, line), ctx.sentences[-1]
+    return (sentence.startswith("The") or any(node in sentence for node in fault.nodes or [fault.entry["to"]])) and (
+        not ctx.paragraph.count("had been the leader since") or
+        fault.begin <= (ctx.begin + 10 * MS if "a disk write on" in ctx.paragraph else ctx.noticed))
 
 
-@claim("^n. saw the higher term {i}")
-def received_higher_term(page, term):
-    return term > page.term and page.facts.find("delivered", page.begin, page.noticed, node=page.lost, term=term)
+@checks_sentence("^n. saw the higher term {i}")
+def received_higher_term(ctx, term):
+    return term > ctx.term and ctx.facts.find("delivered", ctx.begin, ctx.noticed, node=ctx.lost, term=term)
 
 
-@claim("no longer accepted the leader of term {i}")
-def is_lost_leaders_term(page, term):
-    return term == page.term
+@checks_sentence("no longer accepted the leader of term {i}")
+def term_matches_lost_leader(ctx, term):
+    """Checks that `term` is the term of the leader that was lost."""
+    return term == ctx.term
 
 
-@claim("^{n} had asked {n} for a vote in term {i} at {t}")
-def had_requested_vote(page, node, voter, term, at):
-    return at.low <= page.noticed and page.facts.find("sent", at.low, node=node, to=voter, kind="vote", term=term)
+@checks_sentence("^{n} had asked {n} for a vote in term {i} at {t}")
+def had_requested_vote(ctx, node, voter, term, at):
+    return at.low <= ctx.noticed and ctx.facts.find("sent", at.low, node=node, to=voter, kind="vote", term=term)
 
 
-@claim("{n} had started term {i} at {t}", "^{n} started term {i} at {t}")
-def began_term(page, node, term, at):
-    found = page.select_campaign(node, at, term=term, prevote=False)
+@checks_sentence("{n} had started term {i} at {t}", "^{n} started term {i} at {t}")
+def select_campaign_that_began_term(ctx, node, term, at):
+    """Checks that the node began this term at the stated time, by the time the outage was noticed. Makes that campaign,
+    or the pre-vote that led to it, the subject of the next sentences."""
+    found = ctx.select_campaign(node, at, term=term, prevote=False)
     if found and found[0]["why"] == "prevote won":
-        page.campaign = page.facts.find("campaign", 0, at.high, node=node, prevote=True)[-1]
-    return found and at.low <= page.noticed
+        ctx.campaign = ctx.facts.find("campaign", 0, at.high, node=node, prevote=True)[-1]
+    return found and at.low <= ctx.noticed
 
 
-@claim("^n. still acted as leader, but could not")
-def leader_lacked_quorum(page):
-    return any(len(state.reachable_from(page.lost)) < page.facts.quorum for state in page.states_at_loss())
+@checks_sentence("^n. still acted as leader, but could not")
+def leader_lacked_quorum(ctx):
+    return any(len(state.reachable_from(ctx.lost)) < ctx.facts.quorum for state in ctx.states_at_loss())
 
 
-@claim("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
-def followers_still_heard_leader(page):
-    if page.begin == page.end:  # This page describes a single instant (--at).
-        return any(page.facts.received_messages(node, page.end - page.facts.setting.longest, page.end)
-                   for node in page.facts.names)
-    middle = (page.begin + page.end) // 2
-    return not page.facts.find("campaign", page.begin + 1, page.end - 1) and any(
-        page.facts.received_messages(node, middle, page.end - 1) for node in page.facts.names)
+@checks_sentence("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
+def followers_still_heard_leader(ctx):
+    if ctx.begin == ctx.end:  # The sentence describes a single instant (--at).
+        return any(ctx.facts.received_messages(node, ctx.end - ctx.facts.setting.longest, ctx.end)
+                   for node in ctx.facts.names)
+    middle = (ctx.begin + ctx.end) // 2
+    return not ctx.facts.find("campaign", ctx.begin + 1, ctx.end - 1) and any(
+        ctx.facts.received_messages(node, middle, ctx.end - 1) for node in ctx.facts.names)
 
 
 # ---- which nodes were up and connected ----
 
-@claim("^From {t} to {t}, {n} applied no entries while it was the leader or had a client waiting")
-def applied_nothing(page, begin, end, node):
-    facts = page.facts
+@checks_sentence("^From {t} to {t}, {n} applied no entries while it was the leader or had a client waiting")
+def applied_nothing(ctx, begin, end, node):
+    facts = ctx.facts
     leaders = [one["node"] for one in facts.find("serving", 0, begin.high)]
     needed = node in leaders[-1:] or facts.find("proposed", *begin, node=node)
     return needed and not facts.find("applied", begin.high + 1, end.low - 1, node=node)
 
 
-@claim(r"^From {t} to {t}(?!, n\d applied no entries)")
-def period_within_outage(page, begin, end):
-    page.during = Range(begin.high, end.low)
-    return page.begin <= begin.high and end.low <= page.end
+@checks_sentence(r"^From {t} to {t}(?!, n\d applied no entries)")
+def select_period_within_outage(ctx, begin, end):
+    """Checks that the stated period lies within the outage, and makes it the subject of the next sentences."""
+    ctx.during = Range(begin.high, end.low)
+    return ctx.begin <= begin.high and end.low <= ctx.end
 
 
-@claim("^There was no quorum from {t} (?:on|to {t})")
-def had_no_quorum_throughout(page, begin, end):
-    end = max(end.low if end else page.facts.end, begin.high)
-    return page.facts.time_without_quorum(begin.high, end, hindsight=False) == end - begin.high
+@checks_sentence("^There was no quorum from {t} (?:on|to {t})")
+def had_no_quorum_throughout(ctx, begin, end):
+    end = max(end.low if end else ctx.facts.end, begin.high)
+    return ctx.facts.time_without_quorum(begin.high, end, hindsight=False) == end - begin.high
 
 
-@claim("^The quorum was lost more than once")
-def quorum_lost_repeatedly(page):
-    connected = [page.facts.has_connected_quorum(state) for state, _ in page.facts.state_spans(page.begin, page.end)]
+@checks_sentence("^The quorum was lost more than once")
+def quorum_lost_repeatedly(ctx):
+    connected = [ctx.facts.has_connected_quorum(state) for state, _ in ctx.facts.state_spans(ctx.begin, ctx.end)]
     return sum(before and not after for before, after in zip([True] + connected, connected)) > 1
 
 
-@claim("^From {t} on")
-def period_lasts_to_end(page, begin):
-    page.during = Range(begin.high, page.facts.end)
-    return page.begin <= begin.high and page.end == page.facts.end
+@checks_sentence("^From {t} on")
+def select_period_until_run_end(ctx, begin):
+    """Checks that the outage lasts from `begin` or earlier to the end of the run, and makes the time from `begin` on
+    the subject of the next sentences."""
+    ctx.during = Range(begin.high, ctx.facts.end)
+    return ctx.begin <= begin.high and ctx.end == ctx.facts.end
 
 
-@claim(r"^A quorum needs {i} of the voters \({ns}\)")
-def quorum_and_voters_match(page, needed, voters):
-    return voters == page.facts.voters and needed == page.facts.quorum
+@checks_sentence(r"^A quorum needs {i} of the voters \({ns}\)")
+def quorum_and_voters_match(ctx, needed, voters):
+    return voters == ctx.facts.voters and needed == ctx.facts.quorum
 
 
-@claim("[Oo]nly {ns} could respond")
-def only_these_running(page, ran):
-    return len(ran) < page.facts.quorum and all(state.running() == ran for state in page.states())
+@checks_sentence("[Oo]nly {ns} could respond")
+def only_these_running(ctx, ran):
+    return len(ran) < ctx.facts.quorum and all(state.running() == ran for state in ctx.states())
 
 
-@claim("[Nn]o voter could respond")
-def no_voter_running(page):
-    return all(not state.running() & page.facts.voters for state in page.states())
+@checks_sentence("[Nn]o voter could respond")
+def no_voter_running(ctx):
+    return all(not state.running() & ctx.facts.voters for state in ctx.states())
 
 
-@claim("[Nn]o (?:two|group of {i}) voters could reach each other")
-def no_quorum_connected(page, needed):
-    return (needed or 2) == page.facts.quorum and not any(page.facts.has_connected_quorum(state)
-                                                          for state in page.states())
+@checks_sentence("[Nn]o (?:two|group of {i}) voters could reach each other")
+def no_quorum_connected(ctx, needed):
+    return (needed or 2) == ctx.facts.quorum and not any(ctx.facts.has_connected_quorum(state)
+                                                         for state in ctx.states())
 
 
-@claim("^{ns} (?:was|were) down(?! and missed)")
-def were_down(page, nodes):
-    return nodes <= page.facts.voters and all(not nodes & state.up for state in page.states())
+@checks_sentence("^{ns} (?:was|were) down(?! and missed)")
+def were_down(ctx, nodes):
+    return nodes <= ctx.facts.voters and all(not nodes & state.up for state in ctx.states())
 
 
-@claim("^{ns} (?:was|were) paused")
-def were_paused(page, nodes):
-    paused = {node for fault in page.facts.faults_between(*page.during, "pause") for node in fault.nodes}
-    return nodes <= paused & page.facts.voters and all(nodes <= state.blocked for state in page.states())
+@checks_sentence("^{ns} (?:was|were) paused")
+def were_paused(ctx, nodes):
+    paused = {node for fault in ctx.facts.faults_between(*ctx.during, "pause") for node in fault.nodes}
+    return nodes <= paused & ctx.facts.voters and all(nodes <= state.blocked for state in ctx.states())
 
 
-@claim("^{ns} (?:was|were) blocked by disk writes")
-def were_blocked_by_disk(page, nodes):
-    return all(nodes <= state.blocked & state.hung for state in page.states())
+@checks_sentence("^{ns} (?:was|were) blocked by disk writes")
+def were_blocked_by_disk(ctx, nodes):
+    return all(nodes <= state.blocked & state.hung for state in ctx.states())
 
 
-@claim("^{ns} (?:was|were) blocked by slow processing")
-def were_slow(page, nodes):
-    return all(nodes <= state.blocked for state in page.states())
+@checks_sentence("^{ns} (?:was|were) blocked by slow processing")
+def were_blocked(ctx, nodes):
+    """Checks that the nodes were blocked throughout the period. Does not check that slow processing was the reason."""
+    return all(nodes <= state.blocked for state in ctx.states())
 
 
-@claim("^{ns} (?:was|were) cut off from (?:{n}|each other)(?: because|[.])")
-def were_cut_off(page, nodes, other):
+@checks_sentence("^{ns} (?:was|were) cut off from (?:{n}|each other)(?: because|[.])")
+def were_cut_off(ctx, nodes, other):
     others = {other} if other else nodes
     return all(node in state.running() and not state.reachable_from(node) & others - {node}
-               for state in page.states() for node in nodes)
+               for state in ctx.states() for node in nodes)
 
 
-@claim("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
-def cited_fault_explains_absence(page, nodes, line):
-    action = fault_on_line(page, line).item["do"]
+@checks_sentence("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
+def cited_fault_explains_absence(ctx, nodes, line):
+    action = fault_on_line(ctx, line).entry["do"]
     kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
              "slow processing": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap")}
-    how = next(how for how in kinds if how in page.sentences[-1].partition(" because")[0])
+    how = next(how for how in kinds if how in ctx.sentences[-1].partition(" because")[0])
     return action in kinds[how] and all(
         any(node in fault.nodes or any(node in link for link in fault.links)
-            for fault in page.facts.faults_between(0, page.during.high, action)) for node in nodes)
+            for fault in ctx.facts.faults_between(0, ctx.during.high, action)) for node in nodes)
 
 
-@claim("^{ns} (?:was|were) down after a panic, because committed entries were missing")
-def panicked(page, nodes):
-    return all(any("panic" in one["why"] for one in page.facts.find("crashed", node=node)) for node in nodes)
+@checks_sentence("^{ns} (?:was|were) down after a panic, because committed entries were missing")
+def panicked(ctx, nodes):
+    return all(any("panic" in one["why"] for one in ctx.facts.find("crashed", node=node)) for node in nodes)
 
 
-@claim("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}(?: or {n})?")
-def recovery_advice_fits(page, nodes, other):
-    """Checks advice to bring nodes back against the state at the run's end. It passes if the run ends with a leader."""
-    state, verb = page.facts.state(page.facts.end), page.sentences[-1].split()[0]
+@checks_sentence("^(?:Start|Reconnect|Bring back) (?:at least . of )?{ns}(?: or {n})?")
+def recovery_advice_fits(ctx, nodes, other):
+    """Checks advice to start, reconnect or bring back nodes. At the end of the run, no quorum may be connected, nodes
+    to start must be down, and nodes to reconnect must be running. If the run ends with a working leader, its final
+    state no longer shows the outage, so any advice is accepted."""
+    state, verb = ctx.facts.state(ctx.facts.end), ctx.sentences[-1].split()[0]
     nodes |= {other} if other else set()
-    if page.facts.records["serving"] and page.facts.records["serving"][-1]["node"]:
+    if ctx.facts.records["serving"] and ctx.facts.records["serving"][-1]["node"]:
         return True
-    return not page.facts.has_connected_quorum(state) and {"Start": not nodes & state.up,
-                                                           "Reconnect": nodes <= state.running(),
-                                                           "Bring": True}[verb]
+    return not ctx.facts.has_connected_quorum(state) and {"Start": not nodes & state.up,
+                                                          "Reconnect": nodes <= state.running(),
+                                                          "Bring": True}[verb]
 
 
 # ---- timeouts ----
 
-@claim("^{n} reached its (?:election|fetch) timeout at {t}")
-def timed_out(page, node, at):
-    page.timeout = None
-    return page.select_campaign(node, at, why="timeout")
+@checks_sentence("^{n} reached its (?:election|fetch) timeout at {t}")
+def select_campaign_after_timeout(ctx, node, at):
+    """Checks that a timeout made the node campaign at the stated time, and makes that campaign the subject of the next
+    sentences."""
+    ctx.timeout = None
+    return ctx.select_campaign(node, at, why="timeout")
 
 
-@claim("^The scenario forced {n} to campaign at {t}")
-def was_forced_to_campaign(page, node, at):
-    return page.select_campaign(node, at, why="forced")
+@checks_sentence("^The scenario forced {n} to campaign at {t}")
+def select_forced_campaign(ctx, node, at):
+    """Checks that the scenario forced the node to campaign at the stated time, and makes that campaign the subject of
+    the next sentences."""
+    return ctx.select_campaign(node, at, why="forced")
 
 
-@claim("^{n} campaigned at {t} because the leader (?:had announced|was transferring)")
-def campaigned_after_transfer(page, node, at):
-    return page.select_campaign(node, at, why="transfer")
+@checks_sentence("^{n} campaigned at {t} because the leader (?:had announced|was transferring)")
+def select_campaign_after_transfer(ctx, node, at):
+    """Checks that a leadership transfer made the node campaign at the stated time, and makes that campaign the subject
+    of the next sentences."""
+    return ctx.select_campaign(node, at, why="transfer")
 
 
-@claim(r"^That timeout was {d} \(randomized between {d} and {d}\)")
-def randomized_timeout_matches(page, timeout, low, high):
-    setting = page.facts.setting
-    page.timeout = Range(timeout.low - setting.tick, timeout.high + setting.tick)
+@checks_sentence(r"^That timeout was {d} \(randomized between {d} and {d}\)")
+def randomized_timeout_matches(ctx, timeout, low, high):
+    """Checks the stated election timeout and its range, and stores the timeout for checking when the campaign began."""
+    setting = ctx.facts.setting
+    ctx.timeout = Range(timeout.low - setting.tick, timeout.high + setting.tick)
     return (low.low <= timeout.high and timeout.low <= high.high and high.contains(setting.longest)
             and (not setting.tick or low.contains(setting.shortest)))
 
 
-def timeout_was_set(page):
-    return any(page.node in fault.nodes for fault in page.facts.faults_between(0, page.campaign["at_ns"], "set-timeout"))
+def scenario_overrode_timeout(ctx):
+    """Returns whether a "set-timeout" action had changed the timeout of the current node before its campaign."""
+    return any(ctx.node in fault.nodes for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "set-timeout"))
 
 
-@claim("^That timeout was {d}[.]", "after a fetch timeout of {d}")
-def fixed_timeout_matches(page, timeout):
-    if "fetch timeout" not in page.paragraph:
+@checks_sentence("^That timeout was {d}[.]", "after a fetch timeout of {d}")
+def fetch_timeout_matches(ctx, timeout):
+    """Checks KRaft's stated fetch timeout, and stores it for checking when the campaign began."""
+    if "fetch timeout" not in ctx.paragraph:
         raise Unknown
-    page.timeout = timeout
-    return timeout.contains(page.facts.setting.shortest) or timeout_was_set(page)
+    ctx.timeout = timeout
+    return timeout.contains(ctx.facts.setting.shortest) or scenario_overrode_timeout(ctx)
 
 
-@claim("after a timeout of {d}")
-def timeout_in_range(page, timeout):
+@checks_sentence("after a timeout of {d}")
+def timeout_in_range(ctx, timeout):
     """Checks that the timeout is within range. KRaft's election timeout can be as short as half its fetch timeout."""
-    setting = page.facts.setting
+    setting = ctx.facts.setting
     least = setting.shortest // (2 if setting.raft["preset"].startswith("kraft") else 1)
-    return (least <= timeout.high and timeout.low <= setting.longest) or timeout_was_set(page)
+    return (least <= timeout.high and timeout.low <= setting.longest) or scenario_overrode_timeout(ctx)
 
 
-def campaign_matches_timeout(page, since):
-    """Returns whether the campaign began one stated timeout after `since`, or the paragraph explains why not."""
-    if not page.timeout or any(words in page.paragraph for words in
-                               ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
+def campaign_matches_timeout(ctx, since):
+    """Returns whether the campaign began at `since` plus the timeout that an earlier sentence stated. Also returns True
+    if no timeout was stated, or if the explanation gives a reason for another time, such as a wrong clock."""
+    if not ctx.timeout or any(words in ctx.paragraph for words in
+                              ("had been blocked", "shortened that timeout", "clock was wrong", "fires periodically")):
         return True
-    slack = page.timeout.high // 20 + MS
-    return page.timeout.low - slack <= page.campaign["at_ns"] - since.low <= page.timeout.high + slack
+    slack = ctx.timeout.high // 20 + MS
+    return ctx.timeout.low - slack <= ctx.campaign["at_ns"] - since.low <= ctx.timeout.high + slack
 
 
-def leader_messages_since(page, since):
+def leader_messages_since(ctx, since):
     """Returns the leader messages that the node accepted between `since` and its campaign. Older terms are skipped,
     because a resumed node may raise its term and then ignore queued messages."""
-    return [one for one in page.facts.received_messages(page.node, since.high + 1, page.campaign["at_ns"] - 1)
-            if one["term"] >= page.facts.term(page.node, one["at_ns"])]
+    return [one for one in ctx.facts.received_messages(ctx.node, since.high + 1, ctx.campaign["at_ns"] - 1)
+            if one["term"] >= ctx.facts.term(ctx.node, one["at_ns"])]
 
 
-@claim("^(?:It|n. had) last heard from {n} at {t}")
-def last_heard_leader_at(page, leader, at):
-    return (any(one["from"] == leader for one in page.facts.received_messages(page.node, *at))
-            and not leader_messages_since(page, at) and campaign_matches_timeout(page, at))
+@checks_sentence("^(?:It|n. had) last heard from {n} at {t}")
+def last_heard_leader_at(ctx, leader, at):
+    return (any(one["from"] == leader for one in ctx.facts.received_messages(ctx.node, *at))
+            and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at))
 
 
-@claim("^n. had fetched nothing from {n} since {t}")
-def fetched_nothing(page, _leader, at):
-    return not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
+@checks_sentence("^n. had fetched nothing from {n} since {t}")
+def fetched_nothing(ctx, _leader, at):
+    return not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
 
 
-@claim("^n. had not heard from a leader since it started at {t}")
-def timer_began_at_start(page, at):
-    return page.facts.find("started", *at, node=page.node) and not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
+@checks_sentence("^n. had not heard from a leader since it started at {t}")
+def timer_began_at_start(ctx, at):
+    return ctx.facts.find("started", *at, node=ctx.node) and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
 
 
-@claim("^n. had voted for {n} at {t}")
-def timer_began_at_vote(page, candidate, at):
-    return (page.facts.find("voted", *at, node=page.node, **{"for": candidate})
-            and not leader_messages_since(page, at) and campaign_matches_timeout(page, at))
+@checks_sentence("^n. had voted for {n} at {t}")
+def timer_began_at_vote(ctx, candidate, at):
+    return (ctx.facts.find("voted", *at, node=ctx.node, **{"for": candidate})
+            and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at))
 
 
-@claim("^n. had entered a new term at {t}")
-def timer_began_at_new_term(page, at):
-    return page.facts.find("term", *at, node=page.node) and not leader_messages_since(page, at) and campaign_matches_timeout(page, at)
+@checks_sentence("^n. had entered a new term at {t}")
+def timer_began_at_new_term(ctx, at):
+    return ctx.facts.find("term", *at, node=ctx.node) and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
 
 
-@claim("^n. had stepped down as leader at {t}")
-def timer_began_at_step_down(page, at):
-    return any(page.facts.find(kind, *at, node=page.node, was="leader") for kind in LEAVES_OFFICE) \
-        and campaign_matches_timeout(page, at)
+@checks_sentence("^n. had stepped down as leader at {t}")
+def timer_began_at_step_down(ctx, at):
+    return any(ctx.facts.find(kind, *at, node=ctx.node, was="leader") for kind in STEP_DOWN_EVENTS) \
+        and campaign_matches_timeout(ctx, at)
 
 
-@claim("^n. had started its previous campaign at {t}")
-def timer_began_at_last_campaign(page, at):
-    return page.facts.find("campaign", *at, node=page.node) and campaign_matches_timeout(page, at)
+@checks_sentence("^n. had started its previous campaign at {t}")
+def timer_began_at_last_campaign(ctx, at):
+    return ctx.facts.find("campaign", *at, node=ctx.node) and campaign_matches_timeout(ctx, at)
 
 
-@claim("^{n} had been blocked from {t} to {t}")
-def was_blocked(page, named, begin, end):
-    return any(node == named == page.node and begin.contains(first) and end.contains(min(last, page.campaign["at_ns"]))
-               for node, first, last in page.facts.blocked_periods())
+@checks_sentence("^{n} had been blocked from {t} to {t}")
+def was_blocked(ctx, named, begin, end):
+    return any(node == named == ctx.node and begin.contains(first) and end.contains(min(last, ctx.campaign["at_ns"]))
+               for node, first, last in ctx.facts.blocked_periods())
 
 
-@claim("had shortened that timeout by {i} ticks")
-def skipped_ticks_match(page, ticks):
-    setting = page.facts.setting
+@checks_sentence("had shortened that timeout by {i} ticks")
+def skipped_ticks_match(ctx, ticks):
+    setting = ctx.facts.setting
     return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
 
 
-@claim("^n.'s clock was wrong")
-def clock_changed(page):
-    return any(page.node in fault.nodes
-               for fault in page.facts.faults_between(0, page.campaign["at_ns"], "clock-jump", "clock-drift"))
+@checks_sentence("^n.'s clock was wrong")
+def clock_fault_hit_node(ctx):
+    return any(ctx.node in fault.nodes
+               for fault in ctx.facts.faults_between(0, ctx.campaign["at_ns"], "clock-jump", "clock-drift"))
 
 
-@claim("^Traffic between {n} and {n} was affected by .*line {i}")
-def fault_affected_link(page, node, leader, line):
-    fault = fault_on_line(page, line)
-    return node == page.node and fault.begin <= page.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
+@checks_sentence("^Traffic between {n} and {n} was affected by .*line {i}")
+def fault_affected_link(ctx, node, leader, line):
+    fault = fault_on_line(ctx, line)
+    return node == ctx.node and fault.begin <= ctx.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
 
 
-@claim("^The campaign began {d} after the leader was lost")
-def campaign_delay_matches(page, after):
-    return after.contains(page.campaign["at_ns"] - page.begin)
+@checks_sentence("^The campaign began {d} after the leader was lost")
+def campaign_delay_matches(ctx, after):
+    return after.contains(ctx.campaign["at_ns"] - ctx.begin)
 
 
-@claim("^n. (?:won the pre-vote and )?started a new term")
-def campaign_deposed_leader(page):
+@checks_sentence("^n. (?:won the pre-vote and )?started a new term")
+def campaign_deposed_leader(ctx):
     """Checks that the campaign started a new term, and that this term deposed a leader that still had a quorum."""
-    begun = page.facts.find("campaign", page.campaign["at_ns"], page.noticed, node=page.node, prevote=False)
-    state = page.facts.state(page.noticed)
-    return (begun and begun[0]["term"] == page.campaign["term"] and begun[-1]["term"] > page.term
-            and len(state.reachable_from(page.lost)) >= page.facts.quorum)
+    begun = ctx.facts.find("campaign", ctx.campaign["at_ns"], ctx.noticed, node=ctx.node, prevote=False)
+    state = ctx.facts.state(ctx.noticed)
+    return (begun and begun[0]["term"] == ctx.campaign["term"] and begun[-1]["term"] > ctx.term
+            and len(state.reachable_from(ctx.lost)) >= ctx.facts.quorum)
 
 
-@claim("^That campaign was under way when")
-def campaign_was_under_way(page):
-    return page.campaign["at_ns"] <= page.begin and not page.facts.find(
-        "became_follower", page.campaign["at_ns"] + 1, page.begin - 1, node=page.node)
+@checks_sentence("^That campaign was under way when")
+def campaign_was_under_way(ctx):
+    return ctx.campaign["at_ns"] <= ctx.begin and not ctx.facts.find(
+        "became_follower", ctx.campaign["at_ns"] + 1, ctx.begin - 1, node=ctx.node)
 
 
-@claim("^{n} started term .*, after campaigning since {t}")
-def campaigned_since(page, node, since):
-    return page.select_campaign(node, since)
+@checks_sentence("^{n} started term .*, after campaigning since {t}")
+def select_campaign_begun_at(ctx, node, since):
+    """Checks that the node began a campaign at `since`, and makes that campaign the subject of the next sentences."""
+    return ctx.select_campaign(node, since)
 
 
-@claim(r"^No node campaigned\.")
-def none_campaigned(page):
-    return not page.facts.find("campaign", page.begin + 1, page.end - 1)
+@checks_sentence(r"^No node campaigned\.")
+def none_campaigned(ctx):
+    return not ctx.facts.find("campaign", ctx.begin + 1, ctx.end - 1)
 
 
 # ---- campaigns ----
 
-def campaign_messages(page, record, kind, **fields):
+def campaign_messages(ctx, record, kind, **fields):
     """Returns the trace events for the current campaign's messages. They are matched by term, except that a rejection
     may carry any term and a pre-vote message may carry the previous term."""
-    found = page.facts.find(record, page.campaign["at_ns"], kind="pre" * page.campaign["prevote"] + kind, **fields)
-    return [one for one in found if 0 <= page.campaign["term"] - one["term"] <= page.campaign["prevote"] or one["reject"]]
+    found = ctx.facts.find(record, ctx.campaign["at_ns"], kind="pre" * ctx.campaign["prevote"] + kind, **fields)
+    return [one for one in found if 0 <= ctx.campaign["term"] - one["term"] <= ctx.campaign["prevote"] or one["reject"]]
 
 
-@claim("^At {t}(?:, [^,]*,)? {n} asked for {w}[ .]")
-def requested_votes(page, at, node, what):
-    return page.select_campaign(node, at, prevote=what == "pre-votes", term=int(page.label.split()[1]))
+@checks_sentence("^At {t}(?:, [^,]*,)? {n} asked for {w}[ .]")
+def select_campaign_asking_for_votes(ctx, at, node, what):
+    """Checks that the node asked for votes or pre-votes at the stated time, and makes that campaign the subject of the
+    next sentences."""
+    return ctx.select_campaign(node, at, prevote=what == "pre-votes", term=int(ctx.label.split()[1]))
 
 
-@claim(r" and got only {i} of {i} \((?:{ns}|its own)\)")
-def got_too_few_votes(page, got, size, voters):
-    return len(voters or {page.node}) == got < size // 2 + 1 == page.facts.quorum and " became " not in page.paragraph
+@checks_sentence(r" and got only {i} of {i} \((?:{ns}|its own)\)")
+def got_too_few_votes(ctx, got, size, voters):
+    return len(voters or {ctx.node}) == got < size // 2 + 1 == ctx.facts.quorum and " became " not in ctx.paragraph
 
 
-@claim(r" and won with {i} of {i} \({ns}\)")
-def got_enough_votes(page, got, size, voters):
-    return len(voters) == got >= page.facts.quorum == size // 2 + 1 and " became " in page.paragraph
+@checks_sentence(r" and won with {i} of {i} \({ns}\)")
+def got_enough_votes(ctx, got, size, voters):
+    return len(voters) == got >= ctx.facts.quorum == size // 2 + 1 and " became " in ctx.paragraph
 
 
-@claim(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
-def answers_add_up(page):
-    count, answers = re.findall(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", page.paragraph)[0]
+@checks_sentence(r"^Of the \d+ vote requests, ", r"^Another (?:\d+ )?requests? ")
+def vote_request_counts_add_up(ctx):
+    count, answers = re.findall(r"Of the (\d+) vote requests, ([^.]+(?:\. Another [^.]+)*)", ctx.paragraph)[0]
     return int(count) == sum(map(int, re.findall(r"\d+", answers))) + answers.count("Another request")
 
 
-@claim(r"(?:\d of \d+|votes?) \({ns}\)")
-def got_votes(page, voters):
-    voters -= {page.node}
-    return voters <= {one["from"] for one in campaign_messages(page, "delivered", "vote_reply", node=page.node,
+@checks_sentence(r"(?:\d of \d+|votes?) \({ns}\)")
+def got_votes(ctx, voters):
+    voters -= {ctx.node}
+    return voters <= {one["from"] for one in campaign_messages(ctx, "delivered", "vote_reply", node=ctx.node,
                                                                reject=False)}
 
 
-@claim("^{n} became leader at {t}")
-def becomes_leader(page, node, at):
-    return node == page.node and page.facts.find("became_leader", *at, node=page.node, term=page.campaign["term"])
+@checks_sentence("^{n} became leader at {t}")
+def becomes_leader(ctx, node, at):
+    return node == ctx.node and ctx.facts.find("became_leader", *at, node=ctx.node, term=ctx.campaign["term"])
 
 
-@claim("^As a result, {n} and {n} timed out")
-def timed_out_together(page, one, other):
-    return all(page.facts.find("campaign", 0, page.end, node=node) for node in (one, other))
+@checks_sentence("^As a result, {n} and {n} timed out")
+def both_campaigned(ctx, one, other):
+    """Checks only that both nodes campaigned before the outage ended, not that they did so together."""
+    return all(ctx.facts.find("campaign", 0, ctx.end, node=node) for node in (one, other))
 
 
-@claim("^n. became a candidate")
-def becomes_candidate(page):
-    return page.facts.find("campaign", page.campaign["at_ns"], node=page.node, why="prevote won",
-                           term=page.campaign["term"])
+@checks_sentence("^n. became a candidate")
+def becomes_candidate(ctx):
+    return ctx.facts.find("campaign", ctx.campaign["at_ns"], node=ctx.node, why="prevote won",
+                          term=ctx.campaign["term"])
 
 
-def vote_refusals(page, voter, *reasons):
-    return [one for one in page.facts.find("refused", page.campaign["at_ns"], node=voter, candidate=page.node,
-                                           prevote=page.campaign["prevote"]) if one["why"] in reasons]
+def vote_refusals(ctx, voter, *reasons):
+    return [one for one in ctx.facts.find("refused", ctx.campaign["at_ns"], node=voter, candidate=ctx.node,
+                                          prevote=ctx.campaign["prevote"]) if one["why"] in reasons]
 
 
-@claim("^{ns} had a newer log")
-def voters_had_newer_log(page, voters):
-    return all(vote_refusals(page, voter, "log older") for voter in voters)
+@checks_sentence("^{ns} had a newer log")
+def voters_had_newer_log(ctx, voters):
+    return all(vote_refusals(ctx, voter, "log older") for voter in voters)
 
 
-@claim(r"\(index {i}, term {i}\) than n. \(index {i}, term {i}\)")
-def voter_log_is_newer(_page, index, term, own_index, own_term):
+@checks_sentence(r"\(index {i}, term {i}\) than n. \(index {i}, term {i}\)")
+def voter_log_is_newer(_ctx, index, term, own_index, own_term):
     return (term, index) > (own_term, own_index)
 
 
-@claim(r"^{ns} had already voted for {w}\.")
-def had_voted(page, voters, whom):
-    return all(page.facts.find("voted", node=voter, term=page.campaign["term"],
-                               **{"for": voter if whom == "itself" else whom}) for voter in voters)
+@checks_sentence(r"^{ns} had already voted for {w}\.")
+def had_voted(ctx, voters, whom):
+    return all(ctx.facts.find("voted", node=voter, term=ctx.campaign["term"],
+                              **{"for": voter if whom == "itself" else whom}) for voter in voters)
 
 
-@claim("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
-def refused_within_lease(page, voters, leader, at):
-    heard = [one["from"] for voter in voters for one in page.facts.received_messages(voter, *at)] if at else [leader]
-    return leader in heard and all(vote_refusals(page, voter, "leader lease") for voter in voters)
+@checks_sentence("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
+def refused_within_lease(ctx, voters, leader, at):
+    heard = [one["from"] for voter in voters for one in ctx.facts.received_messages(voter, *at)] if at else [leader]
+    return leader in heard and all(vote_refusals(ctx, voter, "leader lease") for voter in voters)
 
 
-@claim("^{n} was still the leader")
-def voter_was_leader(page, voter):
-    return any(page.facts.find("became_leader", node=voter, term=page.facts.term(voter, one["at_ns"] - 1))
-               for one in vote_refusals(page, voter, "leader lease", "follows a leader"))
+@checks_sentence("^{n} was still the leader")
+def voter_was_leader(ctx, voter):
+    return any(ctx.facts.find("became_leader", node=voter, term=ctx.facts.term(voter, one["at_ns"] - 1))
+               for one in vote_refusals(ctx, voter, "leader lease", "follows a leader"))
 
 
-@claim("^{ns} had already entered a higher term")
-def voters_were_in_higher_term(page, voters):
-    asked = page.campaign["term"] - page.campaign["prevote"]
-    return all(any(page.facts.term(voter, one["at_ns"]) > asked
-                   for one in campaign_messages(page, "delivered", "vote", node=voter, **{"from": page.node}))
+@checks_sentence("^{ns} had already entered a higher term")
+def voters_were_in_higher_term(ctx, voters):
+    asked = ctx.campaign["term"] - ctx.campaign["prevote"]
+    return all(any(ctx.facts.term(voter, one["at_ns"]) > asked
+                   for one in campaign_messages(ctx, "delivered", "vote", node=voter, **{"from": ctx.node}))
                for voter in voters)
 
 
-@claim("^{ns} (?:was|were) down and missed the request")
-def voters_were_down(page, voters):
-    return all(campaign_messages(page, "lost", "vote", node=page.node, to=voter, reason="receiver down")
+@checks_sentence("^{ns} (?:was|were) down and missed the request")
+def voters_were_down(ctx, voters):
+    return all(campaign_messages(ctx, "lost", "vote", node=ctx.node, to=voter, reason="receiver down")
                for voter in voters)
 
 
-@claim("^{ns} could not be reached because the link was down")
-def link_to_voters_was_down(page, voters):
-    return all(campaign_messages(page, "lost", "vote", node=page.node, to=voter, reason="link down") for voter in voters)
+@checks_sentence("^{ns} could not be reached because the link was down")
+def link_to_voters_was_down(ctx, voters):
+    return all(campaign_messages(ctx, "lost", "vote", node=ctx.node, to=voter, reason="link down") for voter in voters)
 
 
-@claim("^{ns} never got the request")
-def never_got_request(page, voters):
-    sent = {one["to"]: one["message"] for one in reversed(campaign_messages(page, "sent", "vote", node=page.node))}
-    return not any(page.facts.find("delivered", node=voter, message=sent.get(voter)) for voter in voters)
+@checks_sentence("^{ns} never got the request")
+def never_got_request(ctx, voters):
+    sent = {one["to"]: one["message"] for one in reversed(campaign_messages(ctx, "sent", "vote", node=ctx.node))}
+    return not any(ctx.facts.find("delivered", node=voter, message=sent.get(voter)) for voter in voters)
 
 
-@claim("^{ns} granted the vote")
-def granted_vote(page, voters):
-    return all(campaign_messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=False) for voter in voters)
+@checks_sentence("^{ns} granted the vote")
+def granted_vote(ctx, voters):
+    return all(campaign_messages(ctx, "sent", "vote_reply", node=voter, to=ctx.node, reject=False) for voter in voters)
 
 
-@claim("^{ns} got the request too late")
-def got_request_too_late(page, voters):
-    return all(vote_refusals(page, voter, "term older") for voter in voters)
+@checks_sentence("^{ns} got the request too late")
+def got_request_too_late(ctx, voters):
+    return all(vote_refusals(ctx, voter, "term older") for voter in voters)
 
 
-@claim("^{ns} rejected the request")
-def rejected_request(page, voters):
-    return all(campaign_messages(page, "sent", "vote_reply", node=voter, to=page.node, reject=True) for voter in voters)
+@checks_sentence("^{ns} rejected the request")
+def rejected_request(ctx, voters):
+    return all(campaign_messages(ctx, "sent", "vote_reply", node=voter, to=ctx.node, reject=True) for voter in voters)
 
 
-@claim("^{ns} (?:was|were) unresponsive")
-def were_unresponsive(page, voters):
-    return any(voters <= state.blocked for state, _ in page.facts.state_spans(page.campaign["at_ns"], NEVER))
+@checks_sentence("^{ns} (?:was|were) unresponsive")
+def were_unresponsive(ctx, voters):
+    return any(voters <= state.blocked for state, _ in ctx.facts.state_spans(ctx.campaign["at_ns"], NEVER))
 
 
-@claim("^{ns} had not yet written the vote")
-def vote_not_yet_written(page, voters):
-    return all(page.facts.find("voted", node=voter, term=page.campaign["term"], **{"for": page.node})
+@checks_sentence("^{ns} had not yet written the vote")
+def voted_for_candidate(ctx, voters):
+    """Checks only that each voter voted for the candidate in this term, not that its disk write was still pending."""
+    return all(ctx.facts.find("voted", node=voter, term=ctx.campaign["term"], **{"for": ctx.node})
                for voter in voters)
 
 
-@claim("^{ns} got the request but did not reply")
-def did_not_reply(page, voters):
-    return all(campaign_messages(page, "delivered", "vote", node=voter, **{"from": page.node})
-               and not page.facts.find("sent", kind="vote_reply", node=voter, to=page.node, term=page.campaign["term"])
+@checks_sentence("^{ns} got the request but did not reply")
+def did_not_reply(ctx, voters):
+    return all(campaign_messages(ctx, "delivered", "vote", node=voter, **{"from": ctx.node})
+               and not ctx.facts.find("sent", kind="vote_reply", node=voter, to=ctx.node, term=ctx.campaign["term"])
                for voter in voters)
 
 
-@claim("^The campaign failed at {t}")
-def campaign_failed(page, at):
-    return not page.facts.find("became_leader", page.campaign["at_ns"], at.low - 1, node=page.node)
+@checks_sentence("^The campaign failed at {t}")
+def campaign_failed(ctx, at):
+    return not ctx.facts.find("became_leader", ctx.campaign["at_ns"], at.low - 1, node=ctx.node)
 
 
-@claim("campaign failed at .* because another node had won that term")
-def another_node_won(page):
-    return any(one["node"] != page.node for one in page.facts.find("became_leader", term=page.campaign["term"]))
+@checks_sentence("campaign failed at .* because another node had won that term")
+def another_node_won(ctx):
+    return any(one["node"] != ctx.node for one in ctx.facts.find("became_leader", term=ctx.campaign["term"]))
 
 
-@claim("campaign failed at .* because the vote was split")
-def vote_was_split(page):
-    candidates = page.facts.find("campaign", term=page.campaign["term"], prevote=False)
-    return len(candidates) > 1 and not page.facts.find("became_leader", term=page.campaign["term"])
+@checks_sentence("campaign failed at .* because the vote was split")
+def vote_was_split(ctx):
+    candidates = ctx.facts.find("campaign", term=ctx.campaign["term"], prevote=False)
+    return len(candidates) > 1 and not ctx.facts.find("became_leader", term=ctx.campaign["term"])
 
 
-@claim("campaign failed at {t} because the candidate (?=went|was){w}[.]")
-def candidate_stopped(page, at, how):
-    stopped = {"went down": lambda state: page.node not in state.up,
-               "was paused": lambda state: page.node in state.blocked,
-               "was blocked": lambda state: page.node in state.blocked,
-               "was blocked by its disk": lambda state: page.node in state.blocked & state.hung}[how]
-    return any(stopped(state) for state, _ in page.facts.state_spans(page.campaign["at_ns"], at.high))
+@checks_sentence("campaign failed at {t} because the candidate (?=went|was){w}[.]")
+def candidate_stopped(ctx, at, how):
+    stopped = {"went down": lambda state: ctx.node not in state.up,
+               "was paused": lambda state: ctx.node in state.blocked,
+               "was blocked": lambda state: ctx.node in state.blocked,
+               "was blocked by its disk": lambda state: ctx.node in state.blocked & state.hung}[how]
+    return any(stopped(state) for state, _ in ctx.facts.state_spans(ctx.campaign["at_ns"], at.high))
 
 
-@claim("campaign failed at {t} because a newer term had already begun")
-def newer_term_had_begun(page, at):
-    asked = page.campaign["term"] - page.campaign["prevote"]
-    return any(page.facts.term(node, at.high) > asked for node in page.facts.names)
+@checks_sentence("campaign failed at {t} because a newer term had already begun")
+def newer_term_had_begun(ctx, at):
+    asked = ctx.campaign["term"] - ctx.campaign["prevote"]
+    return any(ctx.facts.term(node, at.high) > asked for node in ctx.facts.names)
 
 
-@claim("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
-def term_was_reached(page, term):
-    return page.facts.find("campaign", term=term, prevote=False)
+@checks_sentence("up to term {i}", r"without success, .* in terms? (?:\d+ to )?{i}\.")
+def term_had_campaign(ctx, term):
+    """Checks that some node asked for real votes, not only pre-votes, in this term."""
+    return ctx.facts.find("campaign", term=term, prevote=False)
 
 
-@claim("{n} had campaigned {x} without success, (?:starting )?at {t}")
-def campaigned_before(page, node, count, since):
-    return page.select_campaign(node, since) and count <= len(page.facts.find("campaign", since.low, page.begin,
-                                                                              node=node))
+@checks_sentence("{n} had campaigned {x} without success, (?:starting )?at {t}")
+def campaigned_before_outage(ctx, node, count, since):
+    """Checks that the node campaigned at least `count` times from `since` to the start of the outage. Makes the first
+    of these campaigns the subject of the next sentences."""
+    return ctx.select_campaign(node, since) and count <= len(ctx.facts.find("campaign", since.low, ctx.begin,
+                                                                            node=node))
 
 
-@claim("each time in a higher term")
-def campaigns_raised_term(page):
-    return not page.campaign["prevote"]
+@checks_sentence("each time in a higher term")
+def campaigns_raised_term(ctx):
+    return not ctx.campaign["prevote"]
 
 
-@claim("^{n} (?:campaigned|asked for pre-votes) {x} without success, (?:at|from) {t}")
-def campaigned_without_success(page, node, count, since):
-    return page.facts.find("campaign", *since, node=node) and count <= len(page.facts.find("campaign", since.low, node=node))
+@checks_sentence("^{n} (?:campaigned|asked for pre-votes) {x} without success, (?:at|from) {t}")
+def campaigned_without_success(ctx, node, count, since):
+    return ctx.facts.find("campaign", *since, node=node) and count <= len(ctx.facts.find("campaign", since.low, node=node))
 
 
-@claim("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
-def never_got_majority(page, node, count, most, size):
-    return most <= size // 2 and count <= len(page.facts.find("campaign", node=node))
+@checks_sentence("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
+def never_got_majority(ctx, node, count, most, size):
+    return most <= size // 2 and count <= len(ctx.facts.find("campaign", node=node))
 
 
 # ---- the end, and where the time went ----
 
-@claim("^{n} was elected in term {i} at {t}")
-def was_elected(page, node, term, at):
-    return page.facts.find("became_leader", *at, node=node, term=term)
+@checks_sentence("^{n} was elected in term {i} at {t}")
+def was_elected(ctx, node, term, at):
+    return ctx.facts.find("became_leader", *at, node=node, term=term)
 
 
-def election_and_first_commit_times(page):
-    won = [one for one in page.facts.find("became_leader", 0, page.end)
-           if page.facts.find("serving", page.end, page.end, node=one["node"], term=one["term"])][-1]
-    return won["at_ns"], next(one["at_ns"] for one in page.facts.find("committed", won["at_ns"], node=won["node"])
+def election_and_first_commit_times(ctx):
+    won = [one for one in ctx.facts.find("became_leader", 0, ctx.end)
+           if ctx.facts.find("serving", ctx.end, ctx.end, node=one["node"], term=one["term"])][-1]
+    return won["at_ns"], next(one["at_ns"] for one in ctx.facts.find("committed", won["at_ns"], node=won["node"])
                               if one["index"] >= won["index"])
 
 
-@claim("committed its first entry at {t}")
-def first_commit_time_matches(page, at):
-    return at.contains(election_and_first_commit_times(page)[1])
+@checks_sentence("committed its first entry at {t}")
+def first_commit_time_matches(ctx, at):
+    return at.contains(election_and_first_commit_times(ctx)[1])
 
 
-@claim("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
-def commit_duration_matches(page, took):
-    elected, committed = election_and_first_commit_times(page)
-    return took.contains(committed - max(elected, page.begin))
+@checks_sentence("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
+def commit_duration_matches(ctx, took):
+    elected, committed = election_and_first_commit_times(ctx)
+    return took.contains(committed - max(elected, ctx.begin))
 
 
-@claim("{n} resumed as leader")
-def resumed_as_leader(page, node):
-    return page.facts.find("serving", page.end, page.end, node=node, term=page.term) and node == page.lost
+@checks_sentence("{n} resumed as leader")
+def lost_leader_resumed(ctx, node):
+    """Checks that `node` is the leader that was lost, and that it ended the outage by serving again in its old term."""
+    return ctx.facts.find("serving", ctx.end, ctx.end, node=node, term=ctx.term) and node == ctx.lost
 
 
-@claim("^{n} (?:took over|became leader again) {d} later")
-def took_over(page, node, later):
-    return later.contains(page.end - page.begin) and page.facts.find("serving", page.end, page.end, node=node)
+@checks_sentence("^{n} (?:took over|became leader again) {d} later")
+def took_over(ctx, node, later):
+    return later.contains(ctx.end - ctx.begin) and ctx.facts.find("serving", ctx.end, ctx.end, node=node)
 
 
-@claim("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
-def stayed_leader(page, node, _after):
-    return {one["node"] for one in page.facts.find("became_leader", page.end + 1)} <= set() and \
-        page.facts.find("serving", node=node)
+@checks_sentence("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
+def stayed_leader(ctx, node, _after):
+    return {one["node"] for one in ctx.facts.find("became_leader", ctx.end + 1)} <= set() and \
+        ctx.facts.find("serving", node=node)
 
 
-@claim("never had a working (?:leader|controller) again", "^The run ended at", "^The cluster never had a working leader")
-def no_leader_since(page):
-    return not [one for one in page.facts.find("serving", page.noticed + 1) if one["node"]] or \
-        not page.facts.records["serving"][-1]["node"]
+@checks_sentence("never had a working (?:leader|controller) again", "^The run ended at", "^The cluster never had a working leader")
+def no_leader_since(ctx):
+    return not [one for one in ctx.facts.find("serving", ctx.noticed + 1) if one["node"]] or \
+        not ctx.facts.records["serving"][-1]["node"]
 
 
-@claim(r"^Total {d} = {w}\.$")
-def parts_add_up(page, whole, parts):
+@checks_sentence(r"^Total {d} = {w}\.$")
+def phase_durations_add_up(ctx, whole, parts):
     terms = [parse_duration(" ".join(part.split()[:2])) for part in parts.split(" + ")]
-    return whole.contains(page.end - page.begin) and \
+    return whole.contains(ctx.end - ctx.begin) and \
         sum(term.low for term in terms) <= whole.high and whole.low <= sum(term.high for term in terms)
 
 
-@claim(r"{d} for voting \(including {d}")
-def part_within_whole(_page, whole, part):
+@checks_sentence(r"{d} for voting \(including {d}")
+def part_within_whole(_ctx, whole, part):
     return part.low <= whole.high
 
 
-@claim("^Failure detection took {d}", "^The election ended {d} after", "had no quorum for {d}", "leader needed {d}")
-def fits_within_outage(page, part):
-    return part.low <= page.end - page.begin
+@checks_sentence("^Failure detection took {d}", "^The election ended {d} after", "had no quorum for {d}", "leader needed {d}")
+def fits_within_outage(ctx, part):
+    return part.low <= ctx.end - ctx.begin
 
 
-@claim(r"^The cluster had no quorum for {d}", r"= {d} without a quorum")
-def time_without_quorum(page, part):
-    """Checks the stated time without a quorum, whether or not slow disk writes count from their start."""
-    elected = election_and_first_commit_times(page)[0]
-    return (page.facts.time_without_quorum(page.begin, elected, hindsight=False) <= part.high
-            and part.low <= page.facts.time_without_quorum(page.begin, elected, hindsight=True))
+@checks_sentence(r"^The cluster had no quorum for {d}", r"= {d} without a quorum")
+def no_quorum_time_matches(ctx, part):
+    """Checks that the stated time without a quorum lies between two bounds. The lower bound counts a node with a slow
+    disk write as blocked from when the trace reports it as paused. The upper bound counts it from when the write
+    began."""
+    elected = election_and_first_commit_times(ctx)[0]
+    return (ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=False) <= part.high
+            and part.low <= ctx.facts.time_without_quorum(ctx.begin, elected, hindsight=True))
 
 
-@claim("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
-def detection_fits_timeout(page, took):
-    return took.low <= page.facts.setting.longest + page.facts.setting.tick
+@checks_sentence("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
+def detection_fits_timeout(ctx, took):
+    return took.low <= ctx.facts.setting.longest + ctx.facts.setting.tick
 
 
-@claim("^Failure detection took .* because {n}'s .* timeout did not start until {t}")
-def timeout_began_late(page, node, at):
-    return page.facts.find("campaign", at.low, at.high + page.facts.setting.longest * 21 // 20, node=node)
+@checks_sentence("^Failure detection took .* because {n}'s .* timeout did not start until {t}")
+def campaigned_within_one_timeout(ctx, node, at):
+    """Checks that the node campaigned at most one longest election timeout, plus 5 %, after the time `at`."""
+    return ctx.facts.find("campaign", at.low, at.high + ctx.facts.setting.longest * 21 // 20, node=node)
 
 
-@claim(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
-def time_to_first_campaign_matches(page, took):
-    begun = [one["at_ns"] - page.begin for one in page.facts.find("campaign", page.begin + 1, page.end)]
+@checks_sentence(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
+def time_to_first_campaign_matches(ctx, took):
+    begun = [one["at_ns"] - ctx.begin for one in ctx.facts.find("campaign", ctx.begin + 1, ctx.end)]
     return took.low <= 0 or (begun and took.contains(begun[0]))
 
 
-@claim("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
-def message_arrived_from_node(page, node, at):
-    return page.facts.find("delivered", *at, **{"from": node})
+@checks_sentence("^Failure detection took .* because (?:heartbeats|fetch replies) from {n} kept arriving until {t}")
+def message_arrived_from_node(ctx, node, at):
+    return ctx.facts.find("delivered", *at, **{"from": node})
 
 
-@claim("^One election failed", "^{i} elections failed")
-def enough_terms_failed(page, count=1):
-    begun = {one["term"] for one in page.facts.find("campaign", 0, page.end, prevote=False) if one["term"] > page.term}
-    return count <= len(begun - {one["term"] for one in page.facts.records["became_leader"]})
+@checks_sentence("^One election failed", "^{i} elections failed")
+def at_least_count_terms_failed(ctx, count=1):
+    """Checks that at least `count` terms after the lost leader's had a campaign but never a leader."""
+    begun = {one["term"] for one in ctx.facts.find("campaign", 0, ctx.end, prevote=False) if one["term"] > ctx.term}
+    return count <= len(begun - {one["term"] for one in ctx.facts.records["became_leader"]})
 
 
-@claim("^The .* that {n} sent to {n} at {t} was held up", "^Messages from {n} to {n} had been held up since {t}")
-def delayed_message_was_sent(page, sender, receiver, at):
-    """Checks that the delayed message was sent. Only a message sent during a campaign can explain that campaign, unless
-    the sentence says that the stall began earlier."""
-    if page.label.startswith(("term ", "pre ")) and page.sentences[-1].startswith("The") and at.high < page.campaign["at_ns"]:
+@checks_sentence("^The .* that {n} sent to {n} at {t} was held up", "^Messages from {n} to {n} had been held up since {t}")
+def delayed_message_was_sent(ctx, sender, receiver, at):
+    """Checks that the sender sent a message to the receiver at the stated time, and stores the matching messages for
+    the next sentence. In a paragraph about a campaign, the wording "The ... was held up" also requires that the message
+    was not sent before that campaign began. The wording "Messages ... had been held up since" allows an earlier
+    time."""
+    if ctx.label.startswith(("term ", "pre ")) and ctx.sentences[-1].startswith("The") and at.high < ctx.campaign["at_ns"]:
         return False
-    page.waited = page.facts.find("sent", *at, node=sender, to=receiver)
-    return page.waited
+    ctx.waited = ctx.facts.find("sent", *at, node=sender, to=receiver)
+    return ctx.waited
 
 
-@claim("^The .* never arrived")
-def never_arrived(page):
-    return any(not page.facts.find("delivered", one["at_ns"], node=one["to"], message=one["message"]) for one in page.waited)
+@checks_sentence("^The .* never arrived")
+def delayed_message_never_arrived(ctx):
+    return any(not ctx.facts.find("delivered", one["at_ns"], node=one["to"], message=one["message"]) for one in ctx.waited)
 
 
 # ---- the state at one instant (`explain --at`) ----
 
-class Instant(Page):
+class Instant(Context):
     """Holds the context for the output of `explain --at`, which has one paragraph per node."""
 
     def __init__(self, facts, at):
@@ -1003,80 +1048,81 @@ class Instant(Page):
         self.during = Range(at, at)
 
 
-@claim("^(?:It was|n. is) (?:a|the) (?=follower|precandidate|candidate|leader){w} in term {i}(?: and follows {n})?")
-def role_and_term_match(page, role, term, leader):
-    page.node, page.campaign = page.label, {"at_ns": page.end}
+@checks_sentence("^(?:It was|n. is) (?:a|the) (?=follower|precandidate|candidate|leader){w} in term {i}(?: and follows {n})?")
+def role_and_term_match(ctx, role, term, leader):
+    """Checks the node's stated role, term and leader, and makes the node the subject of the next sentences."""
+    ctx.node, ctx.campaign = ctx.label, {"at_ns": ctx.end}
     roles = [(one["at_ns"], kind.partition("_")[2] or "follower")
              for kind in ("started", "became_follower", "became_precandidate", "became_candidate", "became_leader")
-             for one in page.facts.find(kind, 0, page.end, node=page.node)]
+             for one in ctx.facts.find(kind, 0, ctx.end, node=ctx.node)]
     last = max(roles)[0]
-    return ((last, role) in roles and term == page.facts.term(page.node, page.end)
-            and (not leader or page.facts.find("became_leader", 0, page.end, node=leader, term=term)))
+    return ((last, role) in roles and term == ctx.facts.term(ctx.node, ctx.end)
+            and (not leader or ctx.facts.find("became_leader", 0, ctx.end, node=leader, term=term)))
 
 
-@claim(r"^Its log ends at index {i} \(term {i}\)", "^Its log is empty[.]")
-def log_ends_at(page, index=0, term=0):
-    starts = page.facts.find("started", 0, page.end, node=page.label)
-    changes = page.facts.find("log", starts[-1]["at_ns"], page.end, node=page.label)
+@checks_sentence(r"^Its log ends at index {i} \(term {i}\)", "^Its log is empty[.]")
+def log_ends_at(ctx, index=0, term=0):
+    starts = ctx.facts.find("started", 0, ctx.end, node=ctx.label)
+    changes = ctx.facts.find("log", starts[-1]["at_ns"], ctx.end, node=ctx.label)
     if not changes and len(starts) > 1:  # The trace does not show a restarted node's log.
         raise Unknown
     return (index, term) == ((changes[-1]["last"], changes[-1]["term"]) if changes else (0, 0))
 
 
-@claim("^n. has been down since {t}")
-def down_since(page, since):
-    return page.facts.find("crashed", *since, node=page.label) and page.label not in page.facts.state(page.end).up
+@checks_sentence("^n. has been down since {t}")
+def down_since(ctx, since):
+    return ctx.facts.find("crashed", *since, node=ctx.label) and ctx.label not in ctx.facts.state(ctx.end).up
 
 
-@claim("^n. has been blocked since {t}")
-def blocked_since(page, since):
-    return any(node == page.label and since.contains(first) and last > page.end
-               for node, first, last in page.facts.blocked_periods())
+@checks_sentence("^n. has been blocked since {t}")
+def blocked_since(ctx, since):
+    return any(node == ctx.label and since.contains(first) and last > ctx.end
+               for node, first, last in ctx.facts.blocked_periods())
 
 
-@claim("^n. has been (?:down|blocked) since .*line {i}")
-def cited_fault_can_stop_node(page, line):
-    action = fault_on_line(page, line).item["do"]
-    return action in (TAKES_DOWN if "been down" in page.sentences[-1] else
+@checks_sentence("^n. has been (?:down|blocked) since .*line {i}")
+def cited_fault_can_stop_node(ctx, line):
+    action = fault_on_line(ctx, line).entry["do"]
+    return action in (TAKES_DOWN if "been down" in ctx.sentences[-1] else
                       ("pause", "slow", "disk-stall", "disk-slow"))
 
 
-@claim("^{n} is a working leader[.]")
-def is_working_leader(page, node):
-    return node in page.facts.state(page.end).running() and page.facts.find("serving", 0, page.end)[-1]["node"] == node
+@checks_sentence("^{n} is a working leader[.]")
+def is_working_leader(ctx, node):
+    return node in ctx.facts.state(ctx.end).running() and ctx.facts.find("serving", 0, ctx.end)[-1]["node"] == node
 
 
-@claim("^Its election timer expires in {d}, at {t}")
-def timer_expiry_matches(page, left, at):
-    return left.low <= at.high - page.end and at.low - page.end <= left.high
+@checks_sentence("^Its election timer expires in {d}, at {t}")
+def timer_expiry_matches(ctx, left, at):
+    return left.low <= at.high - ctx.end and at.low - ctx.end <= left.high
 
 
-@claim("^It cannot reach a quorum")
-def cannot_reach_quorum(page):
-    return len(page.facts.state(page.end).reachable_from(page.label)) < page.facts.quorum
+@checks_sentence("^It cannot reach a quorum")
+def cannot_reach_quorum(ctx):
+    return len(ctx.facts.state(ctx.end).reachable_from(ctx.label)) < ctx.facts.quorum
 
 
-@claim("^There is no leader")
-def has_no_leader(page):
+@checks_sentence("^There is no leader")
+def has_no_leader(ctx):
     def leads(node):
-        won = page.facts.find("became_leader", 0, page.end, node=node)
-        return won and not any(page.facts.find(kind, won[-1]["at_ns"], page.end, node=node)
-                               for kind in (*LEAVES_OFFICE, "crashed"))
-    return not any(leads(node) for node in page.facts.state(page.end).running())
+        won = ctx.facts.find("became_leader", 0, ctx.end, node=node)
+        return won and not any(ctx.facts.find(kind, won[-1]["at_ns"], ctx.end, node=node)
+                               for kind in (*STEP_DOWN_EVENTS, "crashed"))
+    return not any(leads(node) for node in ctx.facts.state(ctx.end).running())
 
 
-@claim("^{n} will ask for {w} at {t}, (?:in|for) term {i}")
-def next_campaign_matches(page, node, what, at, term):
-    return page.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
-        not page.facts.find("campaign", page.end, at.low - 1)
+@checks_sentence("^{n} will ask for {w} at {t}, (?:in|for) term {i}")
+def next_campaign_matches(ctx, node, what, at, term):
+    return ctx.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
+        not ctx.facts.find("campaign", ctx.end, at.low - 1)
 
 
-@claim(r"^It voted for {w}\.")
-def voted_in_this_term(page, whom):
-    return page.facts.find("voted", 0, page.end, node=page.label, term=page.facts.term(page.label, page.end),
-                           **{"for": page.label if whom == "itself" else whom})
+@checks_sentence(r"^It voted for {w}\.")
+def voted_in_this_term(ctx, whom):
+    return ctx.facts.find("voted", 0, ctx.end, node=ctx.label, term=ctx.facts.term(ctx.label, ctx.end),
+                          **{"for": ctx.label if whom == "itself" else whom})
 
 
-@claim("{n} will become a working leader at {t}")
-def becomes_working_leader(page, node, at):
-    return page.facts.find("serving", *at, node=node)
+@checks_sentence("{n} will become a working leader at {t}")
+def becomes_working_leader(ctx, node, at):
+    return ctx.facts.find("serving", *at, node=node)

@@ -1,7 +1,8 @@
-"""Generates random scenarios for check.py, whose faults and timeouts can be read from the scenario alone.
+"""Generates random scenarios for check.py. They are simple enough that their faults and timeouts can be read from the
+scenario, without asking raftsim.
 
-They cover every action, but use fewer features than those of tests/drawn, whose Generator says what each action
-needs."""
+They cover every action, but use fewer features than the scenarios of tests/drawn/generator.py. That module's Generator
+is used only to list the actions and their requirements, such as TCP or topics."""
 import random
 from dataclasses import dataclass
 
@@ -33,7 +34,7 @@ def random_setting(chance, kraft):
                    ticks * 100 * MS, (2 * ticks - 1) * 100 * MS, 100 * MS)
 
 
-# The usual faults are drawn more often than the other actions.
+# The usual faults are chosen more often than the other actions.
 USUAL = ["crash", "stop", "pause", "isolate", "disk-stall", "disk-slow", "slow", "clock-drift", "partition", "cut",
          "hold", "delay", "loss", "heal"]
 
@@ -80,16 +81,16 @@ def random_ms(chance, low, high):
 
 
 def random_timeline_entry(chance, generator, action, parameters):
-    """Returns a timeline item for the action. Raises KeyError if random_parameters does not cover the action yet."""
-    item = {"at": random_ms(chance, 6000, 11000) if action == "heal" else random_ms(chance, 3000, 9000), "do": action,
-            **parameters[action], "optional": True}
+    """Returns a timeline entry for the action. Raises KeyError if random_parameters does not cover the action yet."""
+    entry = {"at": random_ms(chance, 6000, 11000) if action == "heal" else random_ms(chance, 3000, 9000), "do": action,
+             **parameters[action], "optional": True}
     if generator.accepts_duration(action) and chance.random() < 0.85:
-        item["for"] = chance.choice([random_ms(chance, 50, 1000), random_ms(chance, 1000, 8000),
-                                     random_ms(chance, 1000, 8000)])
-    return item
+        entry["for"] = chance.choice([random_ms(chance, 50, 1000), random_ms(chance, 1000, 8000),
+                                      random_ms(chance, 1000, 8000)])
+    return entry
 
 
-def draw(generator, seed):
+def random_scenario(generator, seed):
     """Returns a scenario and its Setting. Seeds cycle through the protocols, the transports and the first action."""
     chance = random.Random(seed)
     kraft = seed % 3 == 0

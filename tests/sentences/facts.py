@@ -1,4 +1,4 @@
-"""Reconstructs what happened in a run from its scenario and trace, so that claims can be checked against it."""
+"""Reconstructs what happened in a run from its scenario and trace, to check `explain`'s sentences against."""
 import json
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
@@ -34,7 +34,7 @@ class State:
 
 @dataclass
 class Fault:
-    item: dict
+    entry: dict  # This is the fault's entry in the scenario's timeline.
     nodes: set
     links: set
     begin: int
@@ -43,15 +43,15 @@ class Fault:
 
     def cut_links(self, at):
         """Returns the links that this fault keeps down once all events at time `at` have happened."""
-        down = self.item["do"] in ("cut", "isolate", "partition")
-        if self.item["do"] == "flap":
-            down_ns, up_ns = (int(self.item[key].removesuffix("ms")) * MS for key in ("down", "up"))
+        down = self.entry["do"] in ("cut", "isolate", "partition")
+        if self.entry["do"] == "flap":
+            down_ns, up_ns = (int(self.entry[key].removesuffix("ms")) * MS for key in ("down", "up"))
             down = (at - self.begin) % (down_ns + up_ns) < down_ns
         return {link for link in self.links if down and at < self.end and not set(link) <= self.healed}
 
 
 class Unknown(Exception):
-    """Signals that the trace does not show what a claim needs, so its sentence stays unchecked."""
+    """Signals that the trace does not show enough to verify a sentence, which therefore stays unchecked."""
 
 
 class Facts:
@@ -85,20 +85,20 @@ class Facts:
         return len(set(terms)) < len(terms)
 
     def begin_fault(self, record):
-        item = self.scenario["timeline"][record["item"]]
-        nodes = set(item["node"]) if isinstance(item.get("node"), list) else {record["node"]}
-        if item["do"] in ("isolate", "partition"):
-            side = set(item["sides"][0]) if "sides" in item else nodes
+        entry = self.scenario["timeline"][record["item"]]
+        nodes = set(entry["node"]) if isinstance(entry.get("node"), list) else {record["node"]}
+        if entry["do"] in ("isolate", "partition"):
+            side = set(entry["sides"][0]) if "sides" in entry else nodes
             links = {(a, b) for a in self.names for b in self.names if (a in side) != (b in side)}
-        elif item["do"] == "new-address":
+        elif entry["do"] == "new-address":
             links = {(a, b) for a in self.names for b in nodes if a != b}
         else:
-            links = {(a, b) for a in item.get("from", []) for b in item["to"] if a != b}
-            links |= {(b, a) for a, b in links if item["both"]}
-        if item["do"] == "heal":
+            links = {(a, b) for a in entry.get("from", []) for b in entry["to"] if a != b}
+            links |= {(b, a) for a, b in links if entry["both"]}
+        if entry["do"] == "heal":
             for fault in self.faults.values():
-                fault.healed |= set(item.get("node", self.names))
-        self.faults[record["item"]] = Fault(item, nodes if "node" in item else set(), links, record["at_ns"])
+                fault.healed |= set(entry.get("node", self.names))
+        self.faults[record["item"]] = Fault(entry, nodes if "node" in entry else set(), links, record["at_ns"])
 
     def apply_record(self, record):
         """Updates the faults and the state of nodes and links from one trace event."""
@@ -167,11 +167,13 @@ class Facts:
         return max((one["at_ns"], one["term"]) for one in records)[1]
 
     def received_messages(self, node, begin, end, kinds=FROM_LEADER):
-        """Returns the messages of these kinds that the node received. Skips stale terms and a leader's rejections."""
+        """Returns the messages of these kinds that the node received, except those of an outdated term. With the
+        default kinds, the result shows when the node heard from a leader. A reply that rejects the node's fetch is then
+        skipped too, because its sender may not be the leader."""
         return [one for one in self.find("delivered", begin, end, node=node)
                 if one["kind"] in kinds and not (one["reject"] and kinds == FROM_LEADER)
                 and one["term"] >= self.term(node, one["at_ns"] - 1)]
 
     def faults_between(self, begin, end, *actions):
         return [fault for fault in self.faults.values()
-                if fault.begin <= end and fault.end >= begin and fault.item["do"] in actions]
+                if fault.begin <= end and fault.end >= begin and fault.entry["do"] in actions]

@@ -1,25 +1,27 @@
-"""Generates random Kafka scenarios, and defines the claims that check.py applies to sentences on partition outages.
+"""Generates random Kafka scenarios, and defines checkers for them. Each checker verifies against the trace one kind of
+sentence that `raftsim explain` prints about a partition's outage. check.py runs them.
 
-n1 to n3 are brokers, n4 is the controller, and the producer uses the links of n4 or of a broker."""
+n1 to n3 are brokers, and n4 is the controller. The producer runs on n4 or n1, so faults on that node's network links
+also affect the producer."""
 import random
 from functools import partial
 
 import claims
 from draw import MS, random_ms
 
-CLAIMS: list = []
-claim = partial(claims.claim, table=CLAIMS)
+CHECKERS: list = []
+checks_sentence = partial(claims.checks_sentence, table=CHECKERS)
 BROKERS = ["n1", "n2", "n3"]
 KINDS = ["produce", "produce_reply", "fetch", "fetch_reply", "metadata", "broker_heartbeat", "alter_partition"]
 FAULTS = [*KINDS[:4], "cut", "disk-stall", "pause", "isolate", "crash", "hold", "blackout"]
 SETTLE = 50 * MS  # Messages already in flight arrive within this time.
 
 
-def draw(seed):
+def random_scenario(seed):
     """Returns a scenario with one fault chosen by the seed, and two random message drops that may or may not matter."""
     chance = random.Random(seed)
 
-    def fault_items(fault):
+    def timeline_entries(fault):
         node = chance.choice(BROKERS)
         times = {"at": random_ms(chance, 5000, 8000), "for": random_ms(chance, 2000, 9000)}
         links = {"from": chance.choice([["n4"], [*BROKERS, "n4"], [*BROKERS, "n4"]]), "to": [node], "both": True}
@@ -40,11 +42,13 @@ def draw(seed):
         "clients": [{"at": chance.choice(["n4", "n4", "n4", "n1"]),
                      "produce": {"topic": "orders", "every": "150ms", "from": "4s",
                                  "acks": chance.choice(["all", "all", "all", "1"])}}],
-        "timeline": [item for fault in faults for item in fault_items(fault)]}
+        "timeline": [entry for fault in faults for entry in timeline_entries(fault)]}
 
 
 class Outage:
-    """Holds the context of the sentences being checked: partition, period, leader and messages reported missing."""
+    """Holds what `explain` has said so far about one partition's outage, because its later sentences refer to that: the
+    partition, the period and the leader. `brokers` are the brokers that it has blamed, and `kinds` the kinds of message
+    that must have been missing if it is right."""
     node = None
 
     def __init__(self, facts, title):
@@ -86,153 +90,163 @@ class Outage:
         return False
 
 
-@claim("^For {d}, ")
-def nothing_acknowledged(page, length):
-    page.begin, page.length = claims.parse_instant(page.label).high, length.low
-    page.end = page.begin + length.low - MS
-    page.kinds, page.brokers = set(), set()
-    return not page.facts.find("acked", page.begin + 1, page.end, partition=page.partition)
+@checks_sentence("^For {d}, ")
+def nothing_acknowledged(ctx, length):
+    """Checks that no write to the partition was acknowledged in the stated period, and stores the period for the next
+    sentences."""
+    ctx.begin, ctx.length = claims.parse_instant(ctx.label).high, length.low
+    ctx.end = ctx.begin + length.low - MS
+    ctx.kinds, ctx.brokers = set(), set()
+    return not ctx.facts.find("acked", ctx.begin + 1, ctx.end, partition=ctx.partition)
 
 
-@claim("for {d} of that time")
-def is_part_of_outage(page, length):
-    whole, page.length = page.length, length.low
+@checks_sentence("for {d} of that time")
+def is_part_of_outage(ctx, length):
+    """Checks that the stated time is shorter than the outage, and makes the next checks use that shorter length."""
+    whole, ctx.length = ctx.length, length.low
     return length.low < whole
 
 
-@claim(r"{n} was the leader(?: of orders/\d)?, but")
-def was_leader(page, node):
-    page.leader, page.brokers = node, {node}
-    return node in page.leaders_at(page.begin) & page.leaders_at(page.end)
+@checks_sentence(r"{n} was the leader(?: of orders/\d)?, but")
+def was_leader(ctx, node):
+    """Checks that the node led the partition at the start and at the end of the outage, and stores the node for the
+    next sentences."""
+    ctx.leader, ctx.brokers = node, {node}
+    return node in ctx.leaders_at(ctx.begin) & ctx.leaders_at(ctx.end)
 
 
-@claim("there was no leader")
-def had_no_leader(page):
-    named = page.facts.find("partition_changed", 0, page.begin, partition=page.partition)
-    return not named or named[-1]["leader"] not in page.leaders_at(page.begin)
+@checks_sentence("there was no leader")
+def had_no_leader(ctx):
+    named = ctx.facts.find("partition_changed", 0, ctx.begin, partition=ctx.partition)
+    return not named or named[-1]["leader"] not in ctx.leaders_at(ctx.begin)
 
 
-@claim("the producer's requests did not reach it")
-def requests_did_not_arrive(page):
-    page.kinds = {"produce"}
-    return page.was_long_in_flight("produce", None, page.leader)
+@checks_sentence("the producer's requests did not reach it")
+def requests_did_not_arrive(ctx):
+    ctx.kinds = {"produce"}
+    return ctx.was_long_in_flight("produce", None, ctx.leader)
 
 
-@claim("its replies did not reach the producer")
-def replies_did_not_arrive(page):
-    page.kinds = {"produce_reply"}
-    return page.was_long_in_flight("produce_reply", page.leader, None)
+@checks_sentence("its replies did not reach the producer")
+def replies_did_not_arrive(ctx):
+    ctx.kinds = {"produce_reply"}
+    return ctx.was_long_in_flight("produce_reply", ctx.leader, None)
 
 
-@claim("waited for {ns}, which (?:(?:was|were) still in the ISR|it counted as in sync)")
-def waited_for_isr(page, followers):
+@checks_sentence("waited for {ns}, which (?:(?:was|were) still in the ISR|it counted as in sync)")
+def waited_for_isr(ctx, followers):
     """Checks that these followers delayed a commit: each fetched nothing for half of the wait, or had stale metadata.
     A healthy follower fetches every 0.5 s."""
-    page.kinds, page.brokers = {"fetch", "fetch_reply"}, followers
+    ctx.kinds, ctx.brokers = {"fetch", "fetch_reply"}, followers
 
     def is_silent(node):
-        replies = page.facts.find("delivered", page.begin, page.end, node=node, kind="fetch_reply", **{"from": page.leader})
-        times = [page.begin, *(one["at_ns"] for one in replies), page.end]
-        return max(after - before for before, after in zip(times, times[1:])) > page.length / 2
+        replies = ctx.facts.find("delivered", ctx.begin, ctx.end, node=node, kind="fetch_reply", **{"from": ctx.leader})
+        times = [ctx.begin, *(one["at_ns"] for one in replies), ctx.end]
+        return max(after - before for before, after in zip(times, times[1:])) > ctx.length / 2
 
     def lacks_metadata(node):
-        applied = [page.facts.find("metadata_applied", 0, page.begin, node=one)[-1]["index"] for one in (node, page.leader)]
+        applied = [ctx.facts.find("metadata_applied", 0, ctx.begin, node=one)[-1]["index"] for one in (node, ctx.leader)]
         return applied[0] < applied[1]
 
-    return (page.facts.scenario["clients"][0]["produce"]["acks"] == "all" and page.held_uncommitted_record()
+    return (ctx.facts.scenario["clients"][0]["produce"]["acks"] == "all" and ctx.held_uncommitted_record()
             and all(is_silent(node) or lacks_metadata(node) for node in followers))
 
 
-@claim("the producer was still waiting for a reply from {n}", "the producer had not yet switched over from {n}")
-def used_old_leader(page, old):
-    page.kinds, page.brokers = {"produce", "produce_reply", "metadata"}, set(BROKERS)
-    sent = page.messages("sent", "produce")
-    earlier = [one for one in sent if one["at_ns"] <= page.begin]
-    return old != page.leader and any(one["to"] == old for one in sent[max(len(earlier) - 1, 0):])
+@checks_sentence("the producer was still waiting for a reply from {n}", "the producer had not yet switched over from {n}")
+def used_old_leader(ctx, old):
+    ctx.kinds, ctx.brokers = {"produce", "produce_reply", "metadata"}, set(BROKERS)
+    sent = ctx.messages("sent", "produce")
+    earlier = [one for one in sent if one["at_ns"] <= ctx.begin]
+    return old != ctx.leader and any(one["to"] == old for one in sent[max(len(earlier) - 1, 0):])
 
 
-@claim("could not store records")
-def leader_disk_stalled(page):
-    return any(page.leader in fault.nodes for fault in page.facts.faults_between(page.begin, page.end, "disk-stall"))
+@checks_sentence("could not store records")
+def leader_disk_stalled(ctx):
+    return any(ctx.leader in fault.nodes for fault in ctx.facts.faults_between(ctx.begin, ctx.end, "disk-stall"))
 
 
-@claim("but (?:for .* of that time )?it was paused")
-def was_paused(page):
-    return page.leader in page.facts.state(page.begin).blocked
+@checks_sentence("but (?:for .* of that time )?it was paused")
+def was_paused(ctx):
+    return ctx.leader in ctx.facts.state(ctx.begin).blocked
 
 
-@claim("only {ns} (?:was|were) in the ISR, and min.insync.replicas is {i}")
-def isr_below_minimum(page, isr, least):
-    refused = page.messages("delivered", "produce_reply", reject=True, **{"from": page.leader})
-    return len(isr) < least == page.facts.scenario["topics"][0]["min_insync_replicas"] and (
-        refused or page.held_uncommitted_record())
+@checks_sentence("only {ns} (?:was|were) in the ISR, and min.insync.replicas is {i}")
+def isr_below_minimum(ctx, isr, least):
+    refused = ctx.messages("delivered", "produce_reply", reject=True, **{"from": ctx.leader})
+    return len(isr) < least == ctx.facts.scenario["topics"][0]["min_insync_replicas"] and (
+        refused or ctx.held_uncommitted_record())
 
 
-@claim("^{n} left the ISR at {t} because {w}\\.$")
-def left_isr(page, node, at, why):
-    if "waited for" not in page.paragraph:
-        page.kinds, page.brokers = {"broker_heartbeat"} if "session" in why else {"fetch", "fetch_reply"}, {node}
-    return page.facts.find("partition_changed", *at, partition=page.partition)
+@checks_sentence("^{n} left the ISR at {t} because {w}\\.$")
+def left_isr(ctx, node, at, why):
+    """Checks only that the partition's metadata changed at the stated time. Unless the paragraph has already blamed
+    followers, stores the node as the broker to blame."""
+    if "waited for" not in ctx.paragraph:
+        ctx.kinds, ctx.brokers = {"broker_heartbeat"} if "session" in why else {"fetch", "fetch_reply"}, {node}
+    return ctx.facts.find("partition_changed", *at, partition=ctx.partition)
 
 
-@claim("^{n} had been the leader since {t}")
-def was_leader_since(page, node, since):
-    page.kinds, page.brokers = {"broker_heartbeat"}, {node}
-    return node in page.leaders_at(since.high)
+@checks_sentence("^{n} had been the leader since {t}")
+def was_leader_since(ctx, node, since):
+    """Checks that the node led the partition at the stated time, and stores the node as the broker to blame."""
+    ctx.kinds, ctx.brokers = {"broker_heartbeat"}, {node}
+    return node in ctx.leaders_at(since.high)
 
 
-@claim("^The likely cause was the {w} .line {i}", "^At .* n. {w}ed .line {i}")
-def cited_fault_fits(page, words, line):
-    """Checks that the fault hit a named broker and, if it drops messages, that it dropped one of the missing kind."""
-    fault = claims.fault_on_line(page, line)
+@checks_sentence("^The likely cause was the {w} .line {i}", "^At .* n. {w}ed .line {i}")
+def cited_fault_fits(ctx, words, line):
+    """Checks the fault that the sentence cites as the cause. The fault must hit a broker that earlier sentences blamed
+    (`ctx.brokers`). If the fault drops messages, it must have dropped one of a kind whose loss would explain those
+    sentences (`ctx.kinds`)."""
+    fault = claims.fault_on_line(ctx, line)
     if not claims.describes_fault(fault, words):
         return False
-    if fault.item["do"] == "drop":
-        return any(one["kind"] in page.kinds & set(fault.item["kinds"]) and {one["node"], one["to"]} & page.brokers
-                   for one in page.facts.find("lost", fault.begin, fault.end, reason="dropped by the scenario"))
-    return page.brokers & fault.nodes.union(*fault.links)
+    if fault.entry["do"] == "drop":
+        return any(one["kind"] in ctx.kinds & set(fault.entry["kinds"]) and {one["node"], one["to"]} & ctx.brokers
+                   for one in ctx.facts.find("lost", fault.begin, fault.end, reason="dropped by the scenario"))
+    return ctx.brokers & fault.nodes.union(*fault.links)
 
 
-@claim("^All replicas were down(?::| until {n} restarted at {t})")
-def all_replicas_down(page, node, at):
-    starts = page.facts.find("started", 1)
+@checks_sentence("^All replicas were down(?::| until {n} restarted at {t})")
+def all_replicas_down(ctx, node, at):
+    starts = ctx.facts.find("started", 1)
     if not starts or not node:
         return not starts and not node
     first = starts[0]
     return (first["node"] == node and at.contains(first["at_ns"])
-            and not page.facts.state(first["at_ns"] - 1).up & set(BROKERS))
+            and not ctx.facts.state(first["at_ns"] - 1).up & set(BROKERS))
 
 
-@claim("^The .* that {n} sent to {n} at {t} was held up")
-def delayed_message_was_sent(page, sender, receiver, at):
-    return page.facts.find("sent", *at, node=sender, to=receiver)
+@checks_sentence("^The .* that {n} sent to {n} at {t} was held up")
+def delayed_message_was_sent(ctx, sender, receiver, at):
+    return ctx.facts.find("sent", *at, node=sender, to=receiver)
 
 
-@claim("^{n} was elected at {t}")
-def was_elected(page, node, at):
-    return page.facts.find("partition_changed", *at, partition=page.partition, leader=node)
+@checks_sentence("^{n} was elected at {t}")
+def was_elected(ctx, node, at):
+    return ctx.facts.find("partition_changed", *at, partition=ctx.partition, leader=node)
 
 
-@claim("^The controller {n} last received a heartbeat from {n} at {t}")
-def heartbeat_arrived_at(page, controller, broker, at):
-    return page.facts.find("delivered", *at, node=controller, kind="broker_heartbeat", **{"from": broker})
+@checks_sentence("^The controller {n} last received a heartbeat from {n} at {t}")
+def heartbeat_arrived_at(ctx, controller, broker, at):
+    return ctx.facts.find("delivered", *at, node=controller, kind="broker_heartbeat", **{"from": broker})
 
 
-@claim("^The controller fenced {n} at {t}")
-def broker_was_fenced(page, broker, at):
-    return page.facts.find("metadata_proposed", *at) and page.facts.find("broker_fenced", at.low, broker=broker)
+@checks_sentence("^The controller fenced {n} at {t}")
+def broker_was_fenced(ctx, broker, at):
+    return ctx.facts.find("metadata_proposed", *at) and ctx.facts.find("broker_fenced", at.low, broker=broker)
 
 
-@claim("^{n} took over at {t}")
-def took_over(page, node, at):
-    return page.facts.find("partition_led", *at, node=node, partition=page.partition)
+@checks_sentence("^{n} took over at {t}")
+def took_over(ctx, node, at):
+    return ctx.facts.find("partition_led", *at, node=node, partition=ctx.partition)
 
 
-@claim("^At {t} n. (?=crashed|was paused)(?:was )?{w}[ .]")
-def leader_stopped(page, at, how):
-    return any(one["node"] in page.brokers for one in page.facts.find(how, *at))
+@checks_sentence("^At {t} n. (?=crashed|was paused)(?:was )?{w}[ .]")
+def leader_stopped(ctx, at, how):
+    return any(one["node"] in ctx.brokers for one in ctx.facts.find(how, *at))
 
 
-@claim("^A broker session expires after {d}")
-def session_timeout_matches(page, length):
-    return length.contains(int(page.facts.scenario["elector"]["timeout"].removesuffix("s")) * 1000 * MS)
+@checks_sentence("^A broker session expires after {d}")
+def session_timeout_matches(ctx, length):
+    return length.contains(int(ctx.facts.scenario["elector"]["timeout"].removesuffix("s")) * 1000 * MS)

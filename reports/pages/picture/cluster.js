@@ -1,5 +1,5 @@
 /* Shows the cluster's state at the time cursor as text: a table row per node, then cut links, messages in flight and
- * Kafka partitions. page.js calls makeCluster once, and player.js calls showCluster whenever the cursor moves. */
+ * Kafka partitions. page.js calls makeCluster once, and player.js calls showCluster whenever that cursor moves. */
 
 const UNKNOWN = '?';
 

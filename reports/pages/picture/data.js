@@ -139,7 +139,7 @@ function ignoredLeader({records, kinds, messages}, {node, heard, at}) {
   return 0;
 }
 
-/* Returns the waiting periods to mark in the picture: each candidate's wait before it campaigned, and each wait for a
+/* Returns the waiting periods to mark in the plot: each candidate's wait before it campaigned, and each wait for a
  * broker's session to expire. */
 function findWaitingPeriods(run) {
   const {facts} = run, name = node => facts.nodes[node - 1].name, last = [], waits = [];
@@ -171,7 +171,8 @@ async function unpackRun(base64) {
     cuts: arrayByNode(facts.nodes, node => facts.cuts?.filter(([, from]) => from === node) ?? [])};
   if (facts.states === undefined) { // A run reconstructed from real logs has no node states.
     run.votes = findVotes(records, kinds, facts.nodes);
-    run.flights.endless = []; // Such messages may have arrived without being logged.
+    /* A message with no logged arrival or loss may still have arrived, so do not show it as in flight for ever. */
+    run.flights.endless = [];
   } else {
     run.states = readStates(next, facts, records);
   }

@@ -22,7 +22,7 @@ const xToTime = (scene, x) => {
 };
 const laneY = (scene, node) => scene.size.top + (scene.lanes[node] + .5) * scene.size.lane;
 
-/* Returns each node's lane (its horizontal strip in the picture), counted from the top. Brokers that do not vote come
+/* Returns each node's lane (its horizontal strip in the plot), counted from the top. Brokers that do not vote come
  * last, so that the controllers' election is visible without scrolling. */
 function assignLanes({nodes}) {
   const last = ({broker, voter}) => Number(Boolean(broker && !voter)), lanes = [];
@@ -37,7 +37,7 @@ function computeLayout(scene, width) {
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
     ...narrow ? [] : partitionRows(scene).map(({name}) => .75 * widthOf(g, name)));
-  const room = (hosted ? 330 : 430) - partitionRows(scene).length * PARTITION;
+  const room = (inPlayground ? 330 : 430) - partitionRows(scene).length * PARTITION;
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   const rows = Math.min(3, scene.faultRows);
@@ -279,6 +279,7 @@ function drawCross({g}, x, y, half, width) {
   g.stroke();
 }
 
+/* Draws a small flag that marks when a new leader begins to serve clients. */
 function drawServingFlag(scene, x, y) {
   const {g, ink} = scene;
   g.fillStyle = ink.tell;
@@ -510,6 +511,7 @@ function drawLostMessages(scene, seen) {
   g.globalAlpha = 1;
 }
 
+/* Draws heartbeats and data messages as thin lines without arrowheads or labels. */
 function drawRoutineMessages(scene, seen) {
   const {g, ink} = scene;
   g.strokeStyle = ink.quiet;
@@ -558,7 +560,7 @@ function drawMessages(scene, drawn) {
   };
 }
 
-/* ---- the whole picture ---- */
+/* ---- the whole plot ---- */
 
 function drawLaneNames(scene) {
   const {g, ink, size, run} = scene;
@@ -567,8 +569,10 @@ function drawLaneNames(scene) {
   g.textAlign = 'left';
   g.font = PLAIN;
   g.fillStyle = ink.faint;
-  const by = run.facts.origin === undefined ? 'scenario' : 'faults'; // A real incident has no scenario.
-  if (run.facts.faults.length && !size.narrow) g.fillText(by, 2, BARS + 2 * ROW + 15);
+  /* Label the rows that show faults. Only a run reconstructed from real logs has an `origin`, and it has no
+   * scenario. */
+  const title = run.facts.origin === undefined ? 'scenario' : 'faults';
+  if (run.facts.faults.length && !size.narrow) g.fillText(title, 2, BARS + 2 * ROW + 15);
   g.fillStyle = ink.ink;
   run.facts.nodes.forEach(({name}, i) => {
     g.font = nameFont(size.narrow);
@@ -606,6 +610,7 @@ function drawViolation(scene) {
   drawLabel(scene, words, x - half > size.left ? x - half : x + half, size.height - 14, 'no');
 }
 
+/* Redraws the whole canvas for the visible time range. */
 function drawScene(scene) {
   const {g, ink, size} = scene;
   scene.hits = [];

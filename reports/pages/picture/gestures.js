@@ -13,7 +13,7 @@ function redraw(scene) {
     scene.frame = 0;
     drawScene(scene);
     drawOverview(scene);
-    positionCursorLine(scene);
+    placeCursorLineAndPostView(scene);
   });
 }
 
@@ -83,6 +83,7 @@ function shapeAtPoint(scene, x, y) {
 
 /* ---- pointer ---- */
 
+/* Zooms when the wheel turns with Ctrl or Meta held, and pans when it turns with Shift held or sideways. */
 function listenToWheel(scene, canvas) {
   canvas.addEventListener('wheel', event => {
     const unit = event.deltaMode ? 16 : 1, pinches = event.ctrlKey || event.metaKey;
@@ -137,7 +138,7 @@ function listenToPointer(scene, canvas, does) {
   canvas.addEventListener('dblclick', event => zoom(scene, .4, event.offsetX));
 }
 
-/* ---- overview strip below the picture ---- */
+/* ---- overview strip below the plot ---- */
 
 /* Returns a canvas with the overview of the whole run. It is cached until the width or the colours change. */
 function overviewImage(scene) {
@@ -175,7 +176,9 @@ function drawOverview(scene) {
   g.fillRect(Math.max(a + 2, b - 2), 0, 2, 46);
 }
 
-function listenToOverview(scene) {
+/* Lets the user click or drag on the overview strip, a miniature of the whole run, to move the time cursor and the view
+ * there. */
+function listenToOverviewStrip(scene) {
   const go = event => {
     if (event.type === 'pointermove' && !event.buttons) return;
     pause(scene);

@@ -1,20 +1,21 @@
-/* Connects the picture to the playground, which shows each run in a new iframe. The playground passes the previous
- * run's cursor and zoom in the iframe's name. Outside the playground, no messages are sent or received. */
+/* Connects this page, the plot of a run, to the playground, which shows each plot in a new iframe. The playground
+ * passes the previous plot's time cursor and zoom in the iframe's name. Outside the playground, no messages are sent or
+ * received. */
 
-const HOST_PREFIX = 'raftsim-playground:';
-const hosted = window !== parent && window.name.startsWith(HOST_PREFIX);
+const FRAME_NAME_PREFIX = 'raftsim-playground:';
+const inPlayground = window !== parent && window.name.startsWith(FRAME_NAME_PREFIX);
 
-function postToHost(message) {
-  if (hosted) parent.postMessage(message, '*');
+function postToPlayground(message) {
+  if (inPlayground) parent.postMessage(message, '*');
 }
 
 /* Sets the URL's fragment to `place`, such as "at=2.1s". Does nothing in the playground, whose iframe has no URL. */
 function setUrlFragment(place) {
-  if (!hosted) history.replaceState(null, '', `#${place}`);
+  if (!inPlayground) history.replaceState(null, '', `#${place}`);
 }
 
-function postViewToHost({cursor, view, scale, playing, routine}) {
-  postToHost({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
+function postViewToPlayground({cursor, view, scale, playing, routine}) {
+  postToPlayground({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
     shortened: scale.shortened, routine, speed: $('speed').value}});
 }
 
@@ -27,18 +28,18 @@ function restoreView(scene, {cursor, from, to, playing, shortened, routine, spee
   if (playing) play(scene);
 }
 
-function connectToHost(scene) {
-  if (!hosted) return;
-  const {view, plays} = JSON.parse(window.name.slice(HOST_PREFIX.length));
+function connectToPlayground(scene) {
+  if (!inPlayground) return;
+  const {view, plays} = JSON.parse(window.name.slice(FRAME_NAME_PREFIX.length));
   if (view) restoreView(scene, view);
   else if (plays && !scene.run.facts.broken && !prefersReducedMotion()) play(scene);
   drawScene(scene);
   const height = () => Math.ceil(document.documentElement.getBoundingClientRect().height);
-  new ResizeObserver(() => postToHost({height: height()})).observe(document.body);
+  new ResizeObserver(() => postToPlayground({height: height()})).observe(document.body);
   addEventListener('keydown', event => {
-    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) postToHost({undo: true});
+    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) postToPlayground({undo: true});
   });
   addEventListener('message', ({source, data}) => source === parent && data.focus && scene.canvas.focus({preventScroll: true}));
-  postViewToHost(scene);
-  postToHost({ready: true, height: height()});
+  postViewToPlayground(scene);
+  postToPlayground({ready: true, height: height()});
 }

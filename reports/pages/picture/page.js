@@ -115,8 +115,10 @@ function longestOutageIndex({outages, end}) {
 function showOutage(scene, i, glides) {
   const {facts} = scene.run, outage = facts.outages[i], end = outage.end ?? facts.end;
   const first = facts.campaigns.find(campaign => campaign.outage === i);
-  const silence = outage.session?.[1] ?? first?.heard ?? first?.at ?? outage.at; // Start at the last heartbeat.
-  const {scale} = scene, from = Math.min(outage.at, silence), span = scale.place(end) - scale.place(from);
+  /* Begin the view when the controller last heard from the lost broker, or the first candidate from a leader. If
+   * neither is known, use the first campaign. The view never begins after the outage does. */
+  const lastHeard = outage.session?.[1] ?? first?.heard ?? first?.at ?? outage.at;
+  const {scale} = scene, from = Math.min(outage.at, lastHeard), span = scale.place(end) - scale.place(from);
   /* Leave room to show the next leader. */
   const after = outage.partitions ? Math.max(span / 8, 2 * scale.usual) : 2 * scale.usual;
   showTimeRange(scene, from, scale.time(scale.place(end) + after), glides);
@@ -128,7 +130,7 @@ function showOutage(scene, i, glides) {
   setCursor(scene, outage.at);
 }
 
-/* Moves the cursor to `time`, and shows the outage that contains it, if any. */
+/* Moves the time cursor to `time`, and shows the outage that contains that time, if any. */
 function showInstant(scene, time, glides) {
   const {outages} = scene.run.facts, has = ({at, end}) => at <= time && time <= (end ?? Infinity);
   const outage = has(outages[scene.outage] ?? {}) ? -1 : outages.findIndex(has), place = scene.scale.place(time);
@@ -268,7 +270,8 @@ function handleClick(scene, hit, x) {
 
 function showVerdictAndResults({facts}) {
   $('verdict').textContent = facts.verdict + (facts.joint ?? '').trimEnd();
-  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red'); // Real logs set no verdict colour.
+  /* `light` is the verdict's colour. A run reconstructed from a real cluster's logs has only `passed`. */
+  $('verdict').className = facts.light ?? (facts.passed ? 'green' : 'red');
   $('judged').textContent = facts.judged;
   $('notes').textContent = (facts.notes ?? []).map(note => `Note: ${note.text}`).join(' ');
   $('notes').hidden = !facts.notes?.length;
@@ -280,6 +283,7 @@ function showVerdictAndResults({facts}) {
   $('replay').textContent = facts.replay;
 }
 
+/* Connects the toolbar's controls. Returns the buttons' actions by button id, so that keys can trigger them too. */
 function listenToToolbar(scene) {
   const {facts} = scene.run, last = facts.outages.length - 1;
   const does = {
@@ -320,13 +324,14 @@ function listenToKeys(scene, does, player) {
   });
 }
 
+/* Redraws the plot when its width or the colour scheme changes, and before and after printing. */
 function listenToDisplayChanges(scene) {
   const refresh = scale => {
     resizeCanvases(scene, scale);
     readColours(scene);
     drawScene(scene);
     drawOverview(scene);
-    positionCursorLine(scene);
+    placeCursorLineAndPostView(scene);
   };
   new ResizeObserver(() => {
     if (scene.canvas.parentElement.clientWidth !== scene.size.width) refresh();
@@ -341,8 +346,10 @@ async function main() {
   $('data').remove();
   if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
   origin = facts.origin ?? null;
-  document.documentElement.classList.toggle('hosted', hosted);
-  if (hosted) $('notes').before($('results')); // each edit changes them, so they must be in view
+  document.documentElement.classList.toggle('hosted', inPlayground);
+  /* In the playground, each edit of the scenario changes the results, so move the results up to where they are
+   * visible. */
+  if (inPlayground) $('notes').before($('results'));
   if (facts.kraft) {
     TERM = 'epoch';
     for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;
@@ -367,21 +374,21 @@ async function main() {
   showVerdictAndResults(run);
   fillOutageAndCampaignTables(scene);
   makeCluster(scene, (from, to) => pickFaultTarget(scene, from, to));
-  listenToWhatIf(scene);
-  listenToSave(scene);
+  setUpAddFaultPanel(scene);
+  listenToDownloadButtons(scene);
   listenToKeys(scene, listenToToolbar(scene), listenToPlayer(scene));
   listenToWheel(scene, canvas);
   listenToPointer(scene, canvas, {
     click: (hit, x) => handleClick(scene, hit, x), hover: (hit, x, y) => showTooltip(scene, hit, x, y),
   });
-  listenToOverview(scene);
+  listenToOverviewStrip(scene);
   listenToDisplayChanges(scene);
   showOutage(scene, longestOutageIndex(facts), false);
   selectEvent(scene, -1);
   if (!showFragment(scene, location.hash.slice(1), false) && facts.broken) showViolation(scene);
   addEventListener('hashchange', () => showFragment(scene, location.hash.slice(1)));
   drawScene(scene);
-  connectToHost(scene);
+  connectToPlayground(scene);
   document.documentElement.dataset.ready = Math.round(performance.now());
 }
 main();

@@ -1,16 +1,19 @@
-/* Plays, pauses and steps through the run; page.js calls listenToPlayer. Playback compresses idle time like the time
- * axis does, so a message in flight takes about as long to play as a whole election timeout. */
+/* Plays, pauses and steps through the run by moving the time cursor; page.js calls listenToPlayer. Playback speeds up
+ * while nothing happens, so that the user can follow single messages without waiting long for timeouts. */
 
-/* At speed 1, a typical message delay plays in DELAY_MS. With reduced motion, each event is shown for STILL_MS. */
+/* At speed 1, playing `scale.usual` (1.5 times the median message delay) takes DELAY_MS. If the user prefers reduced
+ * motion, each event is shown for STILL_MS instead. */
 const DELAY_MS = 450, STILL_MS = 1000;
 
 const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
-function positionCursorLine(scene) {
+/* Moves the vertical line that marks the time cursor, or hides the line if it is out of view. Also sends the cursor and
+ * zoom to the playground, which restores them in the next run's plot. */
+function placeCursorLineAndPostView(scene) {
   const x = timeToX(scene, scene.cursor), {style} = $('cursor');
   style.display = x < scene.size.left || x > scene.size.width ? 'none' : '';
   style.transform = `translateX(${x}px)`;
-  postViewToHost(scene);
+  postViewToPlayground(scene);
 }
 
 function showCurrentEvent({run, events, cursor}) {
@@ -24,7 +27,8 @@ function showCurrentEvent({run, events, cursor}) {
 }
 
 /* Moves the time cursor and shows the cluster's state at that time. `blur` is the simulated time between two animation
- * frames. If `blur` exceeds a typical message delay, messages are hidden, because they would only flicker. */
+ * frames. If `blur` exceeds 1.5 times the median message delay, messages are hidden, because they would only
+ * flicker. */
 function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
@@ -32,10 +36,10 @@ function setCursor(scene, time, blur = 0) {
   pickFaultTarget(scene);
   showCluster(scene, cluster);
   showCurrentEvent(scene);
-  positionCursorLine(scene);
+  placeCursorLineAndPostView(scene);
 }
 
-/* Scrolls the view by a page when the cursor leaves it. */
+/* Scrolls the view by almost its whole width when the time cursor is about to leave it. */
 function keepCursorInView(scene) {
   const {view} = scene, span = view.to - view.from, place = scene.scale.place(scene.cursor);
   if (place < view.from) moveView(scene, place - span * .8, place + span * .2, false);

@@ -1,7 +1,7 @@
-/* Draws the cluster at the cursor as an SVG ring of nodes with terms, timers, links, zones and messages. cluster.js
- * calls makeRing and showRing. */
+/* Draws the cluster, as it is at the time cursor, as an SVG ring of nodes with terms, timers, links, zones and
+ * messages. cluster.js calls makeRing and showRing. */
 
-const RING = {x: 180, y: 146, radius: 96, unnamedRadius: 132}, ZONE_GAP = .4, LINKED_MOST = 9, NAMED_MOST = 20;
+const RING = {x: 180, y: 146, radius: 96, unnamedRadius: 132}, ZONE_GAP = .4, MAX_NODES_WITH_LINKS = 9, MAX_NODES_WITH_NAMES = 20;
 
 function svgElement(tag, attributes = {}, parent = undefined) {
   const item = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -30,14 +30,16 @@ function addZones(ring, nodes, angles) {
   }
 }
 
-function addLinks(ring, nodes, pick) {
-  for (let from = 1; from <= nodes.length && nodes.length <= LINKED_MOST; from++)
+/* Draws a line between each pair of nodes, unless there are more than MAX_NODES_WITH_LINKS nodes. Clicking a line calls
+ * `onClick(from, to)`. */
+function addLinksIfFewNodes(ring, nodes, onClick) {
+  for (let from = 1; from <= nodes.length && nodes.length <= MAX_NODES_WITH_LINKS; from++)
     for (let to = from + 1; to <= nodes.length; to++) {
       const d = `M${ring.places[from]} L${ring.places[to]}`, link = svgElement('g', {class: 'wire'}, ring.svg);
       svgElement('path', {d, class: 'grip'}, link);
       svgElement('path', {d}, link);
       svgElement('title', {}, link).textContent = `the link between ${nodes[from - 1].name} and ${nodes[to - 1].name}`;
-      link.onclick = () => pick(from, to);
+      link.onclick = () => onClick(from, to);
     }
 }
 
@@ -48,7 +50,7 @@ function addNode(ring, {name, zone}, node, angle) {
   svgElement('circle', {r: size, class: 'body'}, group);
   const timer = svgElement('circle', {r: size * 7 / 6, 'stroke-width': size / 5, class: 'timer', pathLength: 1, transform: 'rotate(-90)'}, group);
   const term = svgElement('text', {class: 'term', 'font-size': Math.min(15, size * 1.1)}, group);
-  if (ring.places.length - 1 > NAMED_MOST) return {group, timer, term};
+  if (ring.places.length - 1 > MAX_NODES_WITH_NAMES) return {group, timer, term};
   const side = Math.abs(Math.sin(angle)) < .3 ? 0 : Math.sign(Math.sin(angle));
   const [nameX, nameY] = pointOnRing(angle, ring.radius + size + (side ? 14 : 17)), most = side ? 7 : 10;
   const words = svgElement('text', {x: nameX, y: nameY - (zone && side ? 6 + 6 * Math.cos(angle) : 0), class: 'name', 'text-anchor': ['end', 'middle', 'start'][side + 1]}, ring.svg);
@@ -59,11 +61,11 @@ function addNode(ring, {name, zone}, node, angle) {
 
 /* Builds the ring diagram of the nodes. Clicking a node calls `pick(node)`; clicking a link calls `pick(from, to)`. */
 function makeRing(svg, {nodes}, pick) {
-  const {angles, apart} = nodeAnglesOnRing(nodes), radius = nodes.length > NAMED_MOST ? RING.unnamedRadius : RING.radius;
+  const {angles, apart} = nodeAnglesOnRing(nodes), radius = nodes.length > MAX_NODES_WITH_NAMES ? RING.unnamedRadius : RING.radius;
   const size = Math.min(21, apart * radius * .36);
   const ring = {svg, size, radius, places: [null, ...angles.map(angle => pointOnRing(angle, radius))]};
   addZones(ring, nodes, angles);
-  addLinks(ring, nodes, pick);
+  addLinksIfFewNodes(ring, nodes, pick);
   ring.cuts = svgElement('path', {class: 'cuts'}, svg);
   ring.picked = svgElement('path', {class: 'picked'}, svg);
   ring.nodes = nodes.map((node, i) => addNode(ring, node, i + 1, angles[i]));

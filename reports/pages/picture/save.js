@@ -1,4 +1,4 @@
-/* Saves the visible part of the picture as an SVG or PNG file. */
+/* Saves the visible part of the plot as an SVG or PNG file. */
 
 /* Stands in for a canvas's 2D context, so that drawScene produces SVG elements. It has only the methods that drawScene
  * uses. */
@@ -44,7 +44,7 @@ class SvgContext {
   beginPath() { this.#path = ''; }
   moveTo(x, y) { this.#path += `M${x},${y}`; }
   lineTo(x, y) { this.#path += `L${x},${y}`; }
-  /* Adds a full circle and ignores the angles, because the picture has no partial arcs. */
+  /* Adds a full circle and ignores the angles, because the plot has no partial arcs. */
   arc(x, y, r) { this.#path += `M${x - r},${y}a${r},${r} 0 1 0 ${2 * r},0a${r},${r} 0 1 0 ${-2 * r},0`; }
   fill() { if (this.#path) this.#addElement('path', {d: this.#path, ...this.#fillAttributes()}); }
   stroke() { if (this.#path) this.#addElement('path', {d: this.#path, ...this.#strokeAttributes()}); }
@@ -58,7 +58,7 @@ class SvgContext {
   strokeText(words, x, y) { this.#addText(words, x, y, this.#strokeAttributes()); }
 }
 
-function pictureAsSvg(scene, title) {
+function renderSvg(scene, title) {
   const {width, height} = scene.size;
   const svg = svgElement('svg', {width, height, viewBox: `0 0 ${width} ${height}`, 'font-family': FONT});
   svgElement('title', {}, svg).textContent = title;
@@ -66,7 +66,7 @@ function pictureAsSvg(scene, title) {
   return new Blob([new XMLSerializer().serializeToString(svg)], {type: 'image/svg+xml'});
 }
 
-function pictureAsPng(scene) {
+function renderPng(scene) {
   const SCALE = 2, {width, height} = scene.size;
   const canvas = element('canvas', undefined, {width: width * SCALE, height: height * SCALE}), g = canvas.getContext('2d');
   g.scale(SCALE, SCALE);
@@ -74,9 +74,10 @@ function pictureAsPng(scene) {
   return new Promise(resolve => canvas.toBlob(resolve));
 }
 
-function listenToSave(scene) {
+/* Makes the SVG and PNG buttons download the visible part of the plot. */
+function listenToDownloadButtons(scene) {
   const name = document.querySelector('h1').textContent;
-  for (const [ending, render] of [['svg', pictureAsSvg], ['png', pictureAsPng]])
+  for (const [ending, render] of [['svg', renderSvg], ['png', renderPng]])
     $(ending).onclick = async () => {
       const href = URL.createObjectURL(await render(scene, name));
       element('a', undefined, {href, download: `${name.replace(/[^\w.-]+/g, '-')}-votes.${ending}`}).click();

@@ -1,5 +1,5 @@
 /* Maps times to positions on the axis; page.js calls makeScale. Idle time is compressed. A gap between two events is
- * drawn to scale up to a typical message delay; beyond that, its width grows only logarithmically. */
+ * drawn to scale up to 1.5 times the median message delay; beyond that, its width grows only logarithmically. */
 
 function interpolate(from, to, x) {
   const last = from.length - 1;
@@ -19,7 +19,9 @@ function timesOfDrawnEvents(run, marks) {
   return Float64Array.from(times).sort();
 }
 
-function typicalMessageDelay(run) {
+/* Returns the longest gap between two events that is still drawn to scale: 1.5 times the median delay of the messages
+ * drawn as arrows. If that median is missing or 0, a hundredth of the run's duration replaces it. */
+function longestUncompressedGap(run) {
   const {facts, kinds, records, arrows} = run, delays = [];
   for (const i of arrows.drawn)
     if (records.kind[i] === kinds.delivered) delays.push(records.at[i] - records.at[records.cause[i]]);
@@ -30,7 +32,7 @@ function typicalMessageDelay(run) {
 /* Returns an object that converts between times and axis positions. Its field `gaps` lists the idle periods that are
  * strongly compressed. */
 function makeScale(run, marks) {
-  const usual = typicalMessageDelay(run), times = [0], places = [0], gaps = [];
+  const usual = longestUncompressedGap(run), times = [0], places = [0], gaps = [];
   for (const time of timesOfDrawnEvents(run, marks)) {
     const last = times.length - 1, gap = time - times[last];
     if (gap <= 0) continue;

@@ -1,5 +1,5 @@
-/* Implements the "What if?" panel, which offers faults to inject into a node or link at the cursor's time. Choosing a
- * fault copies a raftsim command that reruns the scenario with it. In the playground, the fault is added to the
+/* Implements the "What if?" panel, which offers faults to inject into a node or link at the time cursor. Choosing a
+ * fault copies a raftsim command that reruns the scenario with that fault. In the playground, the fault is added to the
  * scenario instead. */
 
 const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`;
@@ -20,7 +20,7 @@ function buildFault({facts}, offer, {at, lasts, from, to, both}) {
   return fault;
 }
 
-/* Returns the actions that would affect the picked node or link at the cursor. */
+/* Returns the actions that would affect the picked node or link at the time cursor. */
 function applicableActions(scene, {from, to}) {
   const {facts} = scene.run, {nodes, faults} = clusterAt(scene.run, scene.cursor), {role, member} = nodes[from - 1];
   const suitsNode = ({aim, brokers, voters, heals}) => heals ? faults.length > 0
@@ -35,10 +35,11 @@ function addFault(scene, offer) {
   if (length && !lasts) return setText($('copied'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
   if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
   const fault = buildFault(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
-  if (!hosted) return copyCommand(whatIf, offer, fault);
+  if (!inPlayground) return copyCommand(whatIf, offer, fault);
   const endless = 'for' in fault && !fault.for, endsEarly = run.facts.end < (whatIf.duration ?? 0);
-  setCursor(scene, at); // This makes the new picture open with the fault in effect.
-  return postToHost({fault, endless, cutShort: endsEarly && 'for' in fault && (endless || at + lasts > run.facts.end)});
+  /* The playground reruns the scenario and keeps the time cursor, so move the cursor to where the fault begins. */
+  setCursor(scene, at);
+  return postToPlayground({fault, endless, cutShort: endsEarly && 'for' in fault && (endless || at + lasts > run.facts.end)});
 }
 
 async function copyCommand(whatIf, offer, fault) {
@@ -78,7 +79,9 @@ function pickFaultTarget(scene, from = 0, to = 0) {
   $('whatif').scrollIntoView({block: 'nearest'});
 }
 
-function listenToWhatIf(scene) {
+/* Prepares the "What if?" panel, in which the user adds a fault to the run: fills in the default duration, and connects
+ * the target menu and the close button. */
+function setUpAddFaultPanel(scene) {
   const {whatIf} = scene.run.facts;
   if (!whatIf) return;
   $('lasts').value = formatExactTime(whatIf.lasts);

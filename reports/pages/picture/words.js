@@ -1,4 +1,4 @@
-/* Formats times and builds the picture's labels. Most label functions return several wordings, from longest to
+/* Formats times and builds the labels of the plot. Most label functions return several wordings, from longest to
  * shortest, and the caller draws the first that fits. Descriptions of single events are not built here: raftsim embeds
  * them in the page. */
 
@@ -11,8 +11,8 @@ function formatDuration(us) {
 /* Formats a time as scenarios and URLs accept it, such as "2.090123s". */
 const formatExactTime = us => `${(us / 1e6).toFixed(6).replace(/\.?0+$/, '')}s`;
 
-/* This is the wall-clock time at which a real incident begins, in ms since 1970 and always a whole second. It is null
- * for a simulated run, whose times count from 0. */
+/* For a run reconstructed from real logs, this is the wall-clock time at which the run begins, in ms since 1970 and
+ * always a whole second. It is null for a simulated run, whose times count from 0. */
 let origin = null;
 
 /* The word for a Raft term in labels. page.js sets it to "epoch" for Kafka. */
@@ -112,7 +112,8 @@ function outageName({outages, partitions}, i) {
 }
 
 function outageLabels(run, outage) {
-  if (origin !== null && outage.end === null) // Claim no duration: a member whose log is missing may lead.
+  /* If real logs show no end of the outage, state no duration: a node whose log is missing may have become leader. */
+  if (origin !== null && outage.end === null)
     return [`${outage.cause}; no leader is logged after it`, 'no leader is logged'];
   const long = (outage.partitions > 1 ? 'up to ' : '') + formatDuration((outage.end ?? run.facts.end) - outage.at);
   const {partitions} = outage, many = partitions > 1 ? `${partitions} partitions` : 'a partition';

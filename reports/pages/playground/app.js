@@ -2,9 +2,9 @@
 import {CurveChart} from './curve.js';
 import {$, columnsOf, download, element, showOutput} from './dom.js';
 import {Editor} from './editor.js';
-import {addToTimeline, removeKey, setKey, valueAt} from './edits.js';
+import {changesToAddToTimeline, changesToRemoveKey, changesToSetKey, valueAt} from './edits.js';
 import {Engine} from './engine.js';
-import {PictureFrame} from './frame.js';
+import {PlotFrame} from './frame.js';
 import {parseFragment, gunzipBase64, scenarioToFragment} from './link.js';
 import {fillPicker} from './picker.js';
 
@@ -20,7 +20,7 @@ const showMessage = message => { $('message').textContent = message; };
 class Playground {
   #tab = 'election';
   #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
-  #restart = true; // If true, the next picture resets its cursor and zoom: the scenario or seed has changed.
+  #resetView = true; // True after choosing another scenario or seed: the next plot resets its time cursor and zoom.
   #loadedAt = 0; // The editor's undo depth right after the current scenario was loaded.
   #plotTimer = 0;
   #fragment = '';
@@ -30,11 +30,11 @@ class Playground {
     this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
     this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
     this.chart = new CurveChart();
-    this.frame = new PictureFrame($('election'), {
+    this.frame = new PlotFrame($('election'), {
       fault: message => this.#addFault(message),
       undo: () => this.#undo(),
       shown: () => {
-        this.#restart = false;
+        this.#resetView = false;
         this.#markResultCurrent('election', this.editor.text);
       },
     });
@@ -67,9 +67,9 @@ class Playground {
     this.#openTab('election');
   }
 
-  /* Discards the cursor position and the sweep results, because another scenario is being loaded. */
+  /* Forgets the previous scenario's sweep results, and makes the next plot start with a fresh time cursor and zoom. */
   #resetForNewScenario() {
-    this.#restart = true;
+    this.#resetView = true;
     this.#loadedAt = 0;
     delete this.#sourceOf.sweep;
     this.chart.forget();
@@ -79,15 +79,15 @@ class Playground {
   #addFault({fault, endless, cutShort}) {
     const {text} = this.editor;
     if (this.#sourceOf.election !== text) return showMessage('This picture is of an earlier edit, so the fault was not added.');
-    const until = cutShort ? removeKey(text, 'until') : [];
-    this.editor.change([...addToTimeline(text, fault), ...until]);
+    const until = cutShort ? changesToRemoveKey(text, 'until') : [];
+    this.editor.change([...changesToAddToTimeline(text, fault), ...until]);
     return showMessage(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
   }
 
   #showSeed(seed) {
     if (this.#sourceOf.sweep !== this.editor.text) return showMessage('This sweep is of an earlier edit. Run it again first.');
-    this.#restart = true;
-    this.editor.change(setKey(this.editor.text, 'seed', seed));
+    this.#resetView = true;
+    this.editor.change(changesToSetKey(this.editor.text, 'seed', seed));
     this.#markResultCurrent('sweep', this.editor.text); // The sweep stays valid: it ignores the scenario's seed.
     this.#openTab('election');
     $('show-election').focus();
@@ -134,7 +134,7 @@ class Playground {
   async #plot() {
     this.#updateLink();
     const result = await this.#execute('plot', {words: ['plot', '--out', '.'], keep: '.html'}, PLOT_LIMIT_S);
-    if (result) this.frame.show(result.file, this.#restart);
+    if (result) this.frame.show(result.file, this.#resetView);
     this.#markStaleResults();
   }
 

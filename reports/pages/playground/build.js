@@ -40,8 +40,8 @@ function licences(packages) {
   return [...owners].map(([text, names]) => `==== ${names.join(', ')} ====\n\n${text.trim()}\n`).join('\n');
 }
 
-/* Returns the page's Content Security Policy. The iframe with the run's picture inherits it, so the policy also allows
- * the hashes of the picture's script and style. */
+/* Returns the page's Content Security Policy. The iframe that shows the output of `raftsim plot` inherits the policy,
+ * so the policy also allows the hashes of that output's script and style. */
 function contentPolicy(module, scenario, script, style) {
   const picture = runCommand(module, {words: ['plot', '--out', '.'], scenario, keep: '.html'}).file;
   const [, pictureStyle, pictureScript] = /style-src ('[^']+'); script-src ('[^']+')/.exec(picture);

@@ -2,7 +2,7 @@
  * class exchanges messages with ../picture/host.js, which runs inside the iframe. */
 import {element} from './dom.js';
 
-export class PictureFrame {
+export class PlotFrame {
   #shown = null;
   #loading = null;
   #view = null;
@@ -23,11 +23,12 @@ export class PictureFrame {
     });
   }
 
-  /* Loads `html` into a hidden iframe, which replaces the visible iframe when ready, to avoid flicker. With `restart`,
-   * the new picture plays the longest outage. Otherwise it keeps the previous cursor and zoom. */
-  show(html, restart) {
+  /* Loads `html` into a hidden iframe, which replaces the visible iframe when ready, to avoid flicker. With
+   * `resetView`, the new plot plays the run's longest outage. Otherwise it keeps the previous plot's time cursor and
+   * zoom. */
+  show(html, resetView) {
     this.cancel();
-    const name = `raftsim-playground:${JSON.stringify(restart || !this.#view ? {plays: true} : {view: this.#view})}`;
+    const name = `raftsim-playground:${JSON.stringify(resetView || !this.#view ? {plays: true} : {view: this.#view})}`;
     this.#loading = element('iframe', {className: 'loading', title: 'The election', name, sandbox: 'allow-scripts allow-downloads',
       height: this.#shown?.height ?? 900, srcdoc: html});
     this.parent.append(this.#loading);

@@ -1,8 +1,8 @@
 /* Fills the menus that choose a shipped scenario, or a system and a fault. app.js calls fillPicker. */
 import {$, element} from './dom.js';
 
-/* Fills the menus. When the user chooses an entry, `onPick` receives the scenario's text. Returns a function that
- * resets the menus and selects the named shipped scenario, or nothing if the name is ''. */
+/* Fills the menus. When the user chooses an entry, `onPick` receives the scenario's text. Returns a function
+ * reset(name), which makes the menus show the shipped scenario of that name; reset('') clears the selection. */
 export function fillPicker({scenarios, systems}, onPick) {
   const faultsOf = () => systems.find(({name}) => name === $('system').value)?.faults ?? [];
   const fillFaults = () => {
