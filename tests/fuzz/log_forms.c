@@ -10,7 +10,10 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static bool check_and_track_line(void *context, struct log_entry *entry)
+/* Checks that a decoded log line fits its buffers, and that its timestamp is in range. Returns
+ * true, meaning "line recognised", for odd line numbers only, so that the caller's code for both
+ * results is fuzzed. */
+static bool check_and_timestamp_line(void *context, struct log_entry *entry)
 {
     must(strlen(entry->line) < LINE_SIZE && !strchr(entry->line, '\n'));
     must(strlen(entry->origin.label) < ORIGIN_SIZE && strlen(entry->origin.unit) < ORIGIN_SIZE);
@@ -25,7 +28,7 @@ static void split_file_into_lines(void *context, struct log_stream *stream)
     struct tracks tracks = {.today = {2026, 12, 21}};
     struct error why = {""};
     uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {context, tracks.today, check_and_track_line,
+    const struct splitting splitting = {context, tracks.today, check_and_timestamp_line,
                                         &tracks, unread_new(), fates};
     if (!split_stream(stream, &splitting, &why))
         must(*why.text && !strchr(why.text, '\n'));
@@ -33,6 +36,7 @@ static void split_file_into_lines(void *context, struct log_stream *stream)
     tracks_close(&tracks);
 }
 
+/* Checks that a skipped file is reported with its name and a one-line reason. */
 static void check_skipped_file(void *context, const char *name, const char *why)
 {
     (void)context;

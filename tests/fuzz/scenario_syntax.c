@@ -8,6 +8,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Checks that `node` and all JSON values inside it have a line and a column in the input, and are
+ * linked to the right parent. */
 static void check_source_positions(const struct json *json, const cJSON *node)
 {
     const struct json_mark *mark = &json->marks[node->valueint];
@@ -19,6 +21,8 @@ static void check_source_positions(const struct json *json, const cJSON *node)
     }
 }
 
+/* If the input was read, checks that the strict JSON reader accepts the resulting value. Otherwise
+ * checks that the error is one line that begins with the file name. Frees `json`. */
 static void check_read_result(bool read, struct json *json, struct error *error)
 {
     if (read) {

@@ -9,6 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Sizes in bytes: the file header, the fixed fields of a WAL record, and one log entry. */
 enum { HEADER = 8, FIELDS = 32, ENTRY = 16 };
 
 static void check_decode_and_append(const uint8_t *bytes, size_t size)

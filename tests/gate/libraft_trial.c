@@ -23,8 +23,10 @@ static bool start_cluster(struct raft_fixture *fixture, struct raft_fsm *fsm)
     for (unsigned i = 0; i < NODES; i++) {
         if (raft_fixture_grow(fixture, fsm) != 0)
             return false;
-#ifndef RAFT_VERSION_NUMBER /* scripts/measure/bench-libraft leaves out the fork that defines this \
-                             */
+#ifndef RAFT_VERSION_NUMBER
+        /* Turn off tracing in libraft 0.15, the only version that is benchmarked. The guard lets
+         * this file also compile with cowsql's fork of libraft, which defines
+         * RAFT_VERSION_NUMBER. */
         fixture->servers[i].tracer.enabled = false;
 #endif
     }

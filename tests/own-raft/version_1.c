@@ -157,7 +157,7 @@ static void become_leader(struct node *node)
     broadcast_append(node);
 }
 
-static void count_votes(struct node *node)
+static void become_leader_if_elected(struct node *node)
 {
     uint32_t votes = 0;
     for (uint32_t i = 0; i < node->start.voter_count; i++)
@@ -180,7 +180,7 @@ static void campaign(struct node *node)
                          (struct raftsim_message){
                              .kind = RAFTSIM_VOTE, .peer = node->voters[i], .index = node->last},
                          &body);
-    count_votes(node);
+    become_leader_if_elected(node);
 }
 
 static void on_vote(struct node *node, const struct raftsim_message *vote, uint64_t now_ns)
@@ -262,7 +262,7 @@ static void on_message(struct node *node, const struct raftsim_message *message,
     else if (message->kind == RAFTSIM_VOTE_REPLY && message->term == node->state.term &&
              node->state.role == RAFTSIM_CANDIDATE && !message->reject) {
         node->granted[message->peer] = 1;
-        count_votes(node);
+        become_leader_if_elected(node);
         if (node->state.role == RAFTSIM_LEADER)
             reset_timer(node, now_ns);
     }

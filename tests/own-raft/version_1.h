@@ -58,8 +58,8 @@ struct raftsim_message {
 };
 
 enum raftsim_entry_kind {
-    RAFTSIM_COMMAND, /* data: the 8 bytes of the value that was proposed */
-    RAFTSIM_EMPTY,   /* what a new leader appends; data is ignored */
+    RAFTSIM_COMMAND, /* the entry's `data` holds the 8 bytes of the proposed value */
+    RAFTSIM_EMPTY,   /* what a new leader appends; the entry's `data` is ignored */
     RAFTSIM_OWN      /* any other entry; equal bytes are equal entries */
 };
 
@@ -108,12 +108,12 @@ struct raftsim_start {
 
 /* The kinds of input to `step`. Ignore unknown kinds: later versions of raftsim may have more. */
 enum raftsim_input_kind {
-    RAFTSIM_TIME,     /* the time that `wake` requested has come */
-    RAFTSIM_RECEIVE,  /* message: a message from another node */
-    RAFTSIM_STORED,   /* value: the log is durable up to this index */
-    RAFTSIM_PROPOSE,  /* value: a client's command */
+    RAFTSIM_TIME,     /* the timer that the node set with raftsim_host.wake has expired */
+    RAFTSIM_RECEIVE,  /* the input's `message` has arrived from another node */
+    RAFTSIM_STORED,   /* the log is durable up to the index in the input's `value` */
+    RAFTSIM_PROPOSE,  /* a client proposes the command in the input's `value` */
     RAFTSIM_CAMPAIGN, /* an operator requests an election */
-    RAFTSIM_TRANSFER  /* value: the target of a leadership transfer */
+    RAFTSIM_TRANSFER  /* transfer leadership to the node in the input's `value` */
 };
 
 struct raftsim_input {
@@ -128,9 +128,13 @@ struct raftsim_state {
     uint32_t vote, leader; /* node ids; 0 if there is no vote or no known leader */
     uint32_t refused;      /* 1 if the node refused the last request */
     uint64_t term;
-    uint64_t commit;     /* entries up to here were handed out to be applied */
-    uint64_t applied;    /* entries up to here have been applied */
-    uint64_t timeout_ns; /* current election timeout; if 0, raftsim uses the delay of `wake` */
+    /* The commit index. A library that hides its commit index may report the last entry that it has
+     * passed to the state machine. */
+    uint64_t commit;
+    uint64_t applied; /* the index of the last applied entry */
+    /* The length of the node's current election timeout. If 0, raftsim uses the length of the last
+     * timer that the node set with raftsim_host.wake. */
+    uint64_t timeout_ns;
 };
 
 struct raftsim_library {

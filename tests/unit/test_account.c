@@ -10,7 +10,7 @@
 
 #define ETCD "'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5'}}, "
 #define LAN "'network': {'latency': '1ms'}, "
-#define LED "{'at': '10ms', 'do': 'campaign', 'node': 'n1'}"
+#define ELECT_N1 "{'at': '10ms', 'do': 'campaign', 'node': 'n1'}"
 #define KAFKA                                                                                      \
     "'cluster': {'nodes': 6, 'controllers': 3, 'raft': {'preset': 'kraft-4.3'}}, " LAN             \
     "'topics': [{'name': 't', 'partitions': 3, 'replication_factor': 3, "                          \
@@ -26,7 +26,7 @@
     "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'partition-leader:t/0'}]"
 #define CHURN                                                                                      \
     "'duration': '30s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.5', 'pre_vote': "       \
-    "false}}, " LAN "'timeline': [" LED ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]"
+    "false}}, " LAN "'timeline': [" ELECT_N1 ", {'at': '3s', 'do': 'isolate', 'node': 'n3'}]"
 #define ALL_DOWN_LATE                                                                              \
     "'duration': '10s', " ETCD LAN                                                                 \
     "'chaos': [{'every': '9900ms', 'do': 'crash', 'node': 'all', 'for': '20s'}]"
@@ -35,9 +35,11 @@
     "'remove-node', 'node': 'leader'}]"
 
 static const struct {
-    const char *claim, *scenario;
-    const char *harms, *expected; /* harms found; those that the scenario expects */
-    int status;
+    const char *name, *scenario;
+    /* `harms` names the bad outcomes that raftsim must find in the run. `expected` names those of
+     * them that raftsim must treat as expected by the scenario. */
+    const char *harms, *expected;
+    int status; /* the exit status that the run must get */
 } cases[] = {
     {"an ordinary failover is no harm",
      "'duration': '10s', " ETCD LAN "'timeline': [{'at': '5s', 'do': 'crash', 'node': 'leader'}]",
@@ -112,13 +114,13 @@ static const struct {
      "", "", 0},
     {"entries that only dead nodes hold are lost",
      "'duration': '10s', " ETCD LAN
-     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
      "'node': ['n1', 'n2']}]",
      "data-lost no-leader clients-unserved long-outage not-survived", "", 0},
     {"also if a limit stops the run while it goes on",
      "'duration': '10s', 'max_events': 3000, " ETCD LAN
-     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '100ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '2s', 'do': 'isolate', 'node': 'n3', 'for': '3s'}, {'at': '4s', 'do': 'crash', "
      "'node': ['n1', 'n2']}]",
      "data-lost no-leader clients-unserved long-outage not-survived", "", 0},
@@ -145,44 +147,43 @@ static const struct {
      "'duration': '20s', " KAFKA "'timeline': [{'at': '18s', 'do': 'crash', 'node': 'n1'}]", "", "",
      0},
     {"a client beside a dead node is not served",
-     "'duration': '15s', " ETCD LAN
-     "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
-     ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
+     "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any'}, "
+     "'at': 'n2'}], 'timeline': [" ELECT_N1 ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
     {"nor is one that stops sending just before the end",
      "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
-     "'until': '14s'}, 'at': 'n2'}], 'timeline': [" LED
+     "'until': '14s'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
     {"unless the node has come back since",
      "'duration': '15s', " ETCD LAN "'clients': [{'propose': {'every': '200ms', 'ask': 'any', "
-     "'until': '12s'}, 'at': 'n2'}], 'timeline': [" LED
+     "'until': '12s'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'crash', 'node': 'n2', 'for': '10s'}]",
      "", "", 0},
     {"a client that only reads is not served there either",
      "'duration': '15s', " ETCD LAN
-     "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     "'clients': [{'read': {'every': '200ms', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'crash', 'node': 'n2'}]",
      "clients-unserved", "", 0},
     {"a slow client's waits do not add up to an outage",
      "'duration': '15s', " ETCD LAN
-     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'disk-slow', 'node': 'all', 'fsync': '400ms'}]",
      "backlog", "", 0},
     {"a follower that gets no entries is behind",
      "'duration': '15s', " ETCD LAN
-     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}]",
      "followers-behind", "", 0},
     {"also where other faults come and go up to the end",
      "'duration': '15s', " ETCD LAN
-     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append']}], "
      "'chaos': [{'every': '1s', 'do': 'delay', 'add': '1ms', 'for': '100ms'}]",
      "followers-behind", "", 0},
     {"but not if its own fault ends just before the end",
      "'duration': '15s', " ETCD LAN
-     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '200ms'}}], 'timeline': [" ELECT_N1
      ", {'at': '3s', 'do': 'drop', 'to': 'n3', 'kinds': ['append'], 'for': '11999ms'}]",
      "", "", 0},
     {"an outage of many timeouts is long",
@@ -211,7 +212,7 @@ static const struct {
      "'broken:durable-before-claimed'}",
      "safety no-leader long-outage", "safety", 0},
     {"a fault that never fires is amber",
-     "'duration': '10s', " ETCD LAN "'timeline': [" LED
+     "'duration': '10s', " ETCD LAN "'timeline': [" ELECT_N1
      ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'leader'}]",
      "fault-not-fired", "", 0},
     {"a timeline of which nothing fires is undecided",
@@ -239,7 +240,7 @@ static const struct {
      "followers-behind", "", 0},
     {"one failed request of a client that seldom writes is no harm",
      "'duration': '41s', " ETCD LAN
-     "'clients': [{'propose': {'every': '14s', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" LED
+     "'clients': [{'propose': {'every': '14s', 'ask': 'any'}, 'at': 'n2'}], 'timeline': [" ELECT_N1
      ", {'at': '27s', 'do': 'crash', 'node': 'n2', 'for': '2s'}]",
      "", "", 0},
 };
@@ -269,7 +270,7 @@ TEST_EACH(each_scenario_has_the_listed_harms_and_exit_status, 0, countof(cases))
     ck_assert_msg(strcmp(text_of(&harms), cases[_i].harms) == 0 &&
                       strcmp(text_of(&expected), cases[_i].expected) == 0 &&
                       status == cases[_i].status,
-                  "%s: got [%s], of which [%s] expected, exit status %d", cases[_i].claim,
+                  "%s: got [%s], of which [%s] expected, exit status %d", cases[_i].name,
                   text_of(&harms), text_of(&expected), status);
     ck_assert_int_eq(words.count > 0, harms.count > 0);
     text_close(&harms);
@@ -293,6 +294,8 @@ TEST_EACH(continuing_past_the_duration_changes_neither_the_hash_nor_the_metrics,
     stage_close(&stage);
 }
 
+/* Checks that each name in the space-separated `list` is a known metric, unless it ends in "*".
+ * `harm` is used only in the failure message. */
 static void assert_metrics_exist(const char *list, const char *harm)
 {
     char name[64];

@@ -51,17 +51,19 @@ static void expect_errors(const char *members, const char *expected)
     text_close(&plan);
 }
 
-#define THREE "'cluster': {'nodes': 3}, "
-#define ITEM(keys) THREE "'timeline': [{" keys "}]"
+#define THREE_NODES "'cluster': {'nodes': 3}, "
+/* A three-node scenario with one timeline entry, which has the given JSON keys. */
+#define WITH_ENTRY(keys) THREE_NODES "'timeline': [{" keys "}]"
 
 TEST(errors_from_all_sections_are_reported_in_file_order)
 {
     expect_errors("'expect': {'nosuch': 0}, 'timeline': [{'at': '40s', 'do': 'kill', 'node': 'n9', "
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
                   "bound|unknown metric|before the run ends|'crash'|'n9'|unit|'pre_vote'|true");
-    expect_errors(ITEM("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"), "'at'|'do'|'n7'");
-    expect_errors(THREE "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
-                        "'replication_factor': 4}]",
+    expect_errors(WITH_ENTRY("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"),
+                  "'at'|'do'|'n7'");
+    expect_errors(THREE_NODES "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
+                              "'replication_factor': 4}]",
                   "'fsync'|partitions|at most 3");
 }
 
@@ -73,14 +75,15 @@ TEST(one_mistake_causes_only_one_error)
     expect_errors("'cluster': {'zzz': 3, 'zones': ['a']}" CRASH, "'nodes' is required");
     expect_errors("'cluster': {'nodes': 3, 'zones': {'a': 'n4'}}" CRASH, "'n4'");
     expect_errors("'network': {'links': [{'from': 'n1', 'to': 'n2'}]}" CRASH, "'cluster'");
-    expect_errors(THREE "'network': {'transport': 'tpc', 'connections': {}}", "'tcp'");
-    expect_errors(THREE "'windows': {'w': 1}, 'expect': {'terms.begun@w': '< 3'}", "two durations");
-    expect_errors(THREE "'topics': [{'name': 'a'}], 'clients': [{'produce': {'topic': 'a', "
-                        "'every': '1s'}}]",
+    expect_errors(THREE_NODES "'network': {'transport': 'tpc', 'connections': {}}", "'tcp'");
+    expect_errors(THREE_NODES "'windows': {'w': 1}, 'expect': {'terms.begun@w': '< 3'}",
+                  "two durations");
+    expect_errors(THREE_NODES "'topics': [{'name': 'a'}], 'clients': [{'produce': {'topic': 'a', "
+                              "'every': '1s'}}]",
                   "'partitions'");
     expect_errors("'cluster': {'nodes': 3, 'zones': ['a']}, 'clock': {'zone:a': {'offset': 1}}",
                   "unit");
-    expect_errors(THREE "'clock': 1 'disk': 1", "invalid JSON");
+    expect_errors(THREE_NODES "'clock': 1 'disk': 1", "invalid JSON");
 }
 
 TEST(an_error_names_the_fix_or_shows_an_example)
@@ -89,15 +92,15 @@ TEST(an_error_names_the_fix_or_shows_an_example)
                   "top level|without quotes");
     expect_errors("'cluster': {'nodes': 3, 'zones': ['east']}, 'clock': {'east': {}}",
                   "'zone:east'");
-    expect_errors(ITEM("'at': '1s', 'do': 'add-node', 'node': 'n4'"), "'voters': 3");
-    expect_errors(ITEM("'every': '1s', 'do': 'pause', 'node': 'n1'"), "'chaos'");
-    expect_errors(ITEM("'at': '1s', 'do': 'drop', 'from': 'n1'"), "action cut");
-    expect_errors(ITEM("'at': '1s', 'do': 'crash'"), "'node': 'leader'");
-    expect_errors(ITEM("'at': '1s', 'do': 'crash', 'node': 'old_leader'"), "same-as:");
-    expect_errors(THREE "'network': {'jitter': '1ms'}", "'normal'");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'add-node', 'node': 'n4'"), "'voters': 3");
+    expect_errors(WITH_ENTRY("'every': '1s', 'do': 'pause', 'node': 'n1'"), "'chaos'");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'drop', 'from': 'n1'"), "action cut");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'crash'"), "'node': 'leader'");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'crash', 'node': 'old_leader'"), "same-as:");
+    expect_errors(THREE_NODES "'network': {'jitter': '1ms'}", "'normal'");
     expect_errors("'cluster': {'nodes': 3, 'overrides': {'n1': {'clock_drift': 1}}}", "'clock'");
-    expect_errors(THREE "'clients': [{'propose': 100}]", "{'every': ");
-    expect_errors(THREE "'expect': {'term_churn': '< 3', 'lost_writes': '< 1', 'zzz': '< 1'}",
+    expect_errors(THREE_NODES "'clients': [{'propose': 100}]", "{'every': ");
+    expect_errors(THREE_NODES "'expect': {'term_churn': '< 3', 'lost_writes': '< 1', 'zzz': '< 1'}",
                   "terms.begun|data.lost|list metrics");
 }
 
@@ -105,49 +108,50 @@ TEST(an_error_names_the_fix_or_shows_an_example)
 
 TEST(a_name_inside_a_longer_word_is_not_suggested)
 {
-    expect_errors(ITEM("'at': '1s', 'do': 'crash', 'node': ['non-leader', 'not_leader']"),
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'crash', 'node': ['non-leader', 'not_leader']"),
                   "other targets|other targets");
-    expect_errors(ITEM("'at': '1s', 'do': 'end-partition'"), "common ones");
-    expect_errors(ITEM("'when': {'record': 'leader_lost'}, 'do': 'heal'"), "list records)\n");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'end-partition'"), "common ones");
+    expect_errors(WITH_ENTRY("'when': {'record': 'leader_lost'}, 'do': 'heal'"), "list records)\n");
     expect_errors(RAFT("'disable_pre_vote': true, 'rpc_timeout': '1s'"),
                   "list options|list options");
     expect_errors("'cluster': {'nodes': 3, 'raft': {'preset': 'acme-raft'}}", "common ones");
-    expect_errors(THREE "'expect': {'max_leaders_per_term': '< 1'}", "common ones");
+    expect_errors(THREE_NODES "'expect': {'max_leaders_per_term': '< 1'}", "common ones");
 }
 
 TEST(a_suggested_action_or_metric_comes_with_its_help_text)
 {
-    expect_errors(ITEM("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
-    expect_errors(ITEM("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
-    expect_errors(ITEM("'at': '1s', 'do': 'stall_disk'"), "'disk-stall'? (the node");
-    expect_errors(ITEM("'at': '1s', 'do': 'crsh'"), "'node'|'crash'?\n");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'stall_disk'"), "'disk-stall'? (the node");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'crsh'"), "'node'|'crash'?\n");
     expect_errors(
-        THREE "'expect': {'unclean_elections': '< 1', 'messages_dropped': '< 1', "
-              "'commit_latency_ms': '< 1', 'commit_latency_ms.p99': '< 1', 'latency_p95': '< 1'}",
+        THREE_NODES
+        "'expect': {'unclean_elections': '< 1', 'messages_dropped': '< 1', "
+        "'commit_latency_ms': '< 1', 'commit_latency_ms.p99': '< 1', 'latency_p95': '< 1'}",
         "'partition.unclean'? (|'messages.lost'? (|'command.latency_ms'? (mean|"
         "client.slowest_ms|client.slowest_ms");
 }
 
 TEST(the_value_of_an_unknown_key_causes_no_second_error)
 {
-#define PAUSE(keys) ITEM("'at': '1s', 'do': 'pause', " keys)
+#define PAUSE(keys) WITH_ENTRY("'at': '1s', 'do': 'pause', " keys)
     expect_errors(PAUSE("'node': 'n1', 'restart_after': '2s'"), "'for'?");
     expect_errors(PAUSE("'node': 'n1', 'interval': '2s'"), "unknown key");
     expect_errors(PAUSE("'zone': 'west'"), "'node': 'zone:");
-    expect_errors(ITEM("'at': '1s', 'do': 'flap', 'from': 'n1', 'period': '2s'"),
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'flap', 'from': 'n1', 'period': '2s'"),
                   "'down' is required");
-    expect_errors(ITEM("'at': '1s', 'doo': 'pause'"), "missing key 'node'|'do'?");
-    expect_errors(THREE "'network': {'partitions': [['n1'], ['n2']], 'inter_zone': {}}, "
-                        "'sweep': {'seeds': '1..9', 'vary': {}}",
+    expect_errors(WITH_ENTRY("'at': '1s', 'doo': 'pause'"), "missing key 'node'|'do'?");
+    expect_errors(THREE_NODES "'network': {'partitions': [['n1'], ['n2']], 'inter_zone': {}}, "
+                              "'sweep': {'seeds': '1..9', 'vary': {}}",
                   "'do': 'partition'|zone:east|--matrix");
     expect_errors(RAFT("'broker.session.timeout.ms': 1"), "so use --set");
-    expect_errors(THREE "'broker.session.timeout.ms': 1", "so choose");
+    expect_errors(THREE_NODES "'broker.session.timeout.ms': 1", "so choose");
 }
 
 TEST(a_misplaced_key_is_moved_before_values_are_read)
 {
     expect_errors("'cluster': {'raft': {'nodes': 3}}", "cluster.nodes?");
-    expect_errors(THREE "'network': {'seed': 'x'}", "top level|got 'x'");
+    expect_errors(THREE_NODES "'network': {'seed': 'x'}", "top level|got 'x'");
     expect_errors("'preset': 'etcd', 'cluster': {'nodes': 3, 'overrides': {'n2': "
                   "{'election_ticks': 20}}}",
                   "cluster.raft.preset?");
@@ -158,8 +162,8 @@ TEST(a_misplaced_key_is_moved_before_values_are_read)
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
-    text_add(&items, THREE "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
-    text_add(&keys, THREE "'timeline': [{'at': '1s', 'do': 'zzz'");
+    text_add(&items, THREE_NODES "'timeline': [{'at': '1s', 'do': 'heal', 'id': 7}");
+    text_add(&keys, THREE_NODES "'timeline': [{'at': '1s', 'do': 'zzz'");
     for (uint32_t i = 0; i < FAILURES_MAX; i++) {
         text_add(&items, ", {'at': '1s', 'do': 'crash', 'node': 'same-as:7'}");
         text_add(&keys, ", 'key%u': 1", i);
@@ -197,11 +201,14 @@ TEST(errors_after_the_twentieth_are_counted_but_not_printed)
 
 /* ---- planted mistakes: null in place of a value, or a Z after a key ---- */
 
+/* Returns true if the key under which `value` is stored is in the space-separated list `keys`. */
 static bool has_one_of_keys(const cJSON *value, const char *keys)
 {
     return value && value->string && is_word_of(value->string, keys);
 }
 
+/* Returns true if `value` has a key that raftsim defines. Users choose the keys inside "zones",
+ * "windows" and "histogram". */
 static bool can_misspell_key(const struct json *json, const cJSON *value)
 {
     return value->string && !has_one_of_keys(json_parent(json, value), "zones windows histogram");

@@ -47,7 +47,7 @@ static void open_with_leader(struct rig *rig, uint32_t nodes, const char *raft,
 static const struct {
     uint32_t nodes;
     const char *raft, *timeline, *changes;
-} stories[] = {
+} cases[] = {
     {3, "'stop_leaves': false", AT_2S("stop", "'node': 'n3'"), ""},
     {3, LEAVES, AT_2S("stop", "'node': 'n3'"), "2: 12\n"},
     {3, LEAVES, AT_2S("crash", "'node': 'n3'"), ""},
@@ -78,17 +78,17 @@ static const struct {
     {5, REMOVES, AT_2S("crash", "'node': ['n3', 'n4', 'n5']"), ""},
 };
 
-TEST_EACH(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0, countof(stories))
+TEST_EACH(members_that_leave_or_die_are_removed_by_the_rules_of_autopilot, 0, countof(cases))
 {
     struct rig rig;
     struct changes changes = {0};
-    open_with_leader(&rig, stories[_i].nodes, stories[_i].raft, stories[_i].timeline);
+    open_with_leader(&rig, cases[_i].nodes, cases[_i].raft, cases[_i].timeline);
     rig_begin(&rig, 1, KINDS(RECORD_CRASHED));
     cluster_subscribe(
         &rig.world->state, MEMBERS_RECORDS,
         (struct subscription){.observe = record_membership_change, .state = &changes});
     rig_run_to(&rig, 45000);
-    ck_assert_str_eq(text_of(&changes.text), stories[_i].changes);
+    ck_assert_str_eq(text_of(&changes.text), cases[_i].changes);
     text_close(&changes.text);
     rig_close(&rig);
 }

@@ -13,9 +13,11 @@ struct receipts {
 
 struct seen {
     struct receipts partitions[3]; /* initially led by n1, n2 and n3 */
-    uint64_t news_ms[4];           /* time of the last event of each coordinator_news kind */
-    uint32_t idle_fetches;         /* fetches in the last 4 s, when nothing is produced */
-    uint64_t digest;               /* hash of the times of all observed trace events */
+    /* When the consumer last found, lost, began to wait for and stopped waiting for its group
+     * coordinator. Indexed by COORDINATOR_FOUND, _LOST, _BLOCKS and _UNBLOCKS. */
+    uint64_t coordinator_event_ms[4];
+    uint32_t idle_fetches; /* fetches in the last 4 s, when nothing is produced */
+    uint64_t digest;       /* hash of the times of all observed trace events */
 };
 
 static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t record)
@@ -41,7 +43,7 @@ static void observe_consumer_event(void *state, const struct cluster_state *clus
     else if (record->kind == RECORD_PRODUCED)
         seen->partitions[record->index].produced = record->value;
     else if (record->kind == RECORD_COORDINATOR)
-        seen->news_ms[record->detail] = now_ms;
+        seen->coordinator_event_ms[record->detail] = now_ms;
     else if (record->message == RAFT_MSG_CONSUME && now_ms >= 86000)
         seen->idle_fetches++;
 }
@@ -93,81 +95,86 @@ static bool has_consumed_all_records(const struct seen *seen, size_t partition)
 static const char *const transports[] = {"messages", "tcp"};
 
 #define RUN(offsets, timeline) run_consumer_scenario(transports[_i], offsets, timeline)
-#define ONE "'replication_factor': 1"
-#define THREE "'replication_factor': 3"
+#define ONE_REPLICA "'replication_factor': 1"
+#define THREE_REPLICAS "'replication_factor': 3"
 #define KILL "{'at': '20s', 'do': 'crash', 'node': 'n2'}"
 #define ASSERT_WITHIN(ms, low, high)                                                               \
     ck_assert_msg((ms) >= (low) && (ms) <= (high), #ms " is %u", (unsigned)(ms))
 
 TEST_EACH(a_consumer_joins_after_the_rebalance_delay_and_then_long_polls, 0, countof(transports))
 {
-    struct seen seen = RUN(THREE, "");
+    struct seen seen = RUN(THREE_REPLICAS, "");
     ASSERT_WITHIN(seen.partitions[1].first_ms, 13000, 13100);
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 300, 320);
     ASSERT_WITHIN(seen.idle_fetches, 3 * 7, 3 * 8);
-    ck_assert_uint_eq(seen.news_ms[COORDINATOR_LOST], 0);
+    ck_assert_uint_eq(seen.coordinator_event_ms[COORDINATOR_LOST], 0);
 }
 
 TEST_EACH(without_a_coordinator_only_the_partitions_that_moved_stop, 0, countof(transports))
 {
-    struct seen seen = RUN(ONE, KILL);
+    struct seen seen = RUN(ONE_REPLICA, KILL);
     ASSERT_WITHIN(seen.partitions[1].last_ms, 19700, 20010);
     ck_assert(has_consumed_all_records(&seen, 0) && has_consumed_all_records(&seen, 2));
-    ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], seen.news_ms[COORDINATOR_UNBLOCKS]);
+    ck_assert_uint_gt(seen.coordinator_event_ms[COORDINATOR_BLOCKS],
+                      seen.coordinator_event_ms[COORDINATOR_UNBLOCKS]);
 }
 
 TEST_EACH(a_restarted_coordinator_keeps_the_consumer_in_its_group, 0, countof(transports))
 {
-    struct seen seen = RUN(ONE, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
+    struct seen seen = RUN(ONE_REPLICA, "{'at': '20s', 'for': '55s', 'do': 'crash', 'node': 'n2'}");
     ck_assert(has_consumed_all_records(&seen, 1));
-    ck_assert_uint_eq(seen.news_ms[COORDINATOR_UNBLOCKS], seen.news_ms[COORDINATOR_FOUND]);
+    ck_assert_uint_eq(seen.coordinator_event_ms[COORDINATOR_UNBLOCKS],
+                      seen.coordinator_event_ms[COORDINATOR_FOUND]);
 }
 
 TEST_EACH(with_replicated_offsets_a_broker_crash_stalls_the_consumer_for_one_failover, 0,
           countof(transports))
 {
-    struct seen seen = RUN(THREE, KILL);
+    struct seen seen = RUN(THREE_REPLICAS, KILL);
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 7000, 12500);
     ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_paused_leader_blocks_the_consumer_until_the_request_times_out, 0, countof(transports))
 {
-    struct seen seen = RUN(THREE, "{'at': '20s', 'do': 'pause', 'node': 'n2'}");
+    struct seen seen = RUN(THREE_REPLICAS, "{'at': '20s', 'do': 'pause', 'node': 'n2'}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 30000, 32000);
     ASSERT_WITHIN(seen.partitions[0].gap_ms, 7000, 13000);
 }
 
 TEST_EACH(a_group_cannot_form_while_its_offsets_partition_lacks_replicas, 0, countof(transports))
 {
-    struct seen seen = RUN(THREE ", 'min_insync_replicas': 3",
+    struct seen seen = RUN(THREE_REPLICAS ", 'min_insync_replicas': 3",
                            "{'at': '8s', 'for': '32s', 'do': 'crash', 'node': 'n3'}");
     ASSERT_WITHIN(seen.partitions[1].first_ms, 40000, 50000);
 }
 
 TEST_EACH(a_member_whose_session_expired_joins_again, 0, countof(transports))
 {
-    struct seen seen = RUN(THREE, "{'at': '20s', 'for': '50s', 'do': 'drop', 'kinds': ['group']}");
-    ck_assert_uint_gt(seen.news_ms[COORDINATOR_BLOCKS], 70000);
-    ASSERT_WITHIN(seen.news_ms[COORDINATOR_UNBLOCKS] - seen.news_ms[COORDINATOR_BLOCKS], 3000,
-                  3100);
+    struct seen seen =
+        RUN(THREE_REPLICAS, "{'at': '20s', 'for': '50s', 'do': 'drop', 'kinds': ['group']}");
+    ck_assert_uint_gt(seen.coordinator_event_ms[COORDINATOR_BLOCKS], 70000);
+    ASSERT_WITHIN(seen.coordinator_event_ms[COORDINATOR_UNBLOCKS] -
+                      seen.coordinator_event_ms[COORDINATOR_BLOCKS],
+                  3000, 3100);
     ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_consumer_continues_at_the_end_of_a_log_that_lost_records, 0, countof(transports))
 {
     struct seen seen =
-        RUN(THREE, "{'at': '15s', 'for': '35s', 'do': 'crash', 'node': ['n1', 'n3']},"
-                   "{'at': '45s', 'do': 'crash', 'node': 'n2'},"
-                   "{'at': '60s', 'do': 'elect', 'topic': 't', 'type': 'unclean'},"
-                   "{'at': '60s', 'do': 'elect', 'topic': '__consumer_offsets'}");
+        RUN(THREE_REPLICAS, "{'at': '15s', 'for': '35s', 'do': 'crash', 'node': ['n1', 'n3']},"
+                            "{'at': '45s', 'do': 'crash', 'node': 'n2'},"
+                            "{'at': '60s', 'do': 'elect', 'topic': 't', 'type': 'unclean'},"
+                            "{'at': '60s', 'do': 'elect', 'topic': '__consumer_offsets'}");
     ck_assert(has_consumed_all_records(&seen, 1));
 }
 
 TEST_EACH(a_consumer_recovers_from_packet_loss_without_a_request_timeout, 0, countof(transports))
 {
-    struct seen seen = RUN(THREE, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
-                                  "%', 'kinds': ['consume', 'consume_reply']}");
+    struct seen seen =
+        RUN(THREE_REPLICAS, "{'at': '20s', 'for': '30s', 'do': 'loss', 'probability': '10 "
+                            "%', 'kinds': ['consume', 'consume_reply']}");
     ASSERT_WITHIN(seen.partitions[1].gap_ms, 400, 5000);
     ck_assert(has_consumed_all_records(&seen, 1));
 }

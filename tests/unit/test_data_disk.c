@@ -37,7 +37,7 @@ static double metric_after_run(const char *timeline, const char *metric, bool fl
 static const struct {
     const char *timeline, *metric;
     double least, most;
-} claims[] = {
+} cases[] = {
     /* A leader with a hung disk keeps its session, so no other broker takes over the partition. */
     {"{'at': '30s', 'do': 'disk-stall', 'node': 'b1', 'for': '20s'}", "partition.leader_changes", 0,
      0},
@@ -62,11 +62,11 @@ static const struct {
 };
 
 TEST_EACH(a_record_waits_for_a_hung_disk_and_is_lost_only_if_all_machines_lose_power, 0,
-          countof(claims))
+          countof(cases))
 {
-    double number = metric_after_run(claims[_i].timeline, claims[_i].metric, false);
-    ck_assert_msg(number >= claims[_i].least && number <= claims[_i].most, "%s: %s is %g",
-                  claims[_i].timeline, claims[_i].metric, number);
+    double number = metric_after_run(cases[_i].timeline, cases[_i].metric, false);
+    ck_assert_msg(number >= cases[_i].least && number <= cases[_i].most, "%s: %s is %g",
+                  cases[_i].timeline, cases[_i].metric, number);
 }
 
 /* With flush.messages=1, each Kafka record waits for two 5 ms fsyncs, first the leader's and then

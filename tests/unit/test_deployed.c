@@ -24,7 +24,9 @@ struct outcome {
     struct text scenario; /* the scenario's JSON after the settings were applied */
 };
 
-static void read_settings_file(struct file file, struct outcome *outcome)
+/* Writes `file` to a temporary folder, and applies it as the settings file of a small scenario with
+ * the topics "orders" and "bills". Stores the result in `outcome`. */
+static void write_and_apply_file(struct file file, struct outcome *outcome)
 {
     char folder[] = "/tmp/raftsim-XXXXXX", path[100], setting[140];
     assert_quietly(mkdtemp(folder) != NULL);
@@ -60,10 +62,11 @@ static void read_settings_file(struct file file, struct outcome *outcome)
     assert_quietly(remove(path) == 0 && rmdir(folder) == 0);
 }
 
-static void read_settings_text(const char *preset, const char *name, const char *text,
-                               struct outcome *outcome)
+/* Like write_and_apply_file(), for a settings file whose content is the string `text`. */
+static void write_and_apply_text(const char *preset, const char *name, const char *text,
+                                 struct outcome *outcome)
 {
-    read_settings_file((struct file){preset, name, text, strlen(text)}, outcome);
+    write_and_apply_file((struct file){preset, name, text, strlen(text)}, outcome);
 }
 
 static bool output_contains(const struct outcome *outcome, const char *part)
@@ -93,7 +96,7 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
     struct outcome outcome = {0};
     size_t wrong = 0;
     for (size_t i = 0; i < countof(rows); i++) {
-        read_settings_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
+        write_and_apply_text(rows[i].preset, rows[i].name, rows[i].text, &outcome);
         if (outcome.read != rows[i].read || !output_contains(&outcome, rows[i].output)) {
             fprintf(stderr, "deployed_files.def:%d: %s\n", rows[i].line, text_of(&outcome.output));
             wrong++;
@@ -106,7 +109,7 @@ TEST(each_file_is_read_as_its_system_reads_it_or_is_refused)
 TEST(a_topic_setting_overrides_the_broker_default_for_that_topic_only)
 {
     struct outcome outcome = {0};
-    read_settings_text(
+    write_and_apply_text(
         "kraft-4.0", "f",
         "kind: KafkaTopic\nmetadata: {name: bills}\nspec: {config: {min.insync.replicas: 3}}\n"
         "---\nkind: Kafka\nspec: {kafka: {config: {min.insync.replicas: 2}}}\n",
@@ -120,12 +123,12 @@ TEST(a_topic_setting_overrides_the_broker_default_for_that_topic_only)
 TEST(brokers_that_do_not_rebalance_ignore_the_interval)
 {
     struct outcome outcome = {0};
-    read_settings_text(
+    write_and_apply_text(
         "kraft-4.0", "f",
         "auto.leader.rebalance.enable=false\nleader.imbalance.check.interval.seconds=7\n",
         &outcome);
     ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"0s\"}"));
-    read_settings_text(
+    write_and_apply_text(
         "kraft-4.0", "f",
         "auto.leader.rebalance.enable=true\nleader.imbalance.check.interval.seconds=7\n", &outcome);
     ck_assert_ptr_nonnull(strstr(text_of(&outcome.scenario), "{\"rebalance\":\"7s\"}"));
@@ -182,6 +185,7 @@ static const struct shape {
 #undef KAFKA
 };
 
+/* A random number generator: its seed, and how many numbers it has returned. */
 struct dice {
     uint64_t key, draws;
 };
@@ -191,6 +195,7 @@ static size_t random_below(struct dice *dice, size_t sides)
     return (size_t)(chance_draw(dice->key, dice->draws++) % sides);
 }
 
+/* Appends the first `size` bytes of `pattern` to `text`, with each '@' replaced by `filling`. */
 static void append_template(struct text *text, const char *pattern, size_t size,
                             const char *filling)
 {
@@ -220,10 +225,10 @@ static void append_comment_or_other_setting(struct text *text, const struct shap
 }
 
 /* Generates a random file in `text`, and returns the number of the line with the setting's value.
- * Stores in `right` the start of the expected output, such as ": election-timeout = 4000 (line
- * ". */
+ * Stores in `expected` the expected output up to the line number. For example: ": election-timeout
+ * = 4000 (line ". */
 static unsigned generate_settings_file(const struct shape *shape, struct dice *dice,
-                                       struct text *text, struct text *right)
+                                       struct text *text, struct text *expected)
 {
     const char digit[] = {(char)('2' + random_below(dice, 8)), '\0'};
     unsigned value_line = 1;
@@ -242,8 +247,9 @@ static unsigned generate_settings_file(const struct shape *shape, struct dice *d
         }
     }
     const char *zeros = strchr(shape->text, '@') + 1;
-    text_clear(right);
-    text_add(right, ": %s = %s%.*s (line ", shape->setting, digit, (int)strspn(zeros, "0"), zeros);
+    text_clear(expected);
+    text_add(expected, ": %s = %s%.*s (line ", shape->setting, digit, (int)strspn(zeros, "0"),
+             zeros);
     return value_line;
 }
 
@@ -266,21 +272,21 @@ enum { DRAWS = 60 }; /* random files per template */
 
 TEST(a_setting_in_any_syntax_is_read_correctly_among_comments_and_other_settings)
 {
-    struct text text = {0}, right = {0}, bytes = {0};
+    struct text text = {0}, expected = {0}, bytes = {0};
     struct outcome outcome = {0};
     for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
         struct dice dice = {chance_mix(seed), 0};
         const struct shape *shape = &shapes[seed % countof(shapes)];
-        unsigned line = generate_settings_file(shape, &dice, &text, &right);
-        text_add(&right, "%u)", line);
+        unsigned line = generate_settings_file(shape, &dice, &text, &expected);
+        text_add(&expected, "%u)", line);
         encode_randomly(&text, &dice, &bytes);
         const char *name = random_below(&dice, 2) ? shape->name : "nameless";
-        read_settings_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
-        if (!outcome.read || !output_contains(&outcome, text_of(&right)))
+        write_and_apply_file((struct file){shape->preset, name, bytes.data, bytes.count}, &outcome);
+        if (!outcome.read || !output_contains(&outcome, text_of(&expected)))
             ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, text.data, text_of(&outcome.output));
     }
     text_close(&text);
-    text_close(&right);
+    text_close(&expected);
     text_close(&bytes);
     close_outcome(&outcome);
 }
@@ -290,39 +296,42 @@ TEST(a_setting_in_any_syntax_is_read_correctly_among_comments_and_other_settings
 TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
 {
     static const char signs[] = "\"'\\{}[]()<>|&*:=,- \t";
-    struct text text = {0}, right = {0}, slipped = {0};
+    struct text text = {0}, expected = {0}, with_typo = {0};
     struct outcome outcome = {0};
     size_t read = 0, refused = 0;
     for (uint64_t seed = 0; seed < DRAWS * countof(shapes); seed++) {
         struct dice dice = {chance_mix(seed), 0};
         struct shape shape = shapes[seed % countof(shapes)];
         shape.comment = "";
-        generate_settings_file(&shape, &dice, &text, &right);
+        generate_settings_file(&shape, &dice, &text, &expected);
         size_t at = random_below(&dice, text.count);
         at += strcspn(text.data + at, "\n") + random_below(&dice, 2);
         at = at == text.count ? 0 : at;
-        text_clear(&slipped);
-        text_add(&slipped, "%.*s%c%s", (int)at, text.data,
+        text_clear(&with_typo);
+        text_add(&with_typo, "%.*s%c%s", (int)at, text.data,
                  signs[random_below(&dice, strlen(signs))], text.data + at);
-        read_settings_text(shape.preset, random_below(&dice, 2) ? shape.name : "nameless",
-                           text_of(&slipped), &outcome);
-        read += outcome.read && output_contains(&outcome, text_of(&right));
+        write_and_apply_text(shape.preset, random_below(&dice, 2) ? shape.name : "nameless",
+                             text_of(&with_typo), &outcome);
+        read += outcome.read && output_contains(&outcome, text_of(&expected));
         refused += !outcome.read;
-        if (outcome.read && !output_contains(&outcome, text_of(&right)) &&
+        if (outcome.read && !output_contains(&outcome, text_of(&expected)) &&
             !(output_contains(&outcome, "no setting of ") &&
               output_contains(&outcome, "not used: ")))
-            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, slipped.data, text_of(&outcome.output));
+            ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, with_typo.data,
+                         text_of(&outcome.output));
     }
     ck_assert_uint_gt(read, DRAWS * countof(shapes) / 4);
     ck_assert_uint_gt(refused, DRAWS * countof(shapes) / 4);
     text_close(&text);
-    text_close(&right);
-    text_close(&slipped);
+    text_close(&expected);
+    text_close(&with_typo);
     close_outcome(&outcome);
 }
 
 /* ---- large files ---- */
 
+/* Returns the CPU time to write and read a settings file that repeats `piece` until it has at least
+ * `size` bytes. */
 static double cpu_seconds_to_read(const char *name, const char *piece, size_t size)
 {
     struct text text = {0};
@@ -330,7 +339,7 @@ static double cpu_seconds_to_read(const char *name, const char *piece, size_t si
     while (text.count < size)
         text_bytes(&text, piece, strlen(piece));
     double before = processor_s();
-    read_settings_text("etcd-3.5", name, text_of(&text), &outcome);
+    write_and_apply_text("etcd-3.5", name, text_of(&text), &outcome);
     double seconds = processor_s() - before;
     text_close(&text);
     close_outcome(&outcome);
@@ -360,7 +369,7 @@ TEST(yaml_aliases_that_expand_exponentially_are_refused)
     text_add(&text, "a0: &a0 %01000d\n", 0);
     for (int i = 1; i < 40; i++)
         text_add(&text, "a%d: &a%d [*a%d, *a%d]\n", i, i, i - 1, i - 1);
-    read_settings_text("etcd-3.5", "f", text_of(&text), &outcome);
+    write_and_apply_text("etcd-3.5", "f", text_of(&text), &outcome);
     ck_assert(!outcome.read && output_contains(&outcome, "too many aliases"));
     text_close(&text);
     close_outcome(&outcome);

@@ -2,6 +2,8 @@
 #include "sim/scenario/differences.h"
 #include "tests/unit/unit.h"
 
+/* Returns a scenario with one node, whose options are all zero except for `change`. The scenario
+ * points into `nodes`. */
 static struct scenario one_node_scenario(struct node_plan nodes[2],
                                          const struct option_change *change)
 {

@@ -17,8 +17,8 @@ enum { TARGET = 2, BEGINS_MS = 3000, MESSAGES = 64 };
 static const struct {
     const char *name;
     uint64_t effects;
-} signs[] = {
-#define SIGNS(X)                                                                                   \
+} symptoms[] = {
+#define SYMPTOMS(X)                                                                                \
     X(ENDED, EFFECTS_ENDING_PROCESS)                                                               \
     X(STAYS_DOWN, EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES))                                       \
     X(PAUSED, EFFECT(PAUSES))                                                                      \
@@ -47,56 +47,59 @@ static const struct {
     X(SILENT_BROKER, EFFECT(SILENCES_BROKER))                                                      \
     X(PARTITIONS_NAMED, EFFECTS_ON_PARTITIONS)
 #define X(id, effects) {#id, effects},
-    SIGNS(X)
+    SYMPTOMS(X)
 #undef X
 };
 
-#define X(id, effects) SIGN_##id,
-enum { SIGNS(X) SIGN_COUNT };
+#define X(id, effects) SYMPTOM_##id,
+enum { SYMPTOMS(X) SYMPTOM_COUNT };
 #undef X
 
-static void detect_message_effects(const struct deed *deed, bool seen[SIGN_COUNT])
+/* Passes test messages and connection attempts through the action, and marks in `seen` what
+ * happened to them, such as loss or delay. */
+static void detect_message_effects(const struct deed *active_action, bool seen[SYMPTOM_COUNT])
 {
     const struct raft_message message = {.kind = RAFT_MSG_HEARTBEAT, .from = 1, .to = TARGET};
-    for (uint64_t i = 0; deed->action->on_send && i < MESSAGES; i++) {
+    for (uint64_t i = 0; active_action->action->on_send && i < MESSAGES; i++) {
         struct fate fate = {.copies = 1, .number = i}, dial = fate;
         dial.dials = true;
-        deed->action->on_send(deed, &message, &fate);
-        deed->action->on_send(deed, &message, &dial);
-        seen[SIGN_LOST] |= fate.copies == 0;
-        seen[SIGN_COPIED] |= fate.copies > 1;
-        seen[SIGN_LATE] |= fate.delay_ns > 0 && !fate.unordered;
-        seen[SIGN_OVERTAKEN] |= fate.unordered;
-        seen[SIGN_HELD] |= fate.held > 0;
-        seen[SIGN_FAILED_DIALS] |= dial.copies == 0 && fate.copies > 0;
+        active_action->action->on_send(active_action, &message, &fate);
+        active_action->action->on_send(active_action, &message, &dial);
+        seen[SYMPTOM_LOST] |= fate.copies == 0;
+        seen[SYMPTOM_COPIED] |= fate.copies > 1;
+        seen[SYMPTOM_LATE] |= fate.delay_ns > 0 && !fate.unordered;
+        seen[SYMPTOM_OVERTAKEN] |= fate.unordered;
+        seen[SYMPTOM_HELD] |= fate.held > 0;
+        seen[SYMPTOM_FAILED_DIALS] |= dial.copies == 0 && fate.copies > 0;
     }
 }
 
+/* Marks in `seen` the symptoms of the action that has just begun on node TARGET. */
 static void detect_effects_at_action_start(const struct cluster_state *cluster,
-                                           bool seen[SIGN_COUNT])
+                                           bool seen[SYMPTOM_COUNT])
 {
-    const struct deed *deed = &cluster->deeds[cluster->deed_count - 1];
+    const struct deed *active_action = &cluster->deeds[cluster->deed_count - 1];
     const struct node_state *node = cluster->nodes[TARGET];
-    const struct action *action = deed->action;
-    seen[SIGN_PAUSED] = node->holds > (node->disk.holds_node ? 1U : 0U);
-    seen[SIGN_SLOW_STEPS] = action->on_step;
-    seen[SIGN_STALLED_APPLY] = node->apply_stalls > 0;
-    seen[SIGN_HUNG_WRITES] = node->disk.stalls > 0;
-    seen[SIGN_SLOW_WRITES] = action->on_write;
-    seen[SIGN_FULL_DISK] = node->disk.full > 0;
-    seen[SIGN_DAMAGED_WRITES] = node->disk.lose || node->disk.tear;
-    seen[SIGN_LYING_DISK] = node->disk.lies > 0;
-    seen[SIGN_EMPTY_DISK] = node->disk.log.last == 0;
-    seen[SIGN_LINKS_DOWN] = !link_up(cluster, 1, TARGET);
-    seen[SIGN_CAMPAIGN] = action->inputs >> RAFT_CAMPAIGN & 1;
-    seen[SIGN_TIMEOUT] = action->inputs >> RAFT_SET_TIMEOUT & 1;
-    seen[SIGN_TRANSFER] = action->inputs >> RAFT_TRANSFER & 1;
-    seen[SIGN_MEMBERS] = action->inputs >> RAFT_CONFIGURE & 1;
-    seen[SIGN_COMMANDS] = cluster->commands > 0;
-    seen[SIGN_HEALED] = !cluster->deeds[0].running;
-    seen[SIGN_SILENT_BROKER] = brokers_of(cluster)->items[TARGET].silenced > 0;
-    seen[SIGN_PARTITIONS_NAMED] = deed->partition_count > 0;
-    detect_message_effects(deed, seen);
+    const struct action *action = active_action->action;
+    seen[SYMPTOM_PAUSED] = node->holds > (node->disk.holds_node ? 1U : 0U);
+    seen[SYMPTOM_SLOW_STEPS] = action->on_step;
+    seen[SYMPTOM_STALLED_APPLY] = node->apply_stalls > 0;
+    seen[SYMPTOM_HUNG_WRITES] = node->disk.stalls > 0;
+    seen[SYMPTOM_SLOW_WRITES] = action->on_write;
+    seen[SYMPTOM_FULL_DISK] = node->disk.full > 0;
+    seen[SYMPTOM_DAMAGED_WRITES] = node->disk.lose || node->disk.tear;
+    seen[SYMPTOM_LYING_DISK] = node->disk.lies > 0;
+    seen[SYMPTOM_EMPTY_DISK] = node->disk.log.last == 0;
+    seen[SYMPTOM_LINKS_DOWN] = !link_up(cluster, 1, TARGET);
+    seen[SYMPTOM_CAMPAIGN] = action->inputs >> RAFT_CAMPAIGN & 1;
+    seen[SYMPTOM_TIMEOUT] = action->inputs >> RAFT_SET_TIMEOUT & 1;
+    seen[SYMPTOM_TRANSFER] = action->inputs >> RAFT_TRANSFER & 1;
+    seen[SYMPTOM_MEMBERS] = action->inputs >> RAFT_CONFIGURE & 1;
+    seen[SYMPTOM_COMMANDS] = cluster->commands > 0;
+    seen[SYMPTOM_HEALED] = !cluster->deeds[0].running;
+    seen[SYMPTOM_SILENT_BROKER] = brokers_of(cluster)->items[TARGET].silenced > 0;
+    seen[SYMPTOM_PARTITIONS_NAMED] = active_action->partition_count > 0;
+    detect_message_effects(active_action, seen);
 }
 
 TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)action_count())
@@ -105,7 +108,7 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     struct text plan = {0};
     struct rig rig = {.world = world_new(&broker_hooks)};
     struct error error;
-    bool seen[SIGN_COUNT] = {0};
+    bool seen[SYMPTOM_COUNT] = {0};
     text_add(
         &plan,
         "{'duration': '5s', 'cluster': {'nodes': 5, 'voters': 3, 'learners': 1, 'raft': {'preset': "
@@ -124,18 +127,18 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     const struct clock *clock = &cluster->nodes[TARGET]->clock;
     uint64_t ahead_ns = clock->base_own_ns - clock->base_ns;
     rig_run_to(&rig, BEGINS_MS + 1);
-    seen[SIGN_WRONG_CLOCK] = clock->ppm != 0 || clock->base_own_ns - clock->base_ns != ahead_ns;
+    seen[SYMPTOM_WRONG_CLOCK] = clock->ppm != 0 || clock->base_own_ns - clock->base_ns != ahead_ns;
     ck_assert_msg(cluster->deed_count == 3, "%s did not begin", action->name);
     detect_effects_at_action_start(cluster, seen);
     rig_run_to(&rig, BEGINS_MS + 900);
-    seen[SIGN_ENDED] = strstr(text_of(&rig.story), "crashed n2");
-    seen[SIGN_STAYS_DOWN] = !cluster->nodes[TARGET]->running;
+    seen[SYMPTOM_ENDED] = strstr(text_of(&rig.story), "crashed n2");
+    seen[SYMPTOM_STAYS_DOWN] = !cluster->nodes[TARGET]->running;
 
     ck_assert_msg(action->effects, "%s declares no effect: see effects.def", action->name);
-    for (size_t i = 0; i < SIGN_COUNT; i++)
-        ck_assert_msg(seen[i] == action_does(action, signs[i].effects), "%s %s %s", action->name,
+    for (size_t i = 0; i < SYMPTOM_COUNT; i++)
+        ck_assert_msg(seen[i] == action_does(action, symptoms[i].effects), "%s %s %s", action->name,
                       seen[i] ? "does not declare the effect behind" : "declares an effect without",
-                      signs[i].name);
+                      symptoms[i].name);
     text_close(&plan);
     rig_close(&rig);
 }
@@ -171,11 +174,12 @@ TEST_EACH(an_action_that_can_cause_an_outage_declares_a_matching_cause, 0, (int)
  * only if the action has the trait ACTION_BACKGROUND. */
 TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, (int)action_count())
 {
-    const uint64_t passing = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) | EFFECTS_DELAYING_WRITES |
-                             EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) | EFFECT(REORDERS) |
-                             EFFECT(HOLDS_MESSAGES) | EFFECT(DUPLICATES) | EFFECT(CHANGES_CLOCK);
+    const uint64_t delaying_effects = EFFECT(PAUSES) | EFFECT(SLOWS_STEPS) |
+                                      EFFECTS_DELAYING_WRITES | EFFECT(LOSES_PACKETS) |
+                                      EFFECT(DELAYS) | EFFECT(REORDERS) | EFFECT(HOLDS_MESSAGES) |
+                                      EFFECT(DUPLICATES) | EFFECT(CHANGES_CLOCK);
     const struct action *action = action_at((size_t)_i);
-    ck_assert_msg(action_does(action, ~passing) || action->traits & ACTION_BACKGROUND,
+    ck_assert_msg(action_does(action, ~delaying_effects) || action->traits & ACTION_BACKGROUND,
                   "%s lacks ACTION_BACKGROUND", action->name);
 }
 

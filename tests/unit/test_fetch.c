@@ -6,7 +6,7 @@
 #include "tests/unit/unit.h"
 
 /* The metrics of a 70 s run in which a producer writes from 5 s on. */
-struct figures {
+struct isr_metrics {
     double shrinks, expands, under_replicated_ms, unknown;
 };
 
@@ -17,8 +17,8 @@ static double metric_of(const struct run *run, const char *name)
     return measure_value(run->measures, &ref, 0).number;
 }
 
-static struct figures run_and_measure_isr(const char *latency, const char *every,
-                                          const char *timeline)
+static struct isr_metrics run_and_measure_isr(const char *latency, const char *every,
+                                              const char *timeline)
 {
     struct text plan = {0};
     struct scenario scenario;
@@ -33,33 +33,35 @@ static struct figures run_and_measure_isr(const char *latency, const char *every
     ck_assert_msg(quoted_read(text_of(&plan), &scenario, &error), "%s", error.text);
     run_execute(run, &scenario, 1, NULL);
     ck_assert(!run->cluster->stream->judge.broken);
-    struct figures figures = {
+    struct isr_metrics metrics = {
         metric_of(run, "partition.isr_shrinks"), metric_of(run, "partition.isr_expands"),
         metric_of(run, "partition.under_replicated_ms"), metric_of(run, "produce.unknown")};
     run_free(run);
     scenario_close(&scenario);
     text_close(&plan);
-    return figures;
+    return metrics;
 }
 
 static const char *const latencies[] = {"100us", "1ms", "10ms", "50ms"};
-static const char *const gaps[] = {"1s", "20ms", "1ms"};
+static const char *const produce_intervals[] = {"1s", "20ms", "1ms"};
 
 TEST_EACH(the_isr_of_a_healthy_cluster_never_shrinks_at_any_rate_or_round_trip, 0, 12)
 {
-    struct figures figures = run_and_measure_isr(latencies[_i % 4], gaps[_i / 4], "");
-    ck_assert_double_eq(figures.shrinks, 0);
-    ck_assert_double_eq(figures.under_replicated_ms, 0);
-    ck_assert_double_eq(figures.unknown, 0);
+    struct isr_metrics metrics =
+        run_and_measure_isr(latencies[_i % 4], produce_intervals[_i / 4], "");
+    ck_assert_double_eq(metrics.shrinks, 0);
+    ck_assert_double_eq(metrics.under_replicated_ms, 0);
+    ck_assert_double_eq(metrics.unknown, 0);
 }
 
-/* The follower is down for 15 s. It stays in the ISR for at least 7 s of these, until it is fenced
- * 9 s after its last heartbeat. It must rejoin within 4 s of its restart: its first heartbeat takes
- * 2 s, and the ISR is checked every 500 ms. */
+/* The follower is down for 15 s, but the partition is under-replicated for at most 15 - 7 + 4 s.
+ * The follower stays in the ISR for the first 7 s or more: it is fenced 9 s after its last
+ * heartbeat, which was at most 2 s before the crash. After its restart it needs up to 4 s to
+ * rejoin: its first heartbeat takes 2 s, and the ISR is checked every 500 ms. */
 TEST_EACH(a_restarted_follower_rejoins_the_isr_under_load, 0, 4)
 {
-    struct figures figures = run_and_measure_isr(
+    struct isr_metrics metrics = run_and_measure_isr(
         latencies[_i], "2ms", "{'at': '20s', 'do': 'crash', 'node': 'n3', 'for': '15s'}");
-    ck_assert_double_eq(figures.expands, 1);
-    ck_assert_double_le(figures.under_replicated_ms, 15000 - 7000 + 4000);
+    ck_assert_double_eq(metrics.expands, 1);
+    ck_assert_double_le(metrics.under_replicated_ms, 15000 - 7000 + 4000);
 }

@@ -17,7 +17,7 @@
 #define OK "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}"
 
 struct mock {
-    int listener, orders;
+    int listener, commands; /* the mock server's socket; the client's input and output */
     pid_t client;
 };
 
@@ -48,11 +48,13 @@ static struct text read_until(int from, const char *end)
 
 static void expect_client_line(const struct mock *mock, const char *line)
 {
-    struct text got = read_until(mock->orders, "\n");
+    struct text got = read_until(mock->commands, "\n");
     ck_assert_str_eq(got.data, line);
     text_close(&got);
 }
 
+/* Reads one HTTP request, whose body ends with ">". Checks that the request is a POST to /put and
+ * ends with `ending`. */
 static void expect_request(int connection, const char *ending)
 {
     struct text got = read_until(connection, ">");
@@ -94,7 +96,7 @@ static struct mock start_client_and_mock_server(uint64_t timeout_ns, bool base64
         .timeout_ns = timeout_ns,
         .node_count = 3,
     };
-    struct mock mock = {.listener = listener, .orders = ends[0], .client = fork()};
+    struct mock mock = {.listener = listener, .commands = ends[0], .client = fork()};
     if (mock.client == 0) {
         close(ends[0]);
         _exit(http_client_run(&client, ends[1], ends[1]));
@@ -109,8 +111,8 @@ static struct mock start_client_and_mock_server(uint64_t timeout_ns, bool base64
 static void stop_client_and_mock_server(const struct mock *mock)
 {
     int status = -1;
-    shutdown(mock->orders, SHUT_WR);
-    expect_peer_closed(mock->orders);
+    shutdown(mock->commands, SHUT_WR);
+    expect_peer_closed(mock->commands);
     ck_assert(waitpid(mock->client, &status, 0) == mock->client && status == 0);
     close(mock->listener);
 }
@@ -118,9 +120,9 @@ static void stop_client_and_mock_server(const struct mock *mock)
 TEST(writes_run_concurrently_and_are_answered_in_any_order)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
-    send_text(mock.orders, "write 1 1 3\nwri");
+    send_text(mock.commands, "write 1 1 3\nwri");
     int first = accept_request(&mock, "Content-Length: 5\r\n\r\n<AAA>");
-    send_text(mock.orders, "te 2 1 0\n");
+    send_text(mock.commands, "te 2 1 0\n");
     int second = accept_request(&mock, "<A>");
     send_text(second, OK);
     expect_client_line(&mock, "ok 2\n");
@@ -135,14 +137,14 @@ TEST(writes_run_concurrently_and_are_answered_in_any_order)
 TEST(a_lingering_client_reports_replies_after_its_timeout)
 {
     struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, false, true);
-    send_text(mock.orders, "linger on\nwrite 1 1 1\n");
+    send_text(mock.commands, "linger on\nwrite 1 1 1\n");
     int first = accept_request(&mock, "<A>");
-    send_text(mock.orders, "write 2 1 1\n");
+    send_text(mock.commands, "write 2 1 1\n");
     int second = accept_request(&mock, "<A>");
     poll(NULL, 0, 400);
     send_text(first, OK);
     expect_client_line(&mock, "ok 1\n");
-    send_text(mock.orders, "linger off\n");
+    send_text(mock.commands, "linger off\n");
     expect_client_line(&mock, "unknown 2\n");
     stop_client_and_mock_server(&mock);
     expect_peer_closed(first);
@@ -152,13 +154,13 @@ TEST(a_lingering_client_reports_replies_after_its_timeout)
 TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, true, true);
-    send_text(mock.orders, "write 1 1 1\n");
+    send_text(mock.commands, "write 1 1 1\n");
     int connection = accept_request(&mock, "<AA==>");
     send_text(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
     expect_client_line(&mock, "unknown 1\n");
-    send_text(mock.orders, "write 2 2 5\n");
+    send_text(mock.commands, "write 2 2 5\n");
     int other = accept_request(&mock, "<AAAAAAA=>");
-    send_text(mock.orders, "write 3 1 3\n");
+    send_text(mock.commands, "write 3 1 3\n");
     expect_request(connection, "<AAAA>");
     send_text(connection, OK);
     expect_client_line(&mock, "ok 3\n");
@@ -179,7 +181,7 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
     };
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(rows); i++) {
-        send_text(mock.orders, "write 7 1 0\n");
+        send_text(mock.commands, "write 7 1 0\n");
         int connection = accept_request(&mock, "<A>");
         send_text(connection, rows[i].response);
         expect_client_line(&mock, rows[i].answer);
@@ -191,10 +193,10 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
 TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
-    send_text(mock.orders, "write 1 1 0\n");
+    send_text(mock.commands, "write 1 1 0\n");
     close(accept_request(&mock, "<A>"));
     expect_client_line(&mock, "unknown 1\n");
-    send_text(mock.orders, "write 2 1 0\n");
+    send_text(mock.commands, "write 2 1 0\n");
     int endless = accept_request(&mock, "<A>");
     char head[5000] = "HTTP/1.1 200 ";
     memset(head + strlen(head), 'x', sizeof head - strlen(head) - 1);
@@ -207,7 +209,7 @@ TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 TEST(a_write_is_given_up_after_the_timeout)
 {
     struct mock mock = start_client_and_mock_server(20 * NS_PER_MS, false, true);
-    send_text(mock.orders, "write 1 1 0\n");
+    send_text(mock.commands, "write 1 1 0\n");
     expect_client_line(&mock, "unknown 1\n");
     stop_client_and_mock_server(&mock);
 }
@@ -215,7 +217,7 @@ TEST(a_write_is_given_up_after_the_timeout)
 TEST(a_large_value_arrives_whole)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
-    send_text(mock.orders, "write 1 1 1048576\n");
+    send_text(mock.commands, "write 1 1 1048576\n");
     int connection = accept(mock.listener, NULL, NULL);
     struct text head = read_until(connection, "\r\n\r\n");
     ck_assert_ptr_nonnull(strstr(head.data, "Content-Length: 1048578\r\n"));
@@ -233,23 +235,23 @@ TEST(a_large_value_arrives_whole)
 TEST(a_write_that_was_never_sent_is_refused)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, false);
-    send_text(mock.orders, "write 1 1 0\n");
+    send_text(mock.commands, "write 1 1 0\n");
     expect_client_line(&mock, "refused 1\n");
     stop_client_and_mock_server(&mock);
 
     mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
-    send_text(mock.orders, "write 2 4 0\nwrite 3 1 1048577\n");
+    send_text(mock.commands, "write 2 4 0\nwrite 3 1 1048577\n");
     expect_client_line(&mock, "refused 2\n");
     expect_client_line(&mock, "refused 3\n");
-    struct text orders = {0};
+    struct text commands = {0};
     for (int i = 0; i < HTTP_WRITES_MAX; i++)
-        text_add(&orders, "write 4 1 0\n");
-    send_text(mock.orders, orders.data);
-    send_text(mock.orders, "write 5 1 0\n");
-    struct text answer = read_until(mock.orders, " 5\n");
+        text_add(&commands, "write 4 1 0\n");
+    send_text(mock.commands, commands.data);
+    send_text(mock.commands, "write 5 1 0\n");
+    struct text answer = read_until(mock.commands, " 5\n");
     ck_assert_ptr_nonnull(strstr(answer.data, "refused 5\n"));
     text_close(&answer);
-    text_close(&orders);
+    text_close(&commands);
     stop_client_and_mock_server(&mock);
 }
 
@@ -260,8 +262,8 @@ TEST(an_invalid_input_line_is_ignored_with_a_warning)
     const char *lines[] = {"", "read 1 1 0", "write 1 1", "write 1 -1 0", "write 1 1 0 0", endless};
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
     for (size_t i = 0; i < countof(lines); i++) {
-        send_text(mock.orders, lines[i]);
-        send_text(mock.orders, "\n");
+        send_text(mock.commands, lines[i]);
+        send_text(mock.commands, "\n");
         expect_client_line(&mock, "ignored a line that is not \"write ID NODE BYTES\"\n");
     }
     stop_client_and_mock_server(&mock);

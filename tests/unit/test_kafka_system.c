@@ -21,11 +21,11 @@
 #define ELECTOR(more) TOPICS ", \"elector\": {\"rules\": \"kraft\"" more "}"
 #define BROKERS(more) CLUSTER(KRAFT_4) ", " ELECTOR(more)
 
-static void parse_scenario(struct scenario *scenario, const char *parts)
+static void parse_scenario(struct scenario *scenario, const char *json_keys)
 {
     struct text json = {0};
     struct error error;
-    text_add(&json, "{\"duration\": \"60s\", %s}", parts);
+    text_add(&json, "{\"duration\": \"60s\", %s}", json_keys);
     ck_assert_msg(scenario_parse(scenario, "kafka.json", json.data, json.count, &error), "%s",
                   error.text);
     text_close(&json);
@@ -45,6 +45,8 @@ struct line {
     const char *expected; /* the expected trace events, as append_event_text() prints them */
 };
 
+/* Appends a trace event to the text in `context`, such as "n1 voted t2 p1". The letters t, p, i and
+ * v mark the event's term, peer, index and value; fields that are 0 are omitted. */
 static void append_event_text(void *context, struct record record)
 {
     struct text *records = context;
@@ -359,7 +361,9 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
                                kafka_4 = {&system_kafka, "", "4.3.1", "kraft-4.3"};
     static const struct {
         const struct server *server;
-        const char *parts, *key; /* "": accepted */
+        /* `json_keys` holds the top-level keys of the scenario. `key` is the key that must be
+         * refused, or "" if the scenario must be accepted. */
+        const char *json_keys, *key;
     } rows[] = {
         {&kafka_4, CLUSTER(KRAFT_4), ""},
         {&kafka_4, BROKERS(", \"elr\": true, \"rebalance\": \"0s\""), ""},
@@ -393,10 +397,10 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
         struct scenario scenario;
         struct error error = {""};
         const char *key = NULL;
-        parse_scenario(&scenario, rows[i].parts);
+        parse_scenario(&scenario, rows[i].json_keys);
         struct node_options options = first_node_options(&scenario);
         bool accepted = kafka_can_run(rows[i].server, &scenario, &options, &key, &error);
-        ck_assert_msg(strcmp(accepted ? "" : key, rows[i].key) == 0, "%s: %s", rows[i].parts,
+        ck_assert_msg(strcmp(accepted ? "" : key, rows[i].key) == 0, "%s: %s", rows[i].json_keys,
                       accepted ? "accepted" : error.text);
         scenario_close(&scenario);
     }

@@ -20,6 +20,7 @@ struct sent {
     struct payload payload;
 };
 
+/* The node under test, with its clock and the messages that it has sent. */
 struct bench {
     void *node;
     const struct raft_view *view;
@@ -59,6 +60,7 @@ static void step_and_complete_writes(struct bench *bench, struct raft_input inpu
     }
 }
 
+/* Advances the clock to `at_ns`, and fires each of the node's timeouts on the way. */
 static void wait_until(struct bench *bench, uint64_t at_ns)
 {
     bench->sent_count = 0;
@@ -179,6 +181,8 @@ static void start_as_follower(struct bench *bench, enum raft_protocol protocol,
     ck_assert_uint_eq(bench->view->lead, 2);
 }
 
+/* Delivers the reply of n2, the leader in epoch 5, to the node's last fetch. With `diverges`, the
+ * reply says that the two logs diverge. */
 static void answer_fetch(struct bench *bench, struct raft_message label, bool diverges)
 {
     label.kind = RAFT_MSG_METADATA_FETCH_REPLY;

@@ -25,11 +25,10 @@ enum { HOSTS = 3, PORT = 7000, HOPS = 300, LARGE = 200000, WRITES = 5000 };
 
 static const struct distribution millisecond = {.a = NS_PER_MS};
 static const struct distribution jitter = {.kind = DISTRIBUTION_UNIFORM, .b = 5 * NS_PER_MS};
-static const struct distribution long_way = {.a = 20 * NS_PER_MS};
+static const struct distribution long_delay = {.a = 20 * NS_PER_MS};
 
 /* Indexes of an agent's sockets. An agent is the test process that runs on each host and executes
  * commands from its standard input. */
-
 enum { COMMANDS, DATAGRAMS, LISTENER, ACCEPTED, DIALLED, SOCKETS };
 
 struct agent {
@@ -159,16 +158,15 @@ static int run_agent(void *context, uint32_t host)
 
 /* The state of one test script. The script runs in a child process, because a process can open only
  * one lab (private test network). It writes a transcript that the parent checks. */
-
-struct story {
+struct script_state {
     struct lab *lab;
     struct lab_link links[HOSTS + 1][HOSTS + 1];
     int transcript;
 };
 
-static struct lab_event next_event(struct story *story)
+static struct lab_event next_event(struct script_state *state)
 {
-    return lab_wait(story->lab, wall_ns() + PATIENCE_NS);
+    return lab_wait(state->lab, wall_ns() + PATIENCE_NS);
 }
 
 static struct short_text output_of(struct lab_event event)
@@ -179,103 +177,108 @@ static struct short_text output_of(struct lab_event event)
     return text;
 }
 
-static void add_event_to_transcript(struct story *story, struct lab_event event)
+static void add_event_to_transcript(struct script_state *state, struct lab_event event)
 {
     if (event.kind == LAB_OUTPUT)
-        dprintf(story->transcript, "n%u %s; ", event.host, output_of(event).text);
+        dprintf(state->transcript, "n%u %s; ", event.host, output_of(event).text);
     else if (event.kind != LAB_EXIT)
-        dprintf(story->transcript, "%s; ", event.kind == LAB_TIME ? "time" : "interrupt");
+        dprintf(state->transcript, "%s; ", event.kind == LAB_TIME ? "time" : "interrupt");
     else if (WIFEXITED(event.status))
-        dprintf(story->transcript, "n%u exit %d; ", event.host, WEXITSTATUS(event.status));
+        dprintf(state->transcript, "n%u exit %d; ", event.host, WEXITSTATUS(event.status));
     else
-        dprintf(story->transcript, "n%u signal %d; ", event.host, WTERMSIG(event.status));
+        dprintf(state->transcript, "n%u signal %d; ", event.host, WTERMSIG(event.status));
 }
 
-static void log_whether_holds(struct story *story, bool holds, const char *what)
+/* Writes the result of a check to the transcript: `description`, preceded by "NOT " if the check
+ * failed. */
+static void add_check_to_transcript(struct script_state *state, bool passed,
+                                    const char *description)
 {
-    dprintf(story->transcript, "%s%s; ", holds ? "" : "NOT ", what);
+    dprintf(state->transcript, "%s%s; ", passed ? "" : "NOT ", description);
 }
 
-static void send_command(struct story *story, uint32_t host, struct command command)
+static void send_command(struct script_state *state, uint32_t host, struct command command)
 {
-    must(lab_send(story->lab, host, &command, sizeof command));
+    must(lab_send(state->lab, host, &command, sizeof command));
 }
 
 /* Sends a command to a host's agent, and writes the next event to the transcript. */
-static void send_and_log(struct story *story, uint32_t host, struct command command)
+static void send_and_log(struct script_state *state, uint32_t host, struct command command)
 {
-    send_command(story, host, command);
-    add_event_to_transcript(story, next_event(story));
+    send_command(state, host, command);
+    add_event_to_transcript(state, next_event(state));
 }
 
 /* Waits until every packet that `host` has sent has arrived or is lost. It does so by sending one
  * more packet to n3, which no test cuts off. */
-static void wait_for_delivery(struct story *story, uint32_t host)
+static void wait_for_delivery(struct script_state *state, uint32_t host)
 {
-    send_command(story, host, (struct command){SEND, 3, 0});
-    for (struct lab_event event; (event = next_event(story)).host != 3 && event.kind != LAB_TIME;)
-        add_event_to_transcript(story, event);
+    send_command(state, host, (struct command){SEND, 3, 0});
+    for (struct lab_event event; (event = next_event(state)).host != 3 && event.kind != LAB_TIME;)
+        add_event_to_transcript(state, event);
 }
 
-static void apply_link_settings(struct story *story)
+static void apply_link_settings(struct script_state *state)
 {
     struct error error;
     uint64_t since_ns = 0, before_ns = wall_ns();
-    must(lab_set_links(story->lab, (struct lab_link *)story->links, &since_ns, &error));
+    must(lab_set_links(state->lab, (struct lab_link *)state->links, &since_ns, &error));
     must(since_ns >= before_ns && since_ns <= wall_ns());
 }
 
-static void start_process(struct story *story, uint32_t host, struct lab_process process)
+static void start_process(struct script_state *state, uint32_t host, struct lab_process process)
 {
     struct error error;
-    if (!lab_start(story->lab, host, &process, &error))
-        dprintf(story->transcript, "%s; ", error.text);
+    if (!lab_start(state->lab, host, &process, &error))
+        dprintf(state->transcript, "%s; ", error.text);
 }
 
-static void start_agents(struct story *story)
+static void start_agents(struct script_state *state)
 {
     for (uint32_t host = 1; host <= HOSTS; host++) {
-        start_process(story, host, (struct lab_process){.function = run_agent});
-        must(!strcmp(output_of(next_event(story)).text, "ready"));
+        start_process(state, host, (struct lab_process){.function = run_agent});
+        must(!strcmp(output_of(next_event(state)).text, "ready"));
     }
 }
 
 /* Runs a shell command on n1, and writes its output and exit status to the transcript. */
-static void run_shell(struct story *story, const char *command)
+static void run_shell(struct script_state *state, const char *command)
 {
     char *argv[] = {(char[]){"sh"}, (char[]){"-c"}, copy_text(command), NULL};
     char *environment[] = {(char[]){"GIVEN=yes"}, NULL};
-    start_process(story, 1, (struct lab_process){.argv = argv, .environment = environment});
+    start_process(state, 1, (struct lab_process){.argv = argv, .environment = environment});
     free(argv[2]);
     struct lab_event event;
     do
-        add_event_to_transcript(story, event = next_event(story));
+        add_event_to_transcript(state, event = next_event(state));
     while (event.kind == LAB_OUTPUT);
 }
 
-static _Noreturn void run_script(void (*script)(struct story *), struct lab_plan plan,
+/* Opens the lab (private test network), runs `script` in it, and exits. Writes '>' to the
+ * transcript first, to tell the parent that the lab is open. */
+static _Noreturn void run_script(void (*script)(struct script_state *), struct lab_plan plan,
                                  int transcript)
 {
     struct error error;
     plan.host_count = HOSTS;
-    struct story story = {.lab = lab_open(&plan, &error), .transcript = transcript};
-    if (!story.lab) {
+    struct script_state state = {.lab = lab_open(&plan, &error), .transcript = transcript};
+    if (!state.lab) {
         fprintf(stderr, "a test of the lab was NOT RUN: %s\n", error.text);
         _exit(0);
     }
     dprintf(transcript, ">");
     for (uint32_t from = 1; from <= HOSTS; from++)
         for (uint32_t to = 1; to <= HOSTS; to++)
-            story.links[from][to].delays[0] = plan.delays ? &millisecond : NULL;
-    apply_link_settings(&story);
-    script(&story);
-    lab_close(story.lab);
+            state.links[from][to].delays[0] = plan.delays ? &millisecond : NULL;
+    apply_link_settings(&state);
+    script(&state);
+    lab_close(state.lab);
     _exit(0);
 }
 
 /* Starts `script` in a child process, and returns a stream of its transcript. Returns NULL if this
  * machine does not allow creating the lab's private network. */
-static FILE *start_script(void (*script)(struct story *), struct lab_plan plan, pid_t *child)
+static FILE *start_script(void (*script)(struct script_state *), struct lab_plan plan, pid_t *child)
 {
     int ends[2];
     ck_assert(!pipe(ends));
@@ -294,7 +297,9 @@ static FILE *start_script(void (*script)(struct story *), struct lab_plan plan, 
     return NULL;
 }
 
-static void expect_transcript(void (*script)(struct story *), struct lab_plan plan,
+/* Runs `script` in a child process, and checks that its transcript equals `expected`. Checks
+ * nothing if this machine does not allow creating a private network. */
+static void expect_transcript(void (*script)(struct script_state *), struct lab_plan plan,
                               const char *expected)
 {
     pid_t child;
@@ -310,137 +315,153 @@ static void expect_transcript(void (*script)(struct story *), struct lab_plan pl
     ck_assert_int_eq(status, 0);
 }
 
-/* The link tests below run twice: without and with the relay process, which delays packets. */
+/* ---- test scripts: each writes a transcript, which its test then checks ---- */
 
-static void cut_and_heal_link(struct story *story)
+/* Cuts the link from n1 to n2, then also the reverse link, then heals both. Sends datagrams after
+ * each change. The transcript shows which of them arrived. */
+static void check_cut_and_healed_link(struct script_state *state)
 {
-    start_agents(story);
-    story->links[1][2].packets = LINK_DROPS;
-    apply_link_settings(story);
-    send_command(story, 1, (struct command){SEND, 2, 1});
-    wait_for_delivery(story, 1);
-    send_and_log(story, 2, (struct command){SEND, 1, 2});
-    story->links[2][1].packets = LINK_DROPS;
-    apply_link_settings(story);
-    send_command(story, 2, (struct command){SEND, 1, 3});
-    wait_for_delivery(story, 2);
-    story->links[1][2].packets = story->links[2][1].packets = LINK_PASSES;
-    apply_link_settings(story);
-    send_and_log(story, 1, (struct command){SEND, 2, 4});
-    send_and_log(story, 2, (struct command){SEND, 1, 5});
+    start_agents(state);
+    state->links[1][2].packets = LINK_DROPS;
+    apply_link_settings(state);
+    send_command(state, 1, (struct command){SEND, 2, 1});
+    wait_for_delivery(state, 1);
+    send_and_log(state, 2, (struct command){SEND, 1, 2});
+    state->links[2][1].packets = LINK_DROPS;
+    apply_link_settings(state);
+    send_command(state, 2, (struct command){SEND, 1, 3});
+    wait_for_delivery(state, 2);
+    state->links[1][2].packets = state->links[2][1].packets = LINK_PASSES;
+    apply_link_settings(state);
+    send_and_log(state, 1, (struct command){SEND, 2, 4});
+    send_and_log(state, 2, (struct command){SEND, 1, 5});
 }
 
+/* Like the other link tests, this test runs twice. In the second run, `delays` is set, so packets
+ * pass through the relay process that delays them. */
 TEST_EACH(a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2)
 {
-    expect_transcript(cut_and_heal_link, (struct lab_plan){.delays = _i},
+    expect_transcript(check_cut_and_healed_link, (struct lab_plan){.delays = _i},
                       "n1 got 2; n2 got 4; n1 got 5; ");
 }
 
-static void reset_connection(struct story *story)
+/* Connects n1 to n2, then makes that link reset connections and the reverse link drop packets. The
+ * transcript shows what n1 gets when it writes, and when it dials again. */
+static void check_connection_reset(struct script_state *state)
 {
-    start_agents(story);
-    send_and_log(story, 1, (struct command){DIAL, 2, 0});
-    send_and_log(story, 1, (struct command){WRITE, 0, 0});
-    story->links[1][2].packets = LINK_RESETS;
-    story->links[2][1].packets = LINK_DROPS;
-    apply_link_settings(story);
-    send_and_log(story, 1, (struct command){WRITE, 0, 0});
-    send_and_log(story, 1, (struct command){DIAL, 2, 0});
+    start_agents(state);
+    send_and_log(state, 1, (struct command){DIAL, 2, 0});
+    send_and_log(state, 1, (struct command){WRITE, 0, 0});
+    state->links[1][2].packets = LINK_RESETS;
+    state->links[2][1].packets = LINK_DROPS;
+    apply_link_settings(state);
+    send_and_log(state, 1, (struct command){WRITE, 0, 0});
+    send_and_log(state, 1, (struct command){DIAL, 2, 0});
 }
 
 TEST_EACH(a_reset_reaches_the_sender_although_the_way_back_is_cut, 0, 2)
 {
-    expect_transcript(reset_connection, (struct lab_plan){.delays = _i},
+    expect_transcript(check_connection_reset, (struct lab_plan){.delays = _i},
                       "n1 connected; n2 read odd; n1 reset; n1 refused; ");
 }
 
-static void block_dials(struct story *story)
+/* Blocks new connections from n1 to n2, first by resetting them and then by dropping their packets.
+ * The transcript shows which dials and writes still succeed. */
+static void check_blocked_dials(struct script_state *state)
 {
-    start_agents(story);
-    send_and_log(story, 1, (struct command){DIAL, 2, 0});
-    story->links[1][2].dials = LINK_RESETS;
-    apply_link_settings(story);
-    send_and_log(story, 1, (struct command){WRITE, 0, 0});
-    send_and_log(story, 1, (struct command){DIAL, 2, 0});
-    send_and_log(story, 2, (struct command){DIAL, 1, 0});
-    story->links[1][2].dials = LINK_DROPS;
-    apply_link_settings(story);
-    send_command(story, 1, (struct command){DIAL, 2, 0});
-    wait_for_delivery(story, 1);
-    send_and_log(story, 2,
-                 (struct command){WRITE, 0, 0}); /* a reply to the dial would be logged first */
-    wait_for_delivery(story, 1);
+    start_agents(state);
+    send_and_log(state, 1, (struct command){DIAL, 2, 0});
+    state->links[1][2].dials = LINK_RESETS;
+    apply_link_settings(state);
+    send_and_log(state, 1, (struct command){WRITE, 0, 0});
+    send_and_log(state, 1, (struct command){DIAL, 2, 0});
+    send_and_log(state, 2, (struct command){DIAL, 1, 0});
+    state->links[1][2].dials = LINK_DROPS;
+    apply_link_settings(state);
+    send_command(state, 1, (struct command){DIAL, 2, 0});
+    wait_for_delivery(state, 1);
+    /* Check that the dial above got no reply. If it had, the next event would be that reply,
+     * instead of n1 reading what n2 writes here. */
+    send_and_log(state, 2, (struct command){WRITE, 0, 0});
+    wait_for_delivery(state, 1);
 }
 
 TEST_EACH(blocking_dials_affects_neither_open_connections_nor_the_other_direction, 0, 2)
 {
-    expect_transcript(block_dials, (struct lab_plan){.delays = _i},
+    expect_transcript(check_blocked_dials, (struct lab_plan){.delays = _i},
                       "n1 connected; n2 read odd; n1 refused; n2 connected; n1 read odd; ");
 }
 
-static void lose_a_quarter_of_packets(struct story *story)
+/* Sends 1,000 datagrams over a link with 25 % loss, and checks that about 750 arrive. */
+static void check_packet_loss_rate(struct script_state *state)
 {
-    start_agents(story);
-    story->links[1][2].loss = UINT64_MAX / 4;
-    apply_link_settings(story);
+    start_agents(state);
+    state->links[1][2].loss = UINT64_MAX / 4;
+    apply_link_settings(state);
     long received = 0;
     for (int burst = 0; burst < 10; burst++) {
-        send_command(story, 1, (struct command){BURST, 2, 100});
-        wait_for_delivery(story, 1);
-        send_command(story, 2, (struct command){COUNT, 0, 0});
-        received = strtol(output_of(next_event(story)).text, NULL, 10);
+        send_command(state, 1, (struct command){BURST, 2, 100});
+        wait_for_delivery(state, 1);
+        send_command(state, 2, (struct command){COUNT, 0, 0});
+        received = strtol(output_of(next_event(state)).text, NULL, 10);
     }
-    log_whether_holds(story, received > 650 && received < 850,
-                      "about 750 of 1000"); /* the margin is 7 standard deviations */
+    add_check_to_transcript(state, received > 650 && received < 850,
+                            "about 750 of 1000"); /* the margin is 7 standard deviations */
 }
 
 TEST_EACH(a_lossy_link_drops_the_configured_share_of_packets, 0, 2)
 {
-    expect_transcript(lose_a_quarter_of_packets, (struct lab_plan){.delays = _i},
+    expect_transcript(check_packet_loss_rate, (struct lab_plan){.delays = _i},
                       "about 750 of 1000; ");
 }
 
-static void delay_packets(struct story *story)
+/* Gives a link two fixed delays and a random one. Checks that a datagram takes at least the sum of
+ * the fixed delays, and that a burst of datagrams arrives in order. */
+static void check_packet_delay_and_order(struct script_state *state)
 {
-    start_agents(story);
-    story->links[1][2] = (struct lab_link){.delays = {&long_way, &jitter, &long_way}};
-    apply_link_settings(story);
+    start_agents(state);
+    state->links[1][2] = (struct lab_link){.delays = {&long_delay, &jitter, &long_delay}};
+    apply_link_settings(state);
     uint64_t sent_ns = wall_ns();
-    send_command(story, 1, (struct command){SEND, 2, 1});
-    log_whether_holds(story, next_event(story).at_ns >= sent_ns + 2 * long_way.a, "delayed");
-    send_command(story, 1, (struct command){BURST, 2, 100});
-    send_and_log(story, 1, (struct command){SEND, 2, 2});
-    send_and_log(story, 2, (struct command){COUNT, 0, 0});
+    send_command(state, 1, (struct command){SEND, 2, 1});
+    add_check_to_transcript(state, next_event(state).at_ns >= sent_ns + 2 * long_delay.a,
+                            "delayed");
+    send_command(state, 1, (struct command){BURST, 2, 100});
+    send_and_log(state, 1, (struct command){SEND, 2, 2});
+    send_and_log(state, 2, (struct command){COUNT, 0, 0});
 }
 
 /* Sends four packets, and checks that the last one waits for the other three. At 8,000 bits per
  * second, each takes at least 28 ms, because it has at least 28 bytes. */
-static void limit_bandwidth(struct story *story)
+static void check_queueing_on_slow_link(struct script_state *state)
 {
-    start_agents(story);
-    story->links[1][2] = (struct lab_link){.bandwidth = 8000};
-    apply_link_settings(story);
+    start_agents(state);
+    state->links[1][2] = (struct lab_link){.bandwidth = 8000};
+    apply_link_settings(state);
     uint64_t sent_ns = wall_ns();
-    send_command(story, 1, (struct command){BURST, 2, 3});
-    send_command(story, 1, (struct command){SEND, 2, 1});
-    log_whether_holds(story, next_event(story).at_ns >= sent_ns + NS_PER_MS * 4 * 28, "queued");
+    send_command(state, 1, (struct command){BURST, 2, 3});
+    send_command(state, 1, (struct command){SEND, 2, 1});
+    add_check_to_transcript(state, next_event(state).at_ns >= sent_ns + NS_PER_MS * 4 * 28,
+                            "queued");
 }
 
 TEST(packets_queue_for_the_bandwidth_of_a_link)
 {
-    expect_transcript(limit_bandwidth, (struct lab_plan){.delays = true, .buffer_bytes = 10000},
-                      "queued; ");
+    expect_transcript(check_queueing_on_slow_link,
+                      (struct lab_plan){.delays = true, .buffer_bytes = 10000}, "queued; ");
 }
 
 TEST(delays_add_up_and_keep_the_order_of_a_link)
 {
-    expect_transcript(delay_packets, (struct lab_plan){.delays = true},
+    expect_transcript(check_packet_delay_and_order, (struct lab_plan){.delays = true},
                       "delayed; n2 got 2; n2 100; ");
 }
 
-static void list_routes(struct story *story)
+/* Writes n1's routing table to the transcript. Then checks that this process has exactly as many
+ * routes as there are hosts. */
+static void check_routing_tables(struct script_state *state)
 {
-    run_shell(story,
+    run_shell(state,
               "while read -r device to gateway _ _ _ _ mask _; do "
               "[ $device = Iface ] || printf %s \"$device $to/$mask\"; done </proc/net/route");
     char line[256];
@@ -449,7 +470,7 @@ static void list_routes(struct story *story)
     while (fgets(line, sizeof line, routes))
         count++;
     fclose(routes);
-    log_whether_holds(story, count == HOSTS, "a route to each host");
+    add_check_to_transcript(state, count == HOSTS, "a route to each host");
 }
 
 TEST_EACH(no_route_leads_out_of_the_lab, 0, 2)
@@ -457,48 +478,55 @@ TEST_EACH(no_route_leads_out_of_the_lab, 0, 2)
     char expected[100];
     snprintf(expected, sizeof expected, "n1 eth0 %08X/%08X; n1 exit 0; a route to each host; ",
              address_of(0).sin_addr.s_addr, htonl(0xffffff00));
-    expect_transcript(list_routes, (struct lab_plan){.delays = _i}, expected);
+    expect_transcript(check_routing_tables, (struct lab_plan){.delays = _i}, expected);
 }
 
-static void pass_token_around_hosts(struct story *story)
+/* Passes a datagram with a rising number around the hosts, each of which prints the number. Checks
+ * that the output of all hosts is reported in that order. */
+static void check_output_order(struct script_state *state)
 {
-    start_agents(story);
-    send_command(story, 1, (struct command){HOP, 2, 1});
+    start_agents(state);
+    send_command(state, 1, (struct command){HOP, 2, 1});
     poll(NULL, 0, 5); /* let output from all hosts accumulate before reading it */
     long hops = 0;
     while (hops < HOPS &&
-           strtol(output_of(next_event(story)).text + strlen("got "), NULL, 10) == hops + 1)
+           strtol(output_of(next_event(state)).text + strlen("got "), NULL, 10) == hops + 1)
         hops++;
-    log_whether_holds(story, hops == HOPS, "in order");
+    add_check_to_transcript(state, hops == HOPS, "in order");
 }
 
 TEST(output_of_all_hosts_comes_in_the_order_of_cause_and_effect)
 {
-    expect_transcript(pass_token_around_hosts, (struct lab_plan){0}, "in order; ");
+    expect_transcript(check_output_order, (struct lab_plan){0}, "in order; ");
 }
 
-static void stop_continue_and_restart(struct story *story)
+/* Pauses, resumes, terminates and restarts n1's process, and writes the event after each of these
+ * to the transcript. */
+static void check_signals_and_restart(struct script_state *state)
 {
-    start_agents(story);
-    lab_signal(story->lab, 1, SIGSTOP);
-    send_command(story, 1, (struct command){COUNT, 0, 0});
-    add_event_to_transcript(story, lab_wait(story->lab, wall_ns() + 20 * NS_PER_MS));
-    lab_signal(story->lab, 1, SIGCONT);
-    add_event_to_transcript(story, next_event(story));
-    lab_signal(story->lab, 1, SIGTERM);
-    add_event_to_transcript(story, next_event(story));
-    log_whether_holds(story, !lab_send(story->lab, 1, "x", 1), "gone");
-    start_process(story, 1, (struct lab_process){.function = run_agent});
-    add_event_to_transcript(story, next_event(story));
+    start_agents(state);
+    lab_signal(state->lab, 1, SIGSTOP);
+    send_command(state, 1, (struct command){COUNT, 0, 0});
+    add_event_to_transcript(state, lab_wait(state->lab, wall_ns() + 20 * NS_PER_MS));
+    lab_signal(state->lab, 1, SIGCONT);
+    add_event_to_transcript(state, next_event(state));
+    lab_signal(state->lab, 1, SIGTERM);
+    add_event_to_transcript(state, next_event(state));
+    add_check_to_transcript(state, !lab_send(state->lab, 1, "x", 1), "gone");
+    start_process(state, 1, (struct lab_process){.function = run_agent});
+    add_event_to_transcript(state, next_event(state));
 }
 
 TEST(a_process_stops_continues_ends_and_starts_again)
 {
-    expect_transcript(stop_continue_and_restart, (struct lab_plan){0},
+    expect_transcript(check_signals_and_restart, (struct lab_plan){0},
                       "time; n1 0; n1 signal 15; gone; n1 ready; ");
 }
 
-static int write_then_wait(void *context, uint32_t host)
+/* Prints the string `context`. Then prints "alone" if file descriptors 3 and 4 are closed, as they
+ * must be unless the parent leaked them. Creates the folder "written" to show that it has finished
+ * printing, and waits to be killed. */
+static int run_process_to_be_killed(void *context, uint32_t host)
 {
     (void)host;
     dprintf(1, "%s", (const char *)context);
@@ -508,30 +536,35 @@ static int write_then_wait(void *context, uint32_t host)
     return pause();
 }
 
-static void kill_process_after_output(struct story *story)
+/* Starts a process, kills it once it has printed, and writes the next four events to the
+ * transcript. Also checks that output carries the time when it was written, not when it was
+ * read. */
+static void check_output_of_killed_process(struct script_state *state)
 {
     char word[] = "copied", path[100];
-    start_process(story, 1, (struct lab_process){.function = write_then_wait, .context = word});
-    snprintf(path, sizeof path, "%s/written", lab_folder(story->lab, 1));
+    start_process(state, 1,
+                  (struct lab_process){.function = run_process_to_be_killed, .context = word});
+    snprintf(path, sizeof path, "%s/written", lab_folder(state->lab, 1));
     while (access(path, F_OK))
         poll(NULL, 0, 1);
-    must(lab_send(story->lab, 1, "never read", 10));
+    must(lab_send(state->lab, 1, "never read", 10));
     uint64_t killed_ns = wall_ns();
-    lab_signal(story->lab, 1, SIGKILL);
+    lab_signal(state->lab, 1, SIGKILL);
     for (int i = 0; i < 4; i++) {
-        struct lab_event event = lab_wait(story->lab, killed_ns);
-        add_event_to_transcript(story, event);
+        struct lab_event event = lab_wait(state->lab, killed_ns);
+        add_event_to_transcript(state, event);
         if (i == 1)
-            log_whether_holds(story, event.at_ns < killed_ns, "stamped when written");
+            add_check_to_transcript(state, event.at_ns < killed_ns, "stamped when written");
     }
 }
 
 TEST(output_of_a_killed_process_is_reported_before_its_exit_and_the_timeout)
 {
-    expect_transcript(kill_process_after_output, (struct lab_plan){0},
+    expect_transcript(check_output_of_killed_process, (struct lab_plan){0},
                       "n1 copied; n1 alone; stamped when written; n1 signal 9; time; ");
 }
 
+/* Prints LARGE bytes in one write, and then WRITES times 1,000 bytes. Returns 0 on success. */
 static int write_large_output(void *context, uint32_t host)
 {
     (void)context, (void)host;
@@ -543,85 +576,94 @@ static int write_large_output(void *context, uint32_t host)
     return !written;
 }
 
-static void read_large_output_slowly(struct story *story)
+/* Starts a process that prints megabytes, begins to read late, and checks that no byte is lost. */
+static void check_large_output_is_complete(struct script_state *state)
 {
-    start_process(story, 1, (struct lab_process){.function = write_large_output});
+    start_process(state, 1, (struct lab_process){.function = write_large_output});
     poll(NULL, 0, 20);
     size_t size = 0;
     struct lab_event event;
-    while ((event = next_event(story)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
+    while ((event = next_event(state)).kind == LAB_OUTPUT && event.size <= LAB_MESSAGE_MAX)
         size += event.size;
-    add_event_to_transcript(story, event);
-    log_whether_holds(story, size == LARGE + WRITES * 1000, "whole");
+    add_event_to_transcript(state, event);
+    add_check_to_transcript(state, size == LARGE + WRITES * 1000, "whole");
 }
 
 TEST(large_writes_and_a_slow_reader_lose_no_output)
 {
-    expect_transcript(read_large_output_slowly, (struct lab_plan){0}, "n1 exit 0; whole; ");
+    expect_transcript(check_large_output_is_complete, (struct lab_plan){0}, "n1 exit 0; whole; ");
 }
 
-static void run_missing_and_real_program(struct story *story)
+/* Tries to start a program that does not exist. Then starts a shell that prints two environment
+ * variables: GIVEN is passed to the shell, and INHERITED must not reach it. */
+static void check_program_start(struct script_state *state)
 {
     setenv("INHERITED", "yes", 1);
-    start_process(story, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
-    run_shell(story, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
+    start_process(state, 1, (struct lab_process){.argv = (char *[]){(char[]){"/no/server"}, NULL}});
+    run_shell(state, "[ \"$HOME\" = \"$PWD\" ] && printf %s \"$GIVEN,$INHERITED\"; exit 3");
 }
 
 TEST(a_program_gets_only_its_own_environment_and_a_missing_one_is_refused)
 {
-    expect_transcript(run_missing_and_real_program, (struct lab_plan){0},
+    expect_transcript(check_program_start, (struct lab_plan){0},
                       "cannot start /no/server: No such file or directory; n1 yes,; n1 exit 3; ");
 }
 
-static void wipe_a_folder(struct story *story)
+/* Creates a file in n1's folder, and lists the folder before and after it is emptied. */
+static void check_folder_clearing(struct script_state *state)
 {
     struct error error;
-    run_shell(story, "mkdir log && : >log/1");
-    run_shell(story, "printf %s */*");
-    must(lab_clear_folder(story->lab, 1, &error));
-    run_shell(story, "printf %s *; : >left");
+    run_shell(state, "mkdir log && : >log/1");
+    run_shell(state, "printf %s */*");
+    must(lab_clear_folder(state->lab, 1, &error));
+    run_shell(state, "printf %s *; : >left");
 }
 
 TEST_EACH(a_folder_lasts_until_it_is_emptied_or_the_lab_closes, 0, 2)
 {
     char data[] = "/tmp/raftsim-test-XXXXXX";
     ck_assert(mkdtemp(data));
-    expect_transcript(wipe_a_folder, (struct lab_plan){.data = _i ? data : NULL},
+    expect_transcript(check_folder_clearing, (struct lab_plan){.data = _i ? data : NULL},
                       "n1 exit 0; n1 log/1; n1 exit 0; n1 *; n1 exit 0; ");
     ck_assert(!rmdir(data));
 }
 
-static void press_ctrl_c(struct story *story)
+/* Sends SIGINT to the script's process group, as Ctrl-C does, and writes the resulting event to the
+ * transcript. Then checks that n1's process still accepts input. */
+static void check_ctrl_c_handling(struct script_state *state)
 {
     must(!setpgid(0, 0));
-    start_agents(story);
+    start_agents(state);
     kill(0, SIGINT);
-    add_event_to_transcript(story, next_event(story));
+    add_event_to_transcript(state, next_event(state));
     poll(NULL, 0, 20);
-    log_whether_holds(
-        story, lab_send(story->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
+    add_check_to_transcript(
+        state, lab_send(state->lab, 1, &(struct command){COUNT, 0, 0}, sizeof(struct command)),
         "n1 runs");
 }
 
 TEST(ctrl_c_is_reported_as_an_event_and_does_not_stop_the_hosts)
 {
-    expect_transcript(press_ctrl_c, (struct lab_plan){0}, "interrupt; n1 runs; ");
+    expect_transcript(check_ctrl_c_handling, (struct lab_plan){0}, "interrupt; n1 runs; ");
 }
 
-static void measure_lateness(struct story *story)
+/* Waits until the lab has measured a scheduling delay above 0, and checks that the p99 is at most
+ * the maximum. */
+static void check_scheduling_delay_report(struct script_state *state)
 {
     struct lateness lateness = {0};
     for (uint64_t end_ns = wall_ns() + PATIENCE_NS; !lateness.max_ns && wall_ns() < end_ns;) {
         uint64_t until_ns = wall_ns() + 20 * NS_PER_MS;
-        must(lab_wait(story->lab, until_ns).at_ns >= until_ns);
-        lateness = lab_take_scheduling_delays(story->lab);
+        must(lab_wait(state->lab, until_ns).at_ns >= until_ns);
+        lateness = lab_take_scheduling_delays(state->lab);
     }
-    log_whether_holds(story, lateness.max_ns && lateness.p99_ns <= lateness.max_ns, "measured");
+    add_check_to_transcript(state, lateness.max_ns && lateness.p99_ns <= lateness.max_ns,
+                            "measured");
 }
 
 TEST(the_lab_measures_how_late_the_machine_wakes_processes)
 {
-    expect_transcript(measure_lateness, (struct lab_plan){0}, "measured; ");
+    expect_transcript(check_scheduling_delay_report, (struct lab_plan){0}, "measured; ");
 }
 
 static int become_a_daemon(void *context, uint32_t host)
@@ -632,13 +674,15 @@ static int become_a_daemon(void *context, uint32_t host)
     return pause();
 }
 
-static void wait_to_be_killed(struct story *story)
+/* Starts a process that forks a daemon, and pauses that process. Then writes '!' to the transcript,
+ * and waits for the test to kill this script. */
+static void wait_to_be_killed(struct script_state *state)
 {
-    start_process(story, 1, (struct lab_process){.function = become_a_daemon});
-    next_event(story);
-    lab_signal(story->lab, 1, SIGSTOP);
-    dprintf(story->transcript, "!");
-    next_event(story);
+    start_process(state, 1, (struct lab_process){.function = become_a_daemon});
+    next_event(state);
+    lab_signal(state->lab, 1, SIGSTOP);
+    dprintf(state->transcript, "!");
+    next_event(state);
 }
 
 /* Returns the number of processes in a mount namespace. When the last one exits, the namespace is

@@ -114,8 +114,8 @@ TEST(extra_elections_are_a_difference_in_either_real_or_simulated_runs)
 /* ---- verdicts ---- */
 
 static const struct {
-    size_t runs, spoiled;
-    double detect_later, vote_later; /* ms */
+    size_t runs, spoiled; /* usable runs; runs discarded because the machine was too busy */
+    double detect_later, vote_later; /* ms by which each phase is longer in real runs */
     enum agreement agreement;
     const char *reason;
 } verdicts[] = {
@@ -153,7 +153,9 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
             evenly_spaced_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
         study.simulated[at] = evenly_spaced_samples(1000, rows[i].from, rows[i].width);
     }
-    size_t waits = figure_index_by_name("client.outage_ms"); /* its 100 samples are not failovers */
+    /* Add 100 client waits. They must not count towards the number of failovers that a verdict
+     * needs, so 19 runs are still too few. */
+    size_t waits = figure_index_by_name("client.outage_ms");
     study.real[waits] = evenly_spaced_samples(100, 1000, 900);
     study.simulated[waits] = evenly_spaced_samples(1000, 1000, 900);
     live_study_judge(&study);
@@ -206,8 +208,9 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
 }
 
 /* Compares simulated failovers of 1,000 to 1,020 ms with real failovers that take `factor` times as
- * long. Checks that the verdict is "differs", and returns the verdict's explanation. */
-static struct text compare_scaled_failovers(size_t runs, double factor, bool slight)
+ * long. Checks that the verdict is "differs", and that the difference is called slight (under 10 %)
+ * exactly if `expect_slight` is set. Returns the verdict's explanation. */
+static struct text compare_scaled_failovers(size_t runs, double factor, bool expect_slight)
 {
     struct stage stage;
     struct text reason = {0};
@@ -220,7 +223,7 @@ static struct text compare_scaled_failovers(size_t runs, double factor, bool sli
     live_study_judge(&study);
     live_study_reason(&study, &reason);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
-    ck_assert_int_eq(study.slight, slight);
+    ck_assert_int_eq(study.slight, expect_slight);
     live_study_close(&study);
     stage_close(&stage);
     return reason;
@@ -269,7 +272,7 @@ static void add_samples_from_runs(struct stage *stage, uint64_t first_seed, uint
 #define CRASH "{'at': {'uniform': ['3s', '4s']}, 'do': 'crash', 'node': 'leader'}"
 
 /* The number of batches of runs that count_differing_batches() compares with the simulation. */
-enum { STUDIES = 100 };
+enum { BATCHES = 100 };
 /* Simulates batches of 20 runs of the scenario `real`, as stand-ins for real runs. Returns how many
  * batches are judged to differ from the scenario `simulated`. The first `rare_runs` runs of each
  * batch use the scenario `rare` instead of `real`. */
@@ -284,7 +287,7 @@ static uint32_t count_differing_batches(const char *simulated, const char *real,
     for (size_t i = 0; i < countof(plans); i++)
         stage_open(&stages[i], plans[i]);
     add_samples_from_runs(&stages[0], 1, 1000, study.simulated);
-    for (uint64_t first = 1001; first < 1001 + STUDIES * study.done; first += study.done) {
+    for (uint64_t first = 1001; first < 1001 + BATCHES * study.done; first += study.done) {
         for (size_t i = 0; i < FIGURES; i++)
             study.real[i].count = 0;
         add_samples_from_runs(&stages[2], first, rare_runs, study.real);
@@ -314,8 +317,8 @@ TEST_EACH(twenty_runs_rarely_raise_a_false_alarm_and_nearly_always_detect_a_real
     } rows[] = {
         {crash, crash, crash, 0, 0, 5},
         {lossy, lossy, lossy, 0, 0, 5},
-        {crash, slower, slower, 0, 90, STUDIES},
-        {calm, calm, crash, 2, 90, STUDIES},
+        {crash, slower, slower, 0, 90, BATCHES},
+        {calm, calm, crash, 2, 90, BATCHES},
     };
     uint32_t alarms = count_differing_batches(rows[_i].simulated, rows[_i].real, rows[_i].rare,
                                               rows[_i].rare_runs);

@@ -21,7 +21,8 @@ TEST(a_stall_that_two_processes_saw_counts_once)
 }
 
 /* Each case compares 20 real client waits of `real_ms` with simulated waits of 10 ms. `late_ms` is
- * how long the machine stalled during each real wait. */
+ * how long the machine stalled during each real wait. `calm_noise_ms` is how much longer real
+ * clients wait even without faults. */
 static const struct {
     double real_ms, late_ms, calm_noise_ms;
     bool differs, noisy;
@@ -58,11 +59,11 @@ static void read_samples(const char *path, struct figure_samples *real)
     char *text = file_text(path);
     cJSON *root = cJSON_Parse(text);
     ck_assert_msg(root, "cannot read %s", path);
-    for (const cJSON *figure = json_member(root, "figures")->child; figure; figure = figure->next) {
-        const cJSON *late = json_member(figure, "late_ms")->child;
-        for (const cJSON *one = json_member(figure, "samples")->child; one;
+    for (const cJSON *metric = json_member(root, "figures")->child; metric; metric = metric->next) {
+        const cJSON *late = json_member(metric, "late_ms")->child;
+        for (const cJSON *one = json_member(metric, "samples")->child; one;
              one = one->next, late = late->next)
-            figure_samples_add(&real[figure_index_by_name(figure->string)], one->valuedouble,
+            figure_samples_add(&real[figure_index_by_name(metric->string)], one->valuedouble,
                                late->valuedouble);
     }
     cJSON_Delete(root);

@@ -9,7 +9,7 @@
 #include "sim/analysis/diagnose/diagnose.h"
 #include "tests/unit/unit.h"
 
-static const char lines[] =
+static const char example_log[] =
     "2026-12-17T20:24:01.000Z [WARN]  agent.server.raft: no known peers, aborting election\n"
     "2026-12-17T20:24:02.000Z [WARN]  agent: error=\"Failed to join 10.0.0.2:8301: "
     "Authentication failed\"\n";
@@ -26,7 +26,7 @@ static void read_example_log(struct logs *logs)
     struct error error = {""};
     int file = mkstemp(path);
     ck_assert_int_ge(file, 0);
-    ck_assert_int_eq(write(file, lines, strlen(lines)), (ssize_t)strlen(lines));
+    ck_assert_int_eq(write(file, example_log, strlen(example_log)), (ssize_t)strlen(example_log));
     close(file);
     struct log_reader *reader = log_reader_new(logs);
     bool is_read = log_reader_read(reader, path, &error);
@@ -35,43 +35,44 @@ static void read_example_log(struct logs *logs)
     ck_assert_msg(is_read, "%s", error.text);
 }
 
-/* Returns the diagnosis of `lines` as if they had this format. The page is wide enough that no line
- * wraps. The caller must free it. */
+/* Diagnoses the example log as if it had this format, and returns the text that would be printed,
+ * without line wrapping. The caller must free the text. */
 static char *diagnose_as_format(const struct log_format *format)
 {
     struct logs logs = {0};
     struct incident incident;
-    char *page = NULL;
+    char *diagnosis_text = NULL;
     size_t size = 0;
     read_example_log(&logs);
     logs.format = format;
     logs.program = format->programs;
     logs_order(&logs);
     incident_open(&incident, &logs);
-    FILE *out = open_memstream(&page, &size);
+    FILE *out = open_memstream(&diagnosis_text, &size);
     ck_assert_ptr_nonnull(out);
     diagnose_page(&(struct diagnosis){.incident = &incident, .columns = 1000, .out = out});
     fclose(out);
     incident_close(&incident);
     logs_close(&logs);
-    return page;
+    return diagnosis_text;
 }
 
 TEST(a_new_format_with_names_as_ids_gets_no_advice_about_gossip_keys)
 {
-    char *page = diagnose_as_format(&with_names);
-    ck_assert_msg(strstr(page, "because the credentials are rejected"), "%s", page);
-    ck_assert_msg(!strstr(page, "gossip"), "%s", page);
-    free(page);
+    char *diagnosis_text = diagnose_as_format(&with_names);
+    ck_assert_msg(strstr(diagnosis_text, "because the credentials are rejected"), "%s",
+                  diagnosis_text);
+    ck_assert_msg(!strstr(diagnosis_text, "gossip"), "%s", diagnosis_text);
+    free(diagnosis_text);
 }
 
 TEST(a_format_can_supply_its_own_explanation_of_a_refused_login)
 {
     struct log_format format = with_names;
     format.login_refused = "the tokens differ";
-    char *page = diagnose_as_format(&format);
-    ck_assert_msg(strstr(page, "because the tokens differ"), "%s", page);
-    free(page);
+    char *diagnosis_text = diagnose_as_format(&format);
+    ck_assert_msg(strstr(diagnosis_text, "because the tokens differ"), "%s", diagnosis_text);
+    free(diagnosis_text);
 }
 
 static void treat_login_errors_as_tls_errors(struct logs *logs)
@@ -81,11 +82,12 @@ static void treat_login_errors_as_tls_errors(struct logs *logs)
             logs->facts[i].reason = REASON_CERTIFICATE;
 }
 
-TEST(the_diagnosis_uses_the_facts_as_refined_by_the_format)
+TEST(the_diagnosis_uses_the_parsed_lines_as_refined_by_the_format)
 {
     struct log_format format = with_names;
     format.refine = treat_login_errors_as_tls_errors;
-    char *page = diagnose_as_format(&format);
-    ck_assert_msg(strstr(page, "because a TLS certificate is rejected"), "%s", page);
-    free(page);
+    char *diagnosis_text = diagnose_as_format(&format);
+    ck_assert_msg(strstr(diagnosis_text, "because a TLS certificate is rejected"), "%s",
+                  diagnosis_text);
+    free(diagnosis_text);
 }

@@ -55,7 +55,7 @@ static void keep_last_match(void *context, const struct log_format *format, stru
         *(struct match *)context = *match;
 }
 
-TEST(the_same_fact_is_read_from_the_lines_of_every_system)
+TEST(the_same_event_is_read_from_the_lines_of_every_system)
 {
     static const struct {
         const char *line;
@@ -97,7 +97,7 @@ TEST(the_same_fact_is_read_from_the_lines_of_every_system)
     matcher_free(matcher);
 }
 
-TEST(truncated_lines_produce_no_facts)
+TEST(truncated_lines_match_no_pattern)
 {
     static const char *const lines[] = {
         "1a became candidate at term ",

@@ -157,6 +157,8 @@ TEST(a_programs_own_line_prefix_is_not_stripped_as_an_envelope)
     }
 }
 
+/* Appends "LINE_NUMBER ORIGIN:TEXT;" to the text in `context`, unless the log line begins with '#'.
+ * Returns true if it appended. */
 static bool append_unless_comment(void *context, struct log_entry *entry)
 {
     if (*entry->line != '#')
@@ -251,7 +253,9 @@ TEST(an_hclog_json_line_is_converted_to_hclogs_text_format)
 
 /* ---- timestamps ---- */
 
-static const struct track *track_log_line(struct tracks *tracks, const char *line)
+/* Determines the time of a log line. Returns the state of the pod or host that wrote the line; its
+ * `stamp` holds that time. */
+static const struct track *timestamp_log_line(struct tracks *tracks, const char *line)
 {
     struct log_entry entry = {0};
     snprintf(entry.line, LINE_SIZE, "%s", line);
@@ -274,7 +278,7 @@ TEST(lines_from_one_origin_are_read_in_the_same_time_zone)
     };
     struct tracks tracks = {.today = today};
     for (size_t i = 0; i < countof(rows); i++)
-        ck_assert_uint_eq(track_log_line(&tracks, rows[i].line)->stamp.at_ns,
+        ck_assert_uint_eq(timestamp_log_line(&tracks, rows[i].line)->stamp.at_ns,
                           THEN + rows[i].after_ms * NS_PER_MS);
     tracks_close(&tracks);
 }
@@ -288,7 +292,7 @@ TEST(a_time_jump_against_the_order_of_a_file_begins_a_new_section)
             char line[40];
             snprintf(line, sizeof line, "2026-12-17 20:24:%s x",
                      times[newest_first ? countof(times) - 1 - i : i]);
-            track_log_line(&tracks, line);
+            timestamp_log_line(&tracks, line);
         }
         ck_assert(is_newest_first(&tracks) == newest_first && tracks.stretch_count == 2);
         ck_assert(tracks.stretches[newest_first].last_ns == THEN + 12 * NS_PER_S);
@@ -298,19 +302,19 @@ TEST(a_time_jump_against_the_order_of_a_file_begins_a_new_section)
 
 /* ---- assigning lines to members ---- */
 
-/* Checks which node each parsed log line of one file is assigned to. `facts` has one character per
+/* Checks which node each parsed log line of one file is assigned to. `lines` has one character per
  * line: the digit of the node that it names, '?' if it names none, or 'N' if a starting process
  * logs its name. `wanted` has the resulting node of each line, or '-' if the line is dropped. */
-static void assert_lines_assigned_to(const char *facts, const char *wanted)
+static void assert_lines_assigned_to(const char *lines, const char *wanted)
 {
     char path[] = "a.log", none[] = "", got[20] = "";
-    struct logs logs = {.format = &log_etcd, .file_count = 1, .count = strlen(facts)};
+    struct logs logs = {.format = &log_etcd, .file_count = 1, .count = strlen(lines)};
     sources_add(&logs, &(struct log_source){.path = path, .label = none, .unit = none});
     logs.facts = allocate(logs.count, sizeof *logs.facts);
     memset(got, '-', logs.count);
     for (size_t i = 0; i < logs.count; i++)
-        logs.facts[i] = (struct fact){.node = facts[i] <= '9' ? (uint64_t)(facts[i] - '0') : 0,
-                                      .kind = facts[i] == 'N' ? FACT_NAME : FACT_SYNC_SLOW,
+        logs.facts[i] = (struct fact){.node = lines[i] <= '9' ? (uint64_t)(lines[i] - '0') : 0,
+                                      .kind = lines[i] == 'N' ? FACT_NAME : FACT_SYNC_SLOW,
                                       .line = i,
                                       .text = copy_text("")};
     logs_assign_writers(&logs);

@@ -131,15 +131,16 @@ static size_t heap_bytes_in_use(void)
     return heap.uordblks + heap.hblkhd;
 }
 
-/* Measures heap growth in the second half of a run, which has 30,000 client requests. Uncompressed,
- * each would take 100 to 360 bytes; the test allows only `bytes_each`. Mixed reads and writes need
- * 4 bytes per request. A Kafka record needs up to 16 more for its latency, because latencies are
- * stored individually until there are a million. */
+/* Measures heap growth in the second half of a run, which has about 30,000 client requests. The
+ * heap may grow by at most `bytes_per_request` for each request. raftsim compresses what it stores
+ * about old requests; otherwise a request would take 100 to 360 bytes. With mixed reads and writes,
+ * a request needs 4 bytes. A Kafka record needs up to 16 extra bytes for its latency, because the
+ * first million latencies are stored individually. */
 TEST_EACH(memory_use_stays_flat_under_load, 0, 3)
 {
     static const struct {
         const char *plan;
-        size_t bytes_each;
+        size_t bytes_per_request;
     } loads[] = {
         {"'duration': '60s', 'cluster': {'nodes': 3}, 'clients': [{'propose': {'every': '1ms'}}]",
          2},
@@ -156,7 +157,7 @@ TEST_EACH(memory_use_stays_flat_under_load, 0, 3)
     size_t halfway = heap_bytes_in_use();
     while (stage.run->cluster->now_ns < 59 * NS_PER_S)
         assert_quietly(run_step(stage.run));
-    ck_assert_uint_le(heap_bytes_in_use(), halfway + 30000 * loads[_i].bytes_each);
+    ck_assert_uint_le(heap_bytes_in_use(), halfway + 30000 * loads[_i].bytes_per_request);
     while (run_step(stage.run))
         continue;
     run_judge(stage.run);

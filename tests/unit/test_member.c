@@ -19,14 +19,14 @@
 
 enum { NODES = 3, LOG_MAX = 2 * MEMBER_ENTRIES_MAX, TICKETS_MAX = 4096 };
 
-#define PATIENT "'election_timeout': ['1h', '1h'], 'heartbeat': '10ms'"
-#define HASTY "'tick': '1ms', 'election_ticks': 2, 'heartbeat_ticks': 1"
+#define LONG_TIMEOUTS "'election_timeout': ['1h', '1h'], 'heartbeat': '10ms'"
+#define SHORT_TIMEOUTS "'tick': '1ms', 'election_ticks': 2, 'heartbeat_ticks': 1"
 
 /* The state of a node, built from the reports that it has sent since it last started. */
 struct seen {
     bool opened, panicked, exited;
     int status;
-    char complaint[200];
+    char error_output[200];
     struct raft_view view;
     struct raft_entry log[1 + LOG_MAX];
     uint64_t last, applied, campaigns;
@@ -39,7 +39,7 @@ static struct process {
     pid_t pid;
     int listener, socket;
     uint32_t starts;
-    uint8_t spoiled[NODES + 1];
+    uint8_t spoiled[NODES + 1]; /* by peer: why dials to it are made to fail; 0 if they work */
     char file[64];
     struct seen seen;
 } nodes[NODES + 1];
@@ -119,6 +119,7 @@ static void on_trace_event(struct seen *seen, const struct record *record)
     }
 }
 
+/* Stores the state that a node reported at its start, or after it handled one input. */
 static void on_step_report(struct seen *seen, const struct member_step *step)
 {
     assert_quietly(step->view.last == seen->last && step->view.applied == seen->applied);
@@ -143,7 +144,7 @@ static void read_report(struct process *node)
     if (size <= 0) {
         wait_for_exit(node);
     } else if (report.zero != 0) {
-        snprintf(seen->complaint, sizeof seen->complaint, "%.*s", (int)size, (char *)&report);
+        snprintf(seen->error_output, sizeof seen->error_output, "%.*s", (int)size, (char *)&report);
     } else if (report.kind == MEMBER_RECORD) {
         on_trace_event(seen, &report.record);
     } else if (report.kind == MEMBER_ENTRIES) {
@@ -250,9 +251,9 @@ static bool exits_with_status(uint32_t id, int status)
 }
 
 static const char *const hosts[] = {
-    PATIENT ", 'flavor': 'paper'",
-    PATIENT ", 'flavor': 'etcd', 'sync_blocks': 'loop'",
-    PATIENT ", 'flavor': 'raft-rs', 'sync_blocks': 'node', 'pre_vote': true",
+    LONG_TIMEOUTS ", 'flavor': 'paper'",
+    LONG_TIMEOUTS ", 'flavor': 'etcd', 'sync_blocks': 'loop'",
+    LONG_TIMEOUTS ", 'flavor': 'raft-rs', 'sync_blocks': 'node', 'pre_vote': true",
 };
 
 TEST_EACH(a_command_outlives_the_leader_that_committed_it, 0, countof(hosts))
@@ -287,7 +288,7 @@ TEST(sender_and_receiver_report_the_same_fields_of_a_message)
 
 TEST(a_restart_reports_term_vote_and_a_long_log)
 {
-    start_cluster(1, PATIENT, "");
+    start_cluster(1, LONG_TIMEOUTS, "");
     elect_and_await_followers(1);
     for (uint64_t command = 1; command <= MEMBER_ENTRIES_MAX; command++) {
         send_command(1, (struct member_order){.input = RAFT_PROPOSE, .value = command});
@@ -303,7 +304,7 @@ TEST(a_restart_reports_term_vote_and_a_long_log)
 
 TEST(the_scenarios_initial_log_survives_a_restart_but_not_a_wipe)
 {
-    start_cluster(1, PATIENT, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
+    start_cluster(1, LONG_TIMEOUTS, ", 'overrides': {'n1': {'start': {'term': 5, 'log': [1, 4]}}}");
     for (int again = 0; again <= 1; again++) {
         ck_assert(observations_of(1)->view.term == 5 && observations_of(1)->last == 2 &&
                   observations_of(1)->log[2].term == 4);
@@ -318,7 +319,7 @@ TEST(the_scenarios_initial_log_survives_a_restart_but_not_a_wipe)
 
 TEST(a_torn_last_record_is_truncated_so_that_later_records_can_be_read)
 {
-    start_cluster(1, PATIENT, "");
+    start_cluster(1, LONG_TIMEOUTS, "");
     elect_and_await_followers(1);
     propose_and_await_apply(1, 42);
     kill_node(1);
@@ -336,7 +337,7 @@ TEST(a_torn_last_record_is_truncated_so_that_later_records_can_be_read)
 
 TEST(a_damaged_log_prevents_the_start_and_the_error_gives_the_offset)
 {
-    start_cluster(1, PATIENT, "");
+    start_cluster(1, LONG_TIMEOUTS, "");
     elect_and_await_followers(1);
     kill_node(1);
     int file = open(nodes[1].file, O_WRONLY);
@@ -344,12 +345,12 @@ TEST(a_damaged_log_prevents_the_start_and_the_error_gives_the_offset)
     close(file);
     start_node(1);
     ck_assert(exits_with_status(1, 1) && !observations_of(1)->opened);
-    ck_assert_ptr_nonnull(strstr(observations_of(1)->complaint, "is damaged at byte 49"));
+    ck_assert_ptr_nonnull(strstr(observations_of(1)->error_output, "is damaged at byte 49"));
 }
 
 TEST(a_follower_that_lost_acknowledged_entries_panics)
 {
-    start_cluster(2, PATIENT ", 'flavor': 'etcd'", "");
+    start_cluster(2, LONG_TIMEOUTS ", 'flavor': 'etcd'", "");
     elect_and_await_followers(1);
     kill_node(2);
     remove(nodes[2].file);
@@ -360,7 +361,7 @@ TEST(a_follower_that_lost_acknowledged_entries_panics)
 TEST_EACH(a_failing_dial_is_reported_once_with_its_reason_and_succeeds_after_the_fault_ends,
           DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
-    start_cluster(3, PATIENT, "");
+    start_cluster(3, LONG_TIMEOUTS, "");
     send_command(
         1, (struct member_order){.kind = MEMBER_SPOIL_DIALS, .node = 3, .value = (uint64_t)_i});
     send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
@@ -379,7 +380,7 @@ TEST_EACH(a_failing_dial_is_reported_once_with_its_reason_and_succeeds_after_the
 TEST(a_dial_fault_in_the_start_plan_applies_from_the_first_dial)
 {
     nodes[1].spoiled[2] = DISCONNECT_VERSION;
-    start_cluster(2, PATIENT, "");
+    start_cluster(2, LONG_TIMEOUTS, "");
     send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
     RUN_UNTIL(observations_of(1)->counts[RECORD_DISCONNECTED] > 0);
     ck_assert_int_eq(observations_of(1)->latest[RECORD_DISCONNECTED].detail, DISCONNECT_VERSION);
@@ -387,7 +388,7 @@ TEST(a_dial_fault_in_the_start_plan_applies_from_the_first_dial)
 
 TEST(a_follower_refuses_a_proposal_only_if_the_client_awaits_a_reply)
 {
-    start_cluster(2, PATIENT ", 'followers': 'refuse'", "");
+    start_cluster(2, LONG_TIMEOUTS ", 'followers': 'refuse'", "");
     elect_and_await_followers(1);
     send_command(2, (struct member_order){.input = RAFT_PROPOSE, .awaited = true, .value = 41});
     propose_and_await_apply(2, 42);
@@ -397,7 +398,7 @@ TEST(a_follower_refuses_a_proposal_only_if_the_client_awaits_a_reply)
 
 TEST_EACH(a_stopped_leader_transfers_leadership_only_if_stop_hands_over_is_set, 0, 2)
 {
-    start_cluster(3, _i ? PATIENT ", 'stop_hands_over': true" : PATIENT, "");
+    start_cluster(3, _i ? LONG_TIMEOUTS ", 'stop_hands_over': true" : LONG_TIMEOUTS, "");
     elect_and_await_followers(1);
     propose_and_await_apply(1, 42);
     kill(nodes[1].pid, SIGTERM);
@@ -407,7 +408,7 @@ TEST_EACH(a_stopped_leader_transfers_leadership_only_if_stop_hands_over_is_set, 
 
 TEST(a_node_exits_at_the_end_of_its_input)
 {
-    start_cluster(1, PATIENT, "");
+    start_cluster(1, LONG_TIMEOUTS, "");
     shutdown(nodes[1].socket, SHUT_WR);
     ck_assert(exits_with_status(1, 0));
 }
@@ -437,7 +438,7 @@ TEST(a_node_skips_its_first_ticks_once_both_its_peers_are_up)
  * in one report message, and every campaign must still be reported. */
 TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 {
-    read_scenario(2, HASTY ", 'no_transport': true, 'missed_ticks': 'burst'", "");
+    read_scenario(2, SHORT_TIMEOUTS ", 'no_transport': true, 'missed_ticks': 'burst'", "");
     start_node(1);
     RUN_UNTIL(observations_of(1)->view.term > 0);
     kill(nodes[1].pid, SIGSTOP);
@@ -451,7 +452,8 @@ TEST(without_a_transport_terms_rise_and_each_campaign_is_reported)
 
 TEST_EACH(a_node_without_loop_or_voters_neither_sends_nor_writes, 0, 2)
 {
-    read_scenario(2, _i ? HASTY ", 'no_loop': true" : HASTY ", 'no_voters': true", "");
+    read_scenario(2, _i ? SHORT_TIMEOUTS ", 'no_loop': true" : SHORT_TIMEOUTS ", 'no_voters': true",
+                  "");
     start_node(1);
     send_command(1, (struct member_order){.input = RAFT_CAMPAIGN});
     poll(NULL, 0, 20);
@@ -466,7 +468,7 @@ TEST(host_faults_that_live_nodes_do_not_support_are_refused_with_their_key)
 {
     const char *key = NULL;
     struct error error;
-    read_scenario(1, PATIENT, "");
+    read_scenario(1, LONG_TIMEOUTS, "");
     for (enum host_fault fault = 0; fault < HOST_FAULT_COUNT; fault++) {
         struct node_options options = options_of(1);
         bool has = fault == HOST_NO_TRANSPORT || fault == HOST_NO_LOOP || fault == HOST_NO_VOTERS;

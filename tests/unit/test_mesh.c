@@ -13,6 +13,7 @@
 
 enum { NODES = 3, QUEUE = 8 };
 
+/* One end of the connection under test: the sending or the receiving node. */
 struct end {
     uv_loop_t loop;
     struct mesh *mesh;
@@ -154,6 +155,8 @@ TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
     free(large);
 }
 
+/* Dials node 2 with the identity `shown`, and checks that the connection fails for the reason
+ * `why`. Then checks that node 1 can connect with its own identity. */
 static void expect_identity_refused(const struct identity *shown, enum disconnect why)
 {
     const struct identity own = keys_identity(keys, 1, DISCONNECT_NONE);

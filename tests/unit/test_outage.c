@@ -1,6 +1,7 @@
 /* Tests that measured outages match what clients experience. The first part uses single stalls of
- * known length, and the second checks two properties of random runs with all actions. Set
- * OUTAGE_SEEDS=N to check these on more seeds. */
+ * known length. The second part injects random faults of every kind. It checks that each long gap
+ * between commits counts as an outage, and that no command is both proposed and committed within an
+ * outage. Set OUTAGE_SEEDS=N to run the second part on more seeds. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -106,7 +107,7 @@ TEST_EACH(a_stall_that_is_short_or_leaves_a_quorum_working_is_not_an_outage, 0,
 static const struct {
     const char *plan;
     uint32_t least_ms, most_ms;
-} patient[] = {
+} long_timeout_cases[] = {
     {"'timeline': [{'at': '40s', 'do': 'disk-stall', 'node': 'all', 'for': '8s'}], "
      "'clients': [{'propose': {'every': '100ms'}}]",
      7900, 8100},
@@ -121,17 +122,17 @@ static const struct {
 };
 
 TEST_EACH(with_long_election_timeouts_a_stall_is_an_outage_but_a_slow_disk_is_not, 0,
-          countof(patient))
+          countof(long_timeout_cases))
 {
     struct stage stage;
     struct text text = {0};
     text_add(&text, "'duration': '200s', 'cluster': {'nodes': 3, 'raft': {'preset': 'tikv'}}, %s",
-             patient[_i].plan);
+             long_timeout_cases[_i].plan);
     stage_open(&stage, text_of(&text));
     stage_run(&stage);
     ck_assert_double_eq(run_metric(stage.run, "leaders.count"), 1);
-    ck_assert_double_ge(run_metric(stage.run, "outage.total_ms"), patient[_i].least_ms);
-    ck_assert_double_le(run_metric(stage.run, "outage.total_ms"), patient[_i].most_ms);
+    ck_assert_double_ge(run_metric(stage.run, "outage.total_ms"), long_timeout_cases[_i].least_ms);
+    ck_assert_double_le(run_metric(stage.run, "outage.total_ms"), long_timeout_cases[_i].most_ms);
     text_close(&text);
     stage_close(&stage);
 }
@@ -154,14 +155,14 @@ TEST(each_congested_leader_that_is_deposed_costs_an_election_timeout)
 TEST(an_outage_begins_with_the_stall_even_if_the_leader_is_deposed_early)
 {
     struct stage stage;
-    const struct episode *episodes;
+    const struct episode *outages;
     stage_open_led(&stage, "",
                    "{'at': '3s', 'do': 'hold', 'from': 'n1'}, "
                    "{'at': '5s', 'do': 'campaign', 'node': 'n2'}");
     stage_run(&stage);
-    ck_assert_uint_eq(measures_episodes(stage.run->measures, &episodes), 2);
-    ck_assert_int_eq(episodes[1].cause, CAUSE_LINK);
-    ck_assert_uint_eq(episodes[1].begin_ns, 3002 * NS_PER_MS);
+    ck_assert_uint_eq(measures_episodes(stage.run->measures, &outages), 2);
+    ck_assert_int_eq(outages[1].cause, CAUSE_LINK);
+    ck_assert_uint_eq(outages[1].begin_ns, 3002 * NS_PER_MS);
     stage_close(&stage);
 }
 
@@ -248,10 +249,10 @@ static const char *const faults[] = {
 
 /* The cluster configurations of the random runs. All have a heartbeat of 100 ms. Election timeouts
  * are 1 to 2 s, except in the last row, where they are 5 to 10 s. */
-static const struct pass {
+static const struct config {
     const char *raft;
     const char *network; /* extra keys of "network", each preceded by a comma */
-} passes[] = {
+} configs[] = {
     {"'preset': 'etcd-3.5'", ""},
     {"'flavor': 'paper', 'election_timeout': ['1s', '2s'], 'heartbeat': '100ms'", ""},
     {"'preset': 'etcd-3.5', 'pre_vote': false, 'check_quorum': false",
@@ -262,16 +263,19 @@ static const struct pass {
 
 enum {
     SEEDS = 40,
-    LONG_WAIT_MS = 1200, /* a longer commit gap must be an outage: 1 s + 2 heartbeats */
-    SLACK_MS = 700,      /* the outage must begin at most this long after such a gap does */
+    /* A longer gap between commits must count as an outage. This is 1 s plus 2 heartbeats. */
+    LONG_WAIT_MS = 1200,
+    /* In a long gap between commits, at most this much time may pass before an outage begins. */
+    SLACK_MS = 700,
     COMMANDS_MAX = 4096
 };
 
-static bool config_supports_action(const struct pass *pass, const struct action *action)
+static bool config_supports_action(const struct config *config, const struct action *action)
 {
-    return !(action->traits & ACTION_NEEDS_TCP) || strstr(pass->network, "'tcp'");
+    return !(action->traits & ACTION_NEEDS_TCP) || strstr(config->network, "'tcp'");
 }
 
+/* Returns the action whose quoted name begins `fault`, such as "'crash', 'node': ...". */
 static const struct action *action_named_in(const char *fault)
 {
     char name[32] = "";
@@ -289,7 +293,7 @@ static bool is_in_fault_list(const struct action *action)
 
 /* Builds the random scenario for one configuration. Its client sends to all nodes in turn, and no
  * fault affects the client's messages. */
-static void build_random_scenario(struct scenario *scenario, const struct pass *pass)
+static void build_random_scenario(struct scenario *scenario, const struct config *config)
 {
     struct text text = {0};
     struct error error;
@@ -299,13 +303,13 @@ static void build_random_scenario(struct scenario *scenario, const struct pass *
         "'network': {'latency': {'uniform': ['1ms', '5ms']}%s}, 'disk': {'fsync': '2ms'}, "
         "'topics': [{'name': 't', 'partitions': 1}], 'elector': {'rules': 'kraft'}, "
         "'clients': [{'propose': {'every': '20ms', 'ask': 'any'}}], 'chaos': [",
-        pass->raft, pass->network);
+        config->raft, config->network);
     for (size_t i = 0; i < countof(faults); i++)
-        if (config_supports_action(pass, action_named_in(faults[i])))
+        if (config_supports_action(config, action_named_in(faults[i])))
             text_add(&text, "%s{'every': {'exponential': '70s'}, 'do': %s}", i ? ", " : "",
                      faults[i]);
     for (size_t i = 0; i < action_count(); i++) {
-        if (is_in_fault_list(action_at(i)) || !config_supports_action(pass, action_at(i)))
+        if (is_in_fault_list(action_at(i)) || !config_supports_action(config, action_at(i)))
             continue;
         text_add(&text, ", {'every': {'exponential': '70s'}, 'do': ");
         rig_add_action(&text, action_at(i), "random");
@@ -350,6 +354,7 @@ static void subscribe_to_command_times(void *context, const struct cluster_state
                       (struct subscription){.observe = record_command_times, .state = context});
 }
 
+/* Checks that a period with neither a commit nor an outage lasts at most `most_ms`. */
 static void assert_commit_gap_is_short(const struct run *run, uint64_t from_ns, uint64_t to_ns,
                                        uint64_t most_ms)
 {
@@ -359,39 +364,43 @@ static void assert_commit_gap_is_short(const struct run *run, uint64_t from_ns, 
                      run->seed, from_ns, to_ns);
 }
 
-static void assert_long_wait_is_an_outage(const struct run *run, uint64_t from_ns, uint64_t to_ns)
+/* Nothing was committed from `from_ns` to `to_ns`. If this gap is longer than LONG_WAIT_MS, checks
+ * that outages cover it. Up to SLACK_MS may be uncovered before each outage, and up to LONG_WAIT_MS
+ * at the end of the gap. */
+static void assert_outages_cover_commit_gap(const struct run *run, uint64_t from_ns, uint64_t to_ns)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
     if (to_ns - from_ns <= LONG_WAIT_MS * NS_PER_MS)
         return;
-    for (uint32_t i = 0; i < count && episodes[i].begin_ns < to_ns; i++) {
-        assert_commit_gap_is_short(run, from_ns, episodes[i].begin_ns, SLACK_MS);
-        from_ns = episodes[i].end_ns > from_ns ? episodes[i].end_ns : from_ns;
+    for (uint32_t i = 0; i < count && outages[i].begin_ns < to_ns; i++) {
+        assert_commit_gap_is_short(run, from_ns, outages[i].begin_ns, SLACK_MS);
+        from_ns = outages[i].end_ns > from_ns ? outages[i].end_ns : from_ns;
     }
     assert_commit_gap_is_short(run, from_ns, to_ns, LONG_WAIT_MS);
 }
 
+/* Checks that the command was not both proposed and committed within one outage. */
 static void assert_not_served_during_outage(const struct run *run, const struct commit *commit)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(run->measures, &episodes);
+    const struct episode *outages;
+    uint32_t count = measures_episodes(run->measures, &outages);
     for (uint32_t i = 0; i < count; i++)
-        if (episodes[i].begin_ns < commit->proposed_ns && commit->at_ns < episodes[i].end_ns)
+        if (outages[i].begin_ns < commit->proposed_ns && commit->at_ns < outages[i].end_ns)
             ck_abort_msg("seed %" PRIu64 ": proposed at %" PRIu64 " and committed at %" PRIu64
                          " ns, within an outage",
                          run->seed, commit->proposed_ns, commit->at_ns);
 }
 
 TEST_EACH(every_long_wait_is_an_outage_and_no_command_completes_within_an_outage, 0,
-          countof(passes))
+          countof(configs))
 {
     const char *asked = getenv("OUTAGE_SEEDS");
     uint64_t seeds = asked ? strtoull(asked, NULL, 10) : SEEDS;
     struct stage stage = {.run = run_new()};
     struct commands *commands = allocate(1, sizeof *commands);
     bool *drawn = allocate(action_count(), sizeof *drawn);
-    build_random_scenario(&stage.scenario, &passes[_i]);
+    build_random_scenario(&stage.scenario, &configs[_i]);
     for (uint64_t seed = 1; seed <= seeds; seed++) {
         run_execute(
             stage.run, &stage.scenario, seed,
@@ -399,16 +408,16 @@ TEST_EACH(every_long_wait_is_an_outage_and_no_command_completes_within_an_outage
         uint64_t last_ns = 0;
         for (uint64_t i = 0; i < commands->count; i++) {
             assert_not_served_during_outage(stage.run, &commands->commits[i]);
-            assert_long_wait_is_an_outage(stage.run, last_ns, commands->commits[i].at_ns);
+            assert_outages_cover_commit_gap(stage.run, last_ns, commands->commits[i].at_ns);
             last_ns = commands->commits[i].at_ns;
         }
-        assert_long_wait_is_an_outage(stage.run, last_ns, stage.run->simulated_ns);
-        for (uint32_t deed = 0; deed < stage.run->cluster->deed_count; deed++)
+        assert_outages_cover_commit_gap(stage.run, last_ns, stage.run->simulated_ns);
+        for (uint32_t begun = 0; begun < stage.run->cluster->deed_count; begun++)
             for (size_t i = 0; i < action_count(); i++)
-                drawn[i] |= stage.run->cluster->deeds[deed].action == action_at(i);
+                drawn[i] |= stage.run->cluster->deeds[begun].action == action_at(i);
     }
     for (size_t i = 0; i < action_count(); i++)
-        ck_assert_msg(drawn[i] || !config_supports_action(&passes[_i], action_at(i)),
+        ck_assert_msg(drawn[i] || !config_supports_action(&configs[_i], action_at(i)),
                       "no run drew \"%s\"", action_at(i)->name);
     free(drawn);
     free(commands);

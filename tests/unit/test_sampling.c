@@ -2,14 +2,15 @@
 #include "sim/base/sampling.h"
 #include "tests/unit/unit.h"
 
-/* Returns the totals of `runs` runs with `count` cases each. In each of the first `with_hits` runs,
- * `hits` events are counted; in the other runs, none. */
-static struct run_hits make_run_hits(uint64_t runs, uint64_t with_hits, uint64_t hits,
+/* Returns the hit statistics of `runs` runs with `count` observations each. A hit is an occurrence
+ * of the outcome being counted. The first `runs_with_hits` runs have `hits` hits each, and the
+ * other runs have none. */
+static struct run_hits make_run_hits(uint64_t runs, uint64_t runs_with_hits, uint64_t hits,
                                      uint64_t count)
 {
     struct run_hits sums = {0};
     for (uint64_t run = 0; run < runs; run++)
-        run_hits_add(&sums, run < with_hits ? hits : 0, count);
+        run_hits_add(&sums, run < runs_with_hits ? hits : 0, count);
     return sums;
 }
 
@@ -19,13 +20,13 @@ static void expect_same_interval(struct confidence got, struct confidence wanted
     ck_assert_double_eq_tol(got.high, wanted.high, 1e-9);
 }
 
-TEST(with_one_case_per_run_a_share_has_wilsons_interval)
+TEST(with_one_observation_per_run_a_share_has_wilsons_interval)
 {
     struct run_hits sums = make_run_hits(100, 13, 1, 1);
     expect_same_interval(hit_rate_interval(&sums), rate_interval(13, 100));
 }
 
-TEST(cases_that_agree_within_each_run_count_as_one)
+TEST(observations_that_agree_within_each_run_count_as_one)
 {
     struct run_hits sums = make_run_hits(100, 13, 50, 50);
     expect_same_interval(hit_rate_interval(&sums), rate_interval(13, 100));
@@ -33,7 +34,7 @@ TEST(cases_that_agree_within_each_run_count_as_one)
     expect_same_interval(hit_rate_interval(&sums), rate_interval(0, 100));
 }
 
-TEST(every_case_counts_as_independent_if_all_runs_have_the_same_share)
+TEST(observations_count_as_independent_if_all_runs_have_the_same_share)
 {
     struct run_hits sums = make_run_hits(20, 20, 5, 50);
     expect_same_interval(hit_rate_interval(&sums), rate_interval(100, 1000));

@@ -310,16 +310,16 @@ static struct node_options options_with_one_value_set(const struct field *field,
 }
 
 /* A new option must either be compared by first_differing_option() or, if it does not affect live
- * runs, be listed in `idle` below. */
+ * runs, be listed in `irrelevant` below. */
 TEST(every_option_that_matters_to_a_live_run_is_compared)
 {
-    const char *idle = "tick_phase timer_clock min_voters rejoin restore_blocks";
+    const char *irrelevant = "tick_phase timer_clock min_voters rejoin restore_blocks";
     for (size_t i = 0; i < option_count(); i++) {
         struct node_options a = options_with_one_value_set(option_at(i), 0),
                             b = options_with_one_value_set(option_at(i), 1);
         char name[64], list[256];
         snprintf(name, sizeof name, " %s ", option_at(i)->name);
-        snprintf(list, sizeof list, " %s ", idle);
+        snprintf(list, sizeof list, " %s ", irrelevant);
         ck_assert_msg(!first_differing_option(&a, &b) == !!strstr(list, name), "%s", name);
     }
 }
@@ -420,6 +420,8 @@ static void assert_log_lines_yield_events(struct run *run, const char *before, c
 #define VOTER(id, vote) id " [logterm: 4, index: 9, vote: " vote "] "
 #define AS_LONG " [logterm: 4, index: 9] at term "
 
+/* Starts three etcd nodes in term 4 by parsing their first log lines. Then checks the trace events
+ * that each of `lines` produces. */
 static void assert_etcd_log_yields(const struct line *lines)
 {
     static const struct line starts[] = {
@@ -518,6 +520,8 @@ TEST(a_vote_rejection_in_etcd_logs_has_its_reason_and_the_term_of_the_campaign)
     "entering candidate state: node=\"Node at " AT(n) " [Candidate]\" term=" #term
 #define FOLLOWER(n) "entering follower state: follower=\"Node at " AT(n) " [Follower]\" "
 
+/* Starts three Nomad servers by parsing their first log lines. Then checks the trace events that
+ * each of `lines` produces. */
 static void assert_nomad_log_yields(const char *preset, const struct line *lines)
 {
     static const struct line starts[] = {
@@ -593,17 +597,18 @@ static void assert_vault_log_yields(struct run *run, const struct line *lines)
 TEST(vault_has_warmed_up_once_all_servers_are_voters_with_their_normal_timeouts)
 {
     struct run *run = new_three_node_run("vault", VAULT_TIMES_1);
-    assert_vault_log_yields(run,
-                            (const struct line[]){{1, "initial configuration: index=1 servers=[]",
-                                                   ""}, /* from a temporary Raft during init */
-                                                  {1, "election won: term=2 tally=1", ""},
-                                                  UNSEALED(1),
-                                                  UNSEALED(2),
-                                                  UNSEALED(3),
-                                                  SETTLED(1),
-                                                  SETTLED(2),
-                                                  MEMBERS("Voter"),
-                                                  {0, NULL, NULL}});
+    /* The first two lines must yield no events. They come from a temporary Raft instance that Vault
+     * runs only to initialise its storage. */
+    assert_vault_log_yields(
+        run, (const struct line[]){{1, "initial configuration: index=1 servers=[]", ""},
+                                   {1, "election won: term=2 tally=1", ""},
+                                   UNSEALED(1),
+                                   UNSEALED(2),
+                                   UNSEALED(3),
+                                   SETTLED(1),
+                                   SETTLED(2),
+                                   MEMBERS("Voter"),
+                                   {0, NULL, NULL}});
     ck_assert(!system_vault.is_warm(&run->deployment));
     assert_vault_log_yields(
         run, (const struct line[]){SETTLED(3), MEMBERS("Nonvoter"), {0, NULL, NULL}});

@@ -33,7 +33,7 @@ static void open_with_lagging_follower(struct rig *rig, const char *snapshot, co
 }
 
 static const struct {
-    const char *snapshot, *network, *timeline, *story;
+    const char *snapshot, *network, *timeline, *expected_events;
 } transfers[] = {
     {"", "", "", "4006 snapshot_sent n1\n4007 snapshot_restored n3\n"},
     {", 'keep': 4", "", "", ""},
@@ -52,7 +52,7 @@ TEST_EACH(a_follower_that_needs_compacted_entries_gets_a_snapshot_at_the_expecte
     struct rig rig;
     open_with_lagging_follower(&rig, transfers[_i].snapshot, transfers[_i].network,
                                transfers[_i].timeline);
-    ck_assert_str_eq(rig_run(&rig, 1, TRANSFERS), transfers[_i].story);
+    ck_assert_str_eq(rig_run(&rig, 1, TRANSFERS), transfers[_i].expected_events);
     ck_assert_uint_eq(rig.world->nodes[3].state.applied, 5);
     rig_close(&rig);
 }

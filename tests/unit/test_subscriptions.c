@@ -24,15 +24,15 @@ static void record_observer_call(void *state, const struct cluster_state *cluste
     listener->seen->order[listener->seen->count++] = listener->number;
 }
 
-/* Emits a trace event, and checks which observers receive it, and in which order. `first_step_end`
- * gives their numbers as a range: {1, 2, 6} means observers 1, 3 and 5. */
+/* Emits a trace event, and checks which observers receive it, and in which order. `range` gives the
+ * expected observers as {start, stride, limit}: {1, 2, 6} means observers 1, 3 and 5. */
 static void expect_observers_called(const struct cluster_state *cluster, struct calls_seen *seen,
-                                    struct record record, const uint32_t first_step_end[3])
+                                    struct record record, const uint32_t range[3])
 {
     uint32_t count = 0;
     seen->count = 0;
     stream_emit(cluster->stream, cluster, record);
-    for (uint32_t i = first_step_end[0]; i < first_step_end[2]; i += first_step_end[1])
+    for (uint32_t i = range[0]; i < range[2]; i += range[1])
         assert_quietly(count < seen->count && seen->order[count++] == i);
     assert_quietly(seen->count == count);
 }

@@ -63,8 +63,9 @@ static const struct {
     bool check_quorum, pre_vote;
 } changes[] = {
     {"etcd-3.5", "election-timeout = 2000 ms", 2, 1, true, true},
-    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* capped by etcd */
-    {"pd", "tick-interval = 250 ms, election-interval = 1500 ms", 1, 2, true, true}, /* 6 ticks */
+    {"etcd-3.5", "election-timeout = 50000 ms", 100, 1, true, true}, /* etcd's maximum is 50 s */
+    /* PD refuses a timeout of 3 ticks, so the tick is halved and the timeout stays at 6 ticks. */
+    {"pd", "tick-interval = 250 ms, election-interval = 1500 ms", 1, 2, true, true},
     {"tikv", "raft-election-timeout-ticks = 5, raft-store-max-leader-lease = 4000 ms", 1, 2, true,
      true},
     {"tikv", "raft-election-timeout-ticks = 200, peer-stale-state-check-interval = 400000 ms", 20,

@@ -41,9 +41,10 @@ static const struct system_logs logs[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Returns true if `name` is a preset and not an alias. The tables must not use aliases, because a
- * later raftsim may point an alias at another preset. */
-static bool is_preset(const char *name)
+/* Returns true if `name` is a preset's own name, such as "etcd-3.5", and not an alias, such as
+ * "etcd". The tables in sim/scenario/systems must not use aliases, because a later raftsim may
+ * point an alias at another preset. */
+static bool is_preset_and_not_alias(const char *name)
 {
     return name && preset_find(name) && strcmp(preset_find(name)->name, name) == 0;
 }
@@ -83,18 +84,19 @@ TEST(every_reference_to_a_preset_names_a_known_preset)
 {
     for (size_t i = 0; i < preset_count(); i++) {
         const struct preset *preset = preset_at(i);
-        ck_assert_msg(preset->pre_vote_since ? is_preset(preset->pre_vote_preset)
+        ck_assert_msg(preset->pre_vote_since ? is_preset_and_not_alias(preset->pre_vote_preset)
                                              : !preset->pre_vote_preset,
                       "%s: pre_vote_since and a known pre_vote_preset go together", preset->name);
     }
     for (size_t i = 0; i < preset_alias_count(); i++)
-        ck_assert_msg(is_preset(preset_alias_at(i)->preset), "alias %s: unknown preset",
-                      preset_alias_at(i)->name);
+        ck_assert_msg(is_preset_and_not_alias(preset_alias_at(i)->preset),
+                      "alias %s: unknown preset", preset_alias_at(i)->name);
     for (size_t i = 0; profile_at(i); i++)
-        ck_assert_msg(is_preset(profile_at(i)->preset), "profile %s: unknown preset",
+        ck_assert_msg(is_preset_and_not_alias(profile_at(i)->preset), "profile %s: unknown preset",
                       profile_at(i)->word);
     for (size_t i = 0; i < countof(logs); i++)
-        ck_assert_msg(is_preset(logs[i].preset), "logs of %s: unknown preset", logs[i].system);
+        ck_assert_msg(is_preset_and_not_alias(logs[i].preset), "logs of %s: unknown preset",
+                      logs[i].system);
 }
 
 TEST(each_version_selects_its_own_preset)
@@ -102,7 +104,7 @@ TEST(each_version_selects_its_own_preset)
     for (size_t i = 0; i < countof(versions); i++) {
         struct text version = {0};
         text_add(&version, "%u.%u.0", versions[i].major, versions[i].minor);
-        ck_assert_msg(is_preset(versions[i].preset) &&
+        ck_assert_msg(is_preset_and_not_alias(versions[i].preset) &&
                           preset_is_of(versions[i].system, versions[i].preset),
                       "%s is no preset of %s", versions[i].preset, versions[i].system);
         ck_assert_str_eq(preset_of_version(versions[i].system, text_of(&version)),

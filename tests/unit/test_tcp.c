@@ -38,6 +38,8 @@ static uint64_t random_below(struct pair *pair, uint64_t below)
     return chance_draw(pair->seed, pair->draws++) % below;
 }
 
+/* Sends the next packet of end `from` to the other end, unless the link loses it, and advances the
+ * clock by half a round trip. Returns false if there is nothing to send. */
 static bool transmit_next_packet(struct pair *pair, int from)
 {
     struct tcp_packet packet;

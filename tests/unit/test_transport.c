@@ -10,13 +10,16 @@
 
 /* The observed traffic between n1 and n2 from 2 s on. Times are in ms. */
 struct seen {
-    uint64_t heard_ms, silence_ms; /* when n2 last heard from n1; the longest gap in between */
-    uint64_t appended_ms;          /* when n2's log last changed */
+    /* `heard_ms` is when n2 last received a message from n1. `silence_ms` is the longest time in
+     * which n2 received no message from n1. */
+    uint64_t heard_ms, silence_ms;
+    uint64_t appended_ms; /* when n2's log last changed */
     uint64_t last_id;
     uint32_t lost, disordered;
-    uint32_t pauses;                                  /* number of gaps longer than 4 ms */
-    struct record stall, disconnect, last_disconnect; /* longest stall; first and last disconnect */
-    uint64_t failed_ms;                               /* when a client's call first failed */
+    uint32_t pauses; /* how often n2 received nothing from n1 for over 4 ms */
+    /* The longest stall of the connection from n1 to n2, and the first and last disconnect. */
+    struct record stall, disconnect, last_disconnect;
+    uint64_t failed_ms; /* when a client's call first failed */
 };
 
 static void observe_traffic_event(void *state, const struct cluster_state *cluster,

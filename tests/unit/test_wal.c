@@ -44,6 +44,8 @@ static size_t count_complete_records(const struct example *example, size_t size)
     return count;
 }
 
+/* Returns the end offset of the last complete WAL record or header in the first `size` bytes, or 0
+ * if even the header is incomplete. */
 static size_t valid_size_within(const struct example *example, size_t size)
 {
     return size < example->ends[0] ? 0 : example->ends[count_complete_records(example, size)];
