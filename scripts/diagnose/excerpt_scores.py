@@ -1,7 +1,8 @@
-"""Scores `raftsim diagnose` on log excerpts such as people paste: one member's log, or a window of it.
+"""Scores `raftsim diagnose` on log excerpts such as people paste: one member's log, or consecutive lines of it.
 
-score-diagnose calls score_cluster. Each answer is compared with the cluster's true state at the excerpt's last line.
-The patterns here are independent of those that diagnose uses."""
+score-diagnose calls score_cluster. An "answer" is the JSON that diagnose prints for an excerpt. Each answer is compared
+with the cluster's real state at the excerpt's last line. The patterns here are independent of those that diagnose
+uses."""
 import collections
 import csv
 import dataclasses
@@ -17,7 +18,7 @@ from recorded import (MISTAKES, Json, Loss, diagnose, first_sentence, has_fault_
                       without_quotes,
                       read_faults, read_trace, true_losses)
 
-WINDOWS = (20, 200)
+WINDOWS = (20, 200)  # A window is an excerpt of this many consecutive lines.
 PASTED = "pasted.log"  # The file name must not reveal the member.
 SLACK_S = 1.0  # Tolerance for times: some logs have only whole seconds, and members learn of elections late.
 NOTICE_S = 4.0  # A running member may take this long to notice that its leader is gone.
@@ -58,7 +59,8 @@ class Excerpt(NamedTuple):
 
 
 class Evidence(NamedTuple):
-    """Holds the lines of an excerpt that are evidence of a true cause, and whether the answer names that cause."""
+    """Holds the lines of an excerpt that show a real fault or configuration mistake (`cause`), and whether diagnose
+    names that cause."""
     cause: str
     pattern: str
     lines: list[Line]
@@ -75,7 +77,7 @@ class Score:
     false: list[str]
     guessed: list[str]  # Wrong statements that diagnose presented only as guesses.
     destructive: list[str]
-    cause: str | None = None  # This is the true cause, if a line of the excerpt shows it.
+    cause: str | None = None  # The real fault or configuration mistake, if a line of the excerpt shows it.
     is_named: bool = False
     is_quoted: bool = False
 
@@ -107,7 +109,7 @@ def split_into_excerpts(lines: list[Line], windows: int) -> Iterator[tuple[str, 
 # ---- parts of an answer ----
 
 def nested_objects(answer: Json) -> list[Json]:
-    """Returns the answer and all JSON objects nested in it."""
+    """Returns the JSON object that diagnose printed, and all objects nested in it."""
     trees: list[Any] = [answer]
     for tree in trees:
         trees += [child for child in (tree.values() if isinstance(tree, dict) else tree)
@@ -116,6 +118,7 @@ def nested_objects(answer: Json) -> list[Json]:
 
 
 def is_quote(item: Json) -> bool:
+    """Returns whether this JSON object from diagnose quotes a log line."""
     return "line" in item and "text" in item
 
 
@@ -127,7 +130,7 @@ def destructive_sentences(text: str) -> list[str]:
 
 
 def destructive_steps(answer: Json) -> Iterator[str]:
-    """Yields the steps that are marked as destructive, and other sentences that advise such a step."""
+    """Yields the recovery steps that diagnose marks as destructive, and other sentences that advise such a step."""
     for item in (item for item in nested_objects(answer) if not is_quote(item)):
         texts = [value for value in item.values() if isinstance(value, str)]
         if item.get("destructive"):
@@ -136,11 +139,13 @@ def destructive_steps(answer: Json) -> Iterator[str]:
             yield from (sentence for text in texts for sentence in destructive_sentences(text))
 
 
-def is_quoted(answer: Json, excerpt: Excerpt, sign: Evidence) -> bool:
-    """Returns whether the answer quotes a line of the evidence. If the quote stands for a group of unrecognised lines,
-    only its text must match: diagnose quotes the group's first line, which may precede the evidence."""
-    numbers = {line.number - excerpt.lines[0].number + 1 for line in sign.lines}
-    return any(re.search(sign.pattern, item["text"], re.I) and ("count" in item or item["line"] in numbers)
+def is_quoted(answer: Json, excerpt: Excerpt, evidence: Evidence) -> bool:
+    """Returns whether diagnose quotes one of the log lines that show the real cause (`evidence`).
+
+    diagnose groups similar unrecognised lines, and quotes only the first, with a "count". That first line may precede
+    the evidence, so for such a quote the line number is not checked."""
+    numbers = {line.number - excerpt.lines[0].number + 1 for line in evidence.lines}
+    return any(re.search(evidence.pattern, item["text"], re.I) and ("count" in item or item["line"] in numbers)
                for item in nested_objects(answer) if is_quote(item))
 
 
@@ -168,6 +173,7 @@ def false_no_leader_claims(answer: Json, excerpt: Excerpt) -> Iterator[str]:
 # ---- recorded runs with injected faults ----
 
 class History:
+    """Holds what really happened in a recorded run with injected faults, and checks diagnose's answers against it."""
     def __init__(self, folder: pathlib.Path) -> None:
         self.faults, self.trace = read_faults(folder), read_trace(folder)
         self.losses = true_losses(self.faults, self.trace)
@@ -181,6 +187,7 @@ class History:
                          if (found := re.search(r"\b([0-9a-f]{12,16}) became follower", text))}
 
     def resolve_node(self, name: str | None, excerpt: Excerpt) -> str | None:
+        """Converts the name that diagnose uses for a member, such as an etcd id or "this member", to the form n2."""
         if name in (PASTED, PASTED.removesuffix(".log"), "this member"):
             return excerpt.node
         return next((node for node, own in self.etcd_ids.items() if name and len(name) > 3 and own.startswith(name)),
@@ -210,7 +217,8 @@ class History:
         etcd may lead for 7 s more while it looks for a successor."""
         return min(loss.at, self.down_members(loss.at).get(loss.leader, math.inf))
 
-    def is_wiped(self, excerpt: Excerpt) -> bool:
+    def was_any_node_wiped(self, excerpt: Excerpt) -> bool:
+        """Returns whether any node's data was wiped before the excerpt ends."""
         return any(fault.action == "wipe" and fault.begin <= excerpt.lines[-1].at + SLACK_S for fault in self.faults)
 
     def could_notice_loss(self, excerpt: Excerpt, loss: Loss) -> bool:
@@ -230,7 +238,8 @@ class History:
                                       abs(loss.at - at)))
         return losses[0] if losses else None
 
-    def false_end_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
+    def errors_about_final_leader(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
+        """Yields an error if diagnose is wrong about which member leads, if any, at the end of the excerpt."""
         end, at = answer["end"], excerpt.lines[-1].at
         if end["has_leader"] is False or "There is no leader" in answer["answer"]:
             if (leader := self.working_leader(at)) and leader == self.working_leader(at - SLACK_S):
@@ -245,7 +254,8 @@ class History:
                 yield f"it says that {leader} leads, which was lost {at - lost[-1].at:.1f} s before"
 
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
-        yield from self.false_end_statements(answer, excerpt)
+        """Yields an error for each statement of diagnose that contradicts what really happened."""
+        yield from self.errors_about_final_leader(answer, excerpt)
         yield from false_no_leader_claims(answer, excerpt)
         begin, end = excerpt.lines[0].at, excerpt.lines[-1].at
         text = without_quotes(answer["answer"])
@@ -254,7 +264,7 @@ class History:
         elif re.search("No leader was lost|without disrupting the leader", text) and any(
                 begin <= loss.at <= end and self.could_notice_loss(excerpt, loss) for loss in self.losses):
             yield "it says that no leader was lost, but one was"
-        if re.search(TOLD_WIPED, text) and not self.is_wiped(excerpt):
+        if re.search(TOLD_WIPED, text) and not self.was_any_node_wiped(excerpt):
             yield "it says that a member lost data, but none was wiped"
         for told in (told for told in answer["losses"] if told["leader"]):
             loss, successor = self.match_real_loss(told, excerpt), self.resolve_node(told["next_leader"], excerpt)
@@ -289,7 +299,7 @@ class History:
         at = excerpt.lines[-1].at + SLACK_S
         dead = {node for fault in self.faults for node in fault.nodes
                 if fault.action == "crash" and fault.begin <= at and fault.end == math.inf}
-        return 2 * len(dead) > self.size or bool(self.is_wiped(excerpt) and self.etcd_ids
+        return 2 * len(dead) > self.size or bool(self.was_any_node_wiped(excerpt) and self.etcd_ids
                                                  and not re.search(FORCES, step, re.I))
 
     def loss_evidence(self, answer: Json, excerpt: Excerpt, loss: Loss) -> Evidence:
@@ -338,30 +348,35 @@ class History:
 # ---- a cluster that never elects ----
 
 class Miswired:
+    """Checks diagnose's answers for a cluster that never elected a leader because of a configuration mistake."""
     zero = 0.0
 
     def __init__(self, folder: pathlib.Path) -> None:
         self.system, self.cause = folder.name.split("-")[:2]
 
     def false_statements(self, answer: Json, excerpt: Excerpt) -> Iterator[str]:
+        """Yields an error if diagnose reports a leader, or blames a mistake that was not made."""
         if answer["end"]["has_leader"] or answer["losses"] or "No leader was lost" in answer["answer"]:
             yield "it tells of a leader, but there never was one"
-        # Excuse a wrong diagnosis if the excerpt shows its symptom but not the true mistake's. For example, every
-        # cluster logs refused connections during startup.
+        # Blaming another mistake is an error, with one exception: the excerpt shows a symptom of that other mistake and
+        # none of the real mistake. For example, refused connections during any startup look like a wrong port.
         for other in blamed_mistakes(first_sentence(answer), self.system, self.cause) - {self.cause}:
             if excerpt.matching_lines(MISTAKES[self.cause].logged) or not excerpt.matching_lines(MISTAKES[other].logged):
                 yield f"it blames a mistake that was not made ({other})"
 
     def wrong_causes(self, answer: Json, excerpt: Excerpt, sure: bool) -> Iterator[str]:
+        """Yields nothing: this cluster never had a leader, so there is no cause of a lost leader to check."""
         return iter([])
 
     def is_step_justified(self, step: str, excerpt: Excerpt) -> bool:
-        """Returns whether advice that can lose data is justified: the peers are dead, or the cluster must be recreated
-        because its cluster ids differ. Nomad never needs recreating, because only its gossip keys differ."""
+        """Returns whether advice that can lose data is justified. Any such advice is justified if the peers are dead.
+        Deleting data is also justified if the members have different cluster ids (the mistake "cluster"). For Nomad,
+        that mistake means different gossip keys, which can be fixed without deleting data."""
         return self.cause == "dead" or (self.cause == "cluster" and self.system != "nomad"
                                         and not re.search(FORCES, step, re.I))
 
     def find_evidence(self, answer: Json, excerpt: Excerpt) -> Iterator[Evidence]:
+        """Yields the excerpt's lines that show the configuration mistake."""
         pattern = MISTAKES[self.cause].logged
         yield Evidence(self.cause, pattern, excerpt.matching_lines(pattern),
                        self.cause in blamed_mistakes(first_sentence(answer), self.system, self.cause))
@@ -370,8 +385,9 @@ class Miswired:
 # ---- scores ----
 
 def score_cluster(program: str, folder: pathlib.Path, windows: int) -> Iterator[Score]:
-    """Runs diagnose on each excerpt of the cluster's logs, and yields a score for the answer. If an excerpt shows
-    several true causes, only the last is scored."""
+    """Runs diagnose on each excerpt of the cluster's logs, and yields a score for each excerpt. An excerpt may show
+    several of the injected faults. The score then records only whether diagnose names or quotes the last fault that
+    find_evidence yields."""
     truth: History | Miswired = History(folder) if has_fault_history(folder) else Miswired(folder)
     with tempfile.TemporaryDirectory() as scratch:
         pasted = pathlib.Path(scratch) / PASTED
@@ -391,7 +407,7 @@ def score_cluster(program: str, folder: pathlib.Path, windows: int) -> Iterator[
 
 
 def print_findings(scores: list[Score], with_misses: bool) -> None:
-    """For each faulty answer, prints a sed command that extracts the excerpt, followed by the answer's errors."""
+    """For each excerpt that diagnose got wrong, prints a sed command that extracts the excerpt, and the errors."""
     for score in scores:
         findings = [f"false: {why}" for why in score.false] + [f"destructive: {step}" for step in score.destructive[:1]]
         if with_misses:

@@ -1,6 +1,6 @@
 """Reads what really happened in the clusters that record-histories and record-miswired recorded.
 
-score-diagnose and excerpt_scores.py compare the answers of `raftsim diagnose` with it."""
+score-diagnose and excerpt_scores.py compare the output of `raftsim diagnose` with those events."""
 import csv
 import json
 import math
@@ -33,6 +33,7 @@ def member_name(name: str | None) -> str | None:
 
 
 def has_fault_history(folder: pathlib.Path) -> bool:
+    """Returns whether the folder holds a run with injected faults, rather than a misconfigured cluster."""
     return (folder / "faults.tsv").exists()
 
 
@@ -97,8 +98,10 @@ def true_causes(leader: str, at: float, faults: list[Fault], trace: list[Json]) 
 
 
 def true_losses(faults: list[Fault], trace: list[Json]) -> list[Loss]:
-    """Returns each loss of a leader in the trace. A loss begins when the leader last stopped working; the trace's
-    `effective` events show which leader works."""
+    """Returns each loss of a leader that really happened, according to the trace.
+
+    An `effective` event marks each change of the working leader. A leader counts as lost from the time when it stops
+    working and does not resume, or at the latest when its successor is elected."""
     elections = [i for i, record in enumerate(trace) if record["record"] == "became_leader"]
     losses = []
     for first, last in zip(elections, [*elections[1:], len(trace)]):
@@ -118,6 +121,7 @@ def true_losses(faults: list[Fault], trace: list[Json]) -> list[Loss]:
 
 
 def true_leader_at_end(losses: list[Loss], trace: list[Json]) -> str | None:
+    """Returns the member that really led at the end of the run, or None."""
     leaders = [record["node"] for record in trace if record["record"] == "became_leader"]
     return None if not leaders or (losses and not losses[-1].successor) else leaders[-1]
 
@@ -151,8 +155,10 @@ DIALED_PORTS = {"etcd": "2380", "nomad": "4658", "kafka": "9093"}
 
 
 def blamed_mistakes(sentence: str, system: str, cause: str) -> set[str]:
-    """Returns the configuration mistakes that a sentence of diagnose blames. Words that describe the true mistake,
-    `cause`, are removed first, so that they do not also match another mistake."""
+    """Returns the keys of MISTAKES that `sentence`, from the output of `raftsim diagnose`, blames.
+
+    `cause` is the mistake that was really made, or "". Words that match `cause` count only for `cause`. For example, if
+    `cause` is "expired", the word "certificate" does not also blame "subject"."""
     rest = re.sub(MISTAKES[cause].named, "", sentence, flags=re.I) if cause else sentence
     named = {name for name, mistake in MISTAKES.items() if re.search(mistake.named, rest, re.I)}
     is_true = rest != sentence or ((system, cause) == ("kafka", "dead") and re.search(KAFKA_DEAD, sentence))
@@ -160,9 +166,10 @@ def blamed_mistakes(sentence: str, system: str, cause: str) -> set[str]:
 
 
 def without_quotes(text: str) -> str:
-    """Removes the quoted log lines from an answer's text."""
+    """Removes the quoted log lines from a text that diagnose printed."""
     return re.sub(r'"[^"]*"', "", text)
 
 
 def first_sentence(answer: Json) -> str:
+    """Returns the first sentence of diagnose's summary, without quoted log lines."""
     return re.split(r"(?<=\.) ", without_quotes(answer.get("answer", "The logs were not read.")))[0]

@@ -1,7 +1,8 @@
 """Compares real Kafka 3.9 and 4.3 clusters with the presets, for the section "Kafka" of scripts/measure/figures.
 
-The real samples are in reports/data/kafka. The simulated values come from a sweep's store; reports/figures.md defines
-them. An event that never happened counts as an infinite time."""
+The real samples are in reports/data/kafka. The simulated values are read from the SQLite file that
+`raftsim sweep --store` writes. reports/figures.md defines what is measured. An event that never happened counts as an
+infinite time."""
 import csv
 import json
 import math
@@ -42,6 +43,8 @@ PARTITION_FAULTS: dict[str, Action] = {
 
 
 class Cell(NamedTuple):
+    """Compares one real value with its simulated value, for one line of the printed table. `limit` is the tolerance as
+    text, and `held` says whether it is met."""
     what: str
     real: float
     simulated: float
@@ -51,7 +54,7 @@ class Cell(NamedTuple):
     ours: list[float]
 
     def shown(self) -> tuple[str, str, str]:
-        """Formats the real value, the simulated value and their difference."""
+        """Returns three texts to print: the real value, the simulated value and their difference."""
         real, simulated = (f"{value:.0f}" if value < math.inf else "none" for value in (self.real, self.simulated))
         apart = self.simulated - self.real
         return real, simulated, f"{apart:+.0f}" if math.isfinite(apart) else ""
@@ -77,6 +80,7 @@ def compare_times(what: str, theirs: list[float], ours: list[float], share: floa
 
 
 def compare_to_range(what: str, wanted: float, got: float, low: int, high: int) -> Cell:
+    """Pairs a real value, `wanted`, with a simulated one, `got`. Passes if `got` is between `low` and `high`."""
     return Cell(what, wanted, got, f"{low}-{high}" if low < high else f"{low}", low <= got <= high, [], [])
 
 
@@ -90,7 +94,9 @@ def random_start(seconds: int) -> Action:
     return {"at": {"uniform": [f"{FAULTS_FROM_MS}ms", f"{FAULTS_FROM_MS + 1000 * seconds}ms"]}}
 
 
-def controller_loss_cells(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
+def compare_controller_failover(sweep: Sweep, version: str, row: str) -> Iterator[Cell]:
+    """Simulates losing the active controller to the faults in CONTROLLER_LOST[row]. Yields comparisons with real Kafka:
+    the median time until a new controller is elected, and for "silent" also its p90 and the share of split votes."""
     samples = read_real_samples("controllers", version, *CONTROLLER_LOST[row])
     sql = ("SELECT elected_ms, lost.split_votes FROM run LEFT JOIN (SELECT seed, min(number), elected_ms, split_votes "
            f"FROM episode WHERE at_ms >= {FAULTS_FROM_MS} GROUP BY seed) AS lost USING (seed)")
@@ -109,7 +115,9 @@ def controller_loss_cells(sweep: Sweep, version: str, row: str) -> Iterator[Cell
                                100 * statistics.mean(bool(splits) for _, splits in runs), *SPLIT_PERCENT[version])
 
 
-def standby_fault_cells(sweep: Sweep, version: str) -> Iterator[Cell]:
+def compare_follower_faults(sweep: Sweep, version: str) -> Iterator[Cell]:
+    """Yields comparisons of the real and the simulated number of elections when a follower (standby) controller is
+    isolated, and when it cannot open connections."""
     cut = scenario_settings(version, {**random_start(2), "do": "isolate", "node": "follower", "for": "10s"})
     links = {"at": f"{FAULTS_FROM_MS}ms", "from": "n3"}
     no_dial = {"network.transport": "tcp",
@@ -125,14 +133,17 @@ def standby_fault_cells(sweep: Sweep, version: str) -> Iterator[Cell]:
         yield compare_to_range(f"{version} {fault}: elections", wanted, got, wanted - slack, wanted + slack)
 
 
-def controller_cells(sweep: Sweep) -> Iterator[Cell]:
+def compare_controller_faults(sweep: Sweep) -> Iterator[Cell]:
+    """Yields all real-versus-simulated comparisons for faults of controllers, in each Kafka version."""
     for version in VERSIONS:
         for row in CONTROLLER_LOST:
-            yield from controller_loss_cells(sweep, version, row)
-        yield from standby_fault_cells(sweep, version)
+            yield from compare_controller_failover(sweep, version, row)
+        yield from compare_follower_faults(sweep, version)
 
 
-def partition_cells(sweep: Sweep) -> Iterator[Cell]:
+def compare_broker_faults(sweep: Sweep) -> Iterator[Cell]:
+    """Yields real-versus-simulated comparisons for each fault in PARTITION_FAULTS: the time until the partition has a
+    new leader, and how long the producer stalls."""
     sql = (f'SELECT total_ms, "produce.stall_ms" + {RECORD_GAP_MS} FROM run LEFT JOIN (SELECT seed, min(number), total_ms '
            f"FROM partition_episode WHERE at_ms >= {FAULTS_FROM_MS} AND outcome = 'elected' GROUP BY seed) USING (seed)")
     for fault, action in PARTITION_FAULTS.items():
@@ -153,7 +164,8 @@ def partition_cells(sweep: Sweep) -> Iterator[Cell]:
 
 
 def fencing(sweep: Sweep, version: str) -> tuple[list[float], list[float]]:
-    """Returns the real and the simulated times from a fault until the controller fences the broker, both sorted."""
+    """Returns two sorted lists of times in ms from a fault until the controller fences the broker: real, then
+    simulated."""
     theirs = [sample["fenced_ms"] for sample in read_real_samples("partitions", version, *PARTITION_FAULTS)
               if sample["fenced_ms"]]
     changes = {**scenario_settings(version, {**random_start(15), **PARTITION_FAULTS["killed"]}), "clients": "[]",
@@ -167,5 +179,5 @@ def critical_distance(n: int, m: int) -> float:
     return math.sqrt(-math.log(.01 / 2) / 2 * (n + m) / (n * m))
 
 
-TABLES = (("three controllers: medians, ms", controller_cells),
-          ("the leader of a partition (4.3): medians, ms", partition_cells))
+TABLES = (("three controllers: medians, ms", compare_controller_faults),
+          ("the leader of a partition (4.3): medians, ms", compare_broker_faults))

@@ -43,13 +43,14 @@ Sample = dict[str, float]
 
 
 class Cell(NamedTuple):
+    """Compares one real value with its simulated value, for one line of the printed table."""
     system: str
     what: str
     column: str
     real: float
     simulated: float
     limit: str  # The tolerance as text. If it is empty, the values are printed but not checked.
-    held: bool
+    held: bool  # Whether the tolerance is met.
     percent: int = 0
 
 
@@ -105,6 +106,8 @@ def compare_under_loss(system: str, percent: int, column: str, theirs: float, ou
 
 
 def loss_cells(program: str, system: str) -> Iterator[Cell]:
+    """Yields real-versus-simulated comparisons for each rate of packet loss: the elections per minute, and the share of
+    time spent in gaps of over 1 s between acknowledged writes."""
     rows = read_real_samples("loss", system)
     for percent in sorted({int(row["loss_percent"]) for row in rows} - {1}):
         runs = simulate(program, system, {"do": "loss", "probability": f"{percent} %"}, 60)
@@ -116,6 +119,7 @@ def loss_cells(program: str, system: str) -> Iterator[Cell]:
 
 
 def cut_cells(program: str, system: str) -> Iterator[Cell]:
+    """Yields real-versus-simulated comparisons of medians for each network cut in CUTS that has real samples."""
     for fault, (action, lengths, columns) in CUTS.items():
         for mode, seconds in ((mode, seconds) for mode in ("drop", "rst") for seconds in lengths):
             rows = [row for row in read_real_samples("cuts", system)
