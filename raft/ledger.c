@@ -104,7 +104,7 @@ struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
 
 /* Returns the chain hash at `index`: one hash of all entries from 1 to `index`. Hashes are computed
  * on demand and cached. */
-uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index)
+uint64_t ledger_hash_up_to(struct raft_ledger *ledger, uint64_t index)
 {
     if (index == 0)
         return 0;

@@ -60,7 +60,7 @@ void ledger_append(struct raft_ledger *ledger, struct raft_entry entry);
 /* Returns the entry at `index`, which must be in 1 .. last. */
 struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index);
 /* Returns the hash of all entries up to `index`, which must be in 0 .. last. */
-uint64_t ledger_chain(struct raft_ledger *ledger, uint64_t index);
+uint64_t ledger_hash_up_to(struct raft_ledger *ledger, uint64_t index);
 void ledger_close(struct raft_ledger *ledger);
 
 #endif

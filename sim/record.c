@@ -110,7 +110,7 @@ void trace_hash_open(struct trace_hash *hash)
 void trace_hash_fold(struct trace_hash *hash)
 {
     hash->words[0] =
-        trace_word(wide_hash_is_supported() ? wide_hash(hash->words, sizeof hash->words)
+        trace_word(xxh3_avx2_is_supported() ? xxh3_hash_avx2(hash->words, sizeof hash->words)
                                             : trace_hash_value(hash));
     hash->count = 0;
 }

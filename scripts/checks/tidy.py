@@ -277,7 +277,7 @@ def proofs(found):
     for patch in sorted(pathlib.Path("tests/mutants").glob("*.patch")):
         caught.update(re.findall(r"^rule: (\S+)", patch.read_text(), re.M))
     for test in sorted(pathlib.Path("tests/cli").glob("*.sh")):  # bugs that are planted in a library
-        caught.update(re.findall(r'^(?:finds|check_bug_breaks_rule) "[^"]+" (\S+)', test.read_text(), re.M))
+        caught.update(re.findall(r'^check_bug_breaks_rule "[^"]+" (\S+)', test.read_text(), re.M))
     for file in sorted(pathlib.Path(TABLES["sim/observe/judge/invariants.def"]).glob("*.c")):
         found += [f"{file}: no mutant in tests/mutants trips {rule}"
                   for rule in re.findall(r'\.name = "([^"]+)"', file.read_text()) if rule not in caught]

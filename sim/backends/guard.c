@@ -358,7 +358,7 @@ const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), 
 /* Tries the run in a forked child first, to find a call into user code that would kill this process
  * or change its state, such as by closing stderr. A worker process does this only for its first
  * FIRST_RUNS runs, unless user code has already crashed or changed some process. */
-void guard_rehearse(void (*run)(void *context), void *context)
+void guard_try_run_in_fork(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
     if (!guard || guard->in_child)
@@ -392,7 +392,7 @@ _Noreturn static void restart_worker(struct guard *guard)
 
 /* Exits this worker process if the last run changed process-wide state, such as file descriptors.
  * Does nothing in the main process. */
-void guard_check_after_run(void)
+void guard_exit_if_state_changed(void)
 {
     struct guard *guard = current_guard();
     if (!guard || guard->in_child || guard->root == getpid() ||

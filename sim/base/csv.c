@@ -11,7 +11,7 @@ static void begin_cell(struct csv *csv)
 }
 
 /* Writes one text cell, quoted if needed. A leading apostrophe defuses spreadsheet formulas. */
-void csv_text(struct csv *csv, const char *words)
+void csv_write_text(struct csv *csv, const char *words)
 {
     const char *quote = strpbrk(words, ",\"\r\n") ? "\"" : "";
     bool formula = words[0] && strchr("=+-@\t\r", words[0]);
@@ -27,7 +27,7 @@ void csv_text(struct csv *csv, const char *words)
 
 /* Writes one cell that holds a number with up to six decimals. NaN and infinity give an empty
  * cell. */
-void csv_number(struct csv *csv, double number)
+void csv_write_number(struct csv *csv, double number)
 {
     begin_cell(csv);
     if (isfinite(number))
@@ -35,7 +35,7 @@ void csv_number(struct csv *csv, double number)
 }
 
 /* Writes one cell that holds a whole number. */
-void csv_count(struct csv *csv, uint64_t count)
+void csv_write_count(struct csv *csv, uint64_t count)
 {
     begin_cell(csv);
     fprintf(csv->out, "%" PRIu64, count);

@@ -81,47 +81,48 @@ struct confidence hit_total_interval(const struct run_hits *sums)
 
 /* ---- quantiles ---- */
 
-enum { LIMITS = countof((struct dependence){0}.limits) };
+enum { LIMITS = countof((struct size_estimator){0}.limits) };
 
 struct run_values {
     uint32_t count, above[LIMITS];
 };
 
 /* Begins estimating the effective sample size of `values`, which shrinks if the values within a run
- * are correlated. Stores the sample's p50, p90 and p99, so that dependence_add can compare each
- * value with them. */
-struct dependence dependence_open(struct sorted_values values, size_t run_count)
+ * are correlated. Stores the sample's p50, p90 and p99, so that effective_size_add_value can
+ * compare each value with them. */
+struct size_estimator effective_size_begin(struct sorted_values values, size_t run_count)
 {
     static const uint64_t percents[LIMITS] = {50, 90, 99};
-    struct dependence dependence = {.runs = allocate(run_count, sizeof *dependence.runs),
-                                    .run_count = run_count};
+    struct size_estimator size_estimator = {
+        .runs = allocate(run_count, sizeof *size_estimator.runs), .run_count = run_count};
     for (size_t i = 0; i < LIMITS && values.count > 0; i++) {
         uint64_t rank = quantile_rank(values.all, percents[i], 100);
-        dependence.limits[i] = values.items[min_u64(rank, values.count) - 1];
+        size_estimator.limits[i] = values.items[min_u64(rank, values.count) - 1];
     }
-    return dependence;
+    return size_estimator;
 }
 
 /* Counts a value for its run, and whether it exceeds the overall p50, p90 and p99. */
-void dependence_add(struct dependence *dependence, size_t run, double value)
+void effective_size_add_value(struct size_estimator *size_estimator, size_t run, double value)
 {
-    must(run < dependence->run_count);
-    struct run_values *values = &dependence->runs[run];
+    must(run < size_estimator->run_count);
+    struct run_values *values = &size_estimator->runs[run];
     values->count++;
     for (size_t i = 0; i < LIMITS; i++)
-        values->above[i] += value > dependence->limits[i];
+        values->above[i] += value > size_estimator->limits[i];
 }
 
 /* Frees the state and returns the effective sample size. The size is estimated at p50, p90 and p99,
  * and the smallest estimate is used. The tail alone is not enough: it has so few values that it can
  * miss a correlation that shows at the median. */
-uint64_t dependence_finish(struct dependence *dependence)
+uint64_t effective_size_finish(struct size_estimator *size_estimator)
 {
     struct run_hits sums[LIMITS] = {{0}};
-    for (size_t run = 0; run < dependence->run_count; run++)
+    for (size_t run = 0; run < size_estimator->run_count; run++)
         for (size_t i = 0; i < LIMITS; i++)
-            run_hits_add(&sums[i], dependence->runs[run].above[i], dependence->runs[run].count);
-    free(dependence->runs);
+            run_hits_add(&sums[i], size_estimator->runs[run].above[i],
+                         size_estimator->runs[run].count);
+    free(size_estimator->runs);
     if (sums[0].count == 0)
         return 0;
     double effective = effective_size(&sums[0]);

@@ -36,18 +36,18 @@ struct sorted_values {
 };
 
 /* Estimates a sample's effective size: the equivalent number of independent values. Call
- * dependence_open, then dependence_add for each value with its run's index, then
- * dependence_finish. */
-struct dependence {
+ * effective_size_begin, then effective_size_add_value for each value with its run's index, then
+ * effective_size_finish. */
+struct size_estimator {
     double limits[3]; /* the sample's p50, p90 and p99 */
     struct run_values *runs;
     size_t run_count;
 };
-struct dependence dependence_open(struct sorted_values values, size_t run_count);
-void dependence_add(struct dependence *dependence, size_t run, double value);
+struct size_estimator effective_size_begin(struct sorted_values values, size_t run_count);
+void effective_size_add_value(struct size_estimator *size_estimator, size_t run, double value);
 /* Frees the state and returns the effective sample size. The size ranges from about one per run, if
  * all values within a run are equal, up to the number of values. */
-uint64_t dependence_finish(struct dependence *dependence);
+uint64_t effective_size_finish(struct size_estimator *size_estimator);
 
 /* Finds the two ranks that bound a quantile's 95 % confidence interval. The quantile is the
  * fraction `numerator` / `denominator`, such as 99 / 100. `all` is the number of values, and

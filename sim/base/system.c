@@ -138,7 +138,7 @@ struct system_load system_load(void)
 }
 
 /* Returns this process's peak resident memory (RSS), in bytes. */
-uint64_t system_peak_bytes(void)
+uint64_t process_peak_rss_bytes(void)
 {
     struct rusage usage;
     getrusage(RUSAGE_SELF, &usage);

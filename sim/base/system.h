@@ -20,7 +20,7 @@ struct system_load {
 };
 struct system_load system_load(void);
 /* Returns the peak resident memory of this process. */
-uint64_t system_peak_bytes(void);
+uint64_t process_peak_rss_bytes(void);
 /* Finds the path of this executable, with symbolic links resolved. Returns false if it is unknown.
  * Outside Linux and macOS, the fallback is the first raftsim in PATH. */
 bool system_program_path(char *path, size_t size);

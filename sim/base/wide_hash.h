@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-static inline bool wide_hash_is_supported(void)
+static inline bool xxh3_avx2_is_supported(void)
 {
 #ifdef __x86_64__
     return __builtin_cpu_supports("avx2");
@@ -15,7 +15,7 @@ static inline bool wide_hash_is_supported(void)
 #endif
 }
 
-/* Returns the same value as XXH3_64bits. Call it only if wide_hash_is_supported returns true. */
-uint64_t wide_hash(const void *bytes, size_t size);
+/* Returns the same value as XXH3_64bits. Call it only if xxh3_avx2_is_supported returns true. */
+uint64_t xxh3_hash_avx2(const void *bytes, size_t size);
 
 #endif

@@ -27,7 +27,7 @@ const char *settings_flag_file(const struct settings_flag *flag)
 }
 
 /* Returns false and sets `error` if a flag such as --nodes was given without --preset. */
-bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error)
+bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct error *error)
 {
     const char *flag = flags->nodes      ? "nodes"
                        : flags->brokers  ? "brokers"
@@ -99,33 +99,33 @@ bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, 
 /* ---- the cluster ---- */
 
 /* Returns an origin that says that a value came from this command-line flag. */
-static struct starter_origin flag_origin(const char *flag)
+static struct spec_origin flag_origin(const char *flag)
 {
-    return (struct starter_origin){STARTER_FROM_FLAG, .source = flag};
+    return (struct spec_origin){SPEC_FROM_FLAG, .source = flag};
 }
 
 /* Returns an origin that says that a value came from this file. `line` may be 0. */
-static struct starter_origin file_origin(const char *file, uint32_t line)
+static struct spec_origin file_origin(const char *file, uint32_t line)
 {
-    return (struct starter_origin){STARTER_FROM_FILE, file, .line = line};
+    return (struct spec_origin){SPEC_FROM_FILE, file, .line = line};
 }
 
-static bool is_kafka(const struct starter *starter)
+static bool is_kafka(const struct cluster_spec *cluster_spec)
 {
-    return preset_is_of("kraft", starter->preset->name);
+    return preset_is_of("kraft", cluster_spec->preset->name);
 }
 
 /* Reads the user's settings file, and copies its settings to the entries of `values` that are still
  * unset. The settings reader needs a scenario, so this function builds a minimal one. For Kafka,
  * that scenario has one topic named "*". No per-topic setting matches that name, so the topic gets
  * only the broker-wide settings. */
-static bool read_settings_file(struct described_cluster *cluster, const char *file,
+static bool read_settings_file(struct resolved_cluster *cluster, const char *file,
                                bool may_be_empty, struct system_value *values, struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    cJSON *root = cJSON_Parse(is_kafka(starter) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    cJSON *root = cJSON_Parse(is_kafka(cluster_spec) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
     cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
-    cJSON_AddStringToObject(raft, "preset", starter->preset->name);
+    cJSON_AddStringToObject(raft, "preset", cluster_spec->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
     /* The settings reader accepts a file without any known setting only if the file was named on
      * the command line. So if `may_be_empty` is set, mark the file as coming from a flag. */
@@ -134,19 +134,19 @@ static bool read_settings_file(struct described_cluster *cluster, const char *fi
     json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
     if (!settings_file_apply_and_extract(&cluster->deployed, values, &cluster->found, error))
         return false;
-    starter->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
-    starter->elector = json_member(root, "elector");
-    starter->settings_summary = text_of(&cluster->found.summary);
+    cluster_spec->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
+    cluster_spec->elector = json_member(root, "elector");
+    cluster_spec->settings_summary = text_of(&cluster->found.summary);
     return true;
 }
 
 /* Computes the Raft options from the settings file and from flags such as --election-timeout. The
  * flags win. */
-static bool resolve_settings(struct described_cluster *cluster, const struct cluster_flags *flags,
+static bool resolve_settings(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                              const char *file, struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    struct starter_origin *origin = &starter->origins[STARTER_TIMERS];
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
     if (file && !read_settings_file(cluster, file, flags->has_two_files, values, error))
         return false;
@@ -154,26 +154,25 @@ static bool resolve_settings(struct described_cluster *cluster, const struct clu
         if (flags->own[i]) {
             must(system_value_parse(i, flags->own[i], &values[i]));
             *origin = flag_origin("flags");
-        } else if (values[i].given && system_setting_is_timer(i) &&
-                   origin->kind == STARTER_ASSUMED) {
+        } else if (values[i].given && system_setting_is_timer(i) && origin->kind == SPEC_ASSUMED) {
             *origin = file_origin(file, 0);
         }
     }
-    starter->setup.options = preset_options(starter->preset);
-    return (!file && origin->kind == STARTER_ASSUMED) ||
-           system_resolve_settings(starter->preset->name, values, &starter->setup, error);
+    cluster_spec->setup.options = preset_options(cluster_spec->preset);
+    return (!file && origin->kind == SPEC_ASSUMED) ||
+           system_resolve_settings(cluster_spec->preset->name, values, &cluster_spec->setup, error);
 }
 
 /* Returns a count, such as the number of voters, from the settings file, or `assumed` if the file
  * does not state it. Also stores the count's origin. */
-static uint64_t count_from_file_or_default(struct described_cluster *cluster,
-                                           enum starter_property property, enum shape_part part,
+static uint64_t count_from_file_or_default(struct resolved_cluster *cluster,
+                                           enum spec_property property, enum shape_part part,
                                            uint64_t assumed)
 {
-    const struct shape_fact *stated = &cluster->found.shape.facts[part];
-    struct starter_origin *origin = &cluster->starter.origins[property];
-    if (shape_is_known(stated)) {
-        *origin = file_origin(cluster->starter.file, stated->line);
+    const struct shape_count *stated = &cluster->found.shape.facts[part];
+    struct spec_origin *origin = &cluster->cluster_spec.origins[property];
+    if (shape_count_is_known(stated)) {
+        *origin = file_origin(cluster->cluster_spec.file, stated->line);
         return stated->value;
     }
     if (stated->state != SHAPE_NOT_STATED)
@@ -181,68 +180,68 @@ static uint64_t count_from_file_or_default(struct described_cluster *cluster,
     return stated->state == SHAPE_AT_LEAST ? max_u64(stated->value, assumed) : assumed;
 }
 
-static bool check_count_in_range(const struct starter_origin *origin, uint64_t count, uint64_t most,
+static bool check_count_in_range(const struct spec_origin *origin, uint64_t count, uint64_t most,
                                  const char *what, struct error *error)
 {
     if (count >= 1 && count <= most)
         return true;
     struct text place = {0};
-    starter_add_origin(&place, origin);
+    append_spec_origin(&place, origin);
     refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64, text_of(&place),
            count ? "most" : "least", count ? most : 1, what, count);
     text_close(&place);
     return false;
 }
 
-static bool choose_voter_count(struct described_cluster *cluster, const struct cluster_flags *flags,
+static bool choose_voter_count(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                                struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    struct starter_origin *origin = &starter->origins[STARTER_VOTERS];
-    starter->nodes = count_from_file_or_default(cluster, STARTER_VOTERS, SHAPE_VOTERS,
-                                                flags->to_edit && !is_kafka(starter) ? 5 : 3);
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_VOTERS];
+    cluster_spec->nodes = count_from_file_or_default(
+        cluster, SPEC_VOTERS, SHAPE_VOTERS, flags->to_edit && !is_kafka(cluster_spec) ? 5 : 3);
     if (flags->nodes) {
-        starter->nodes = flags->nodes;
+        cluster_spec->nodes = flags->nodes;
         *origin = flag_origin("--nodes");
     }
-    return check_count_in_range(origin, starter->nodes, NODES_MAX, flags->nodes ? "" : " voters",
-                                error);
+    return check_count_in_range(origin, cluster_spec->nodes, NODES_MAX,
+                                flags->nodes ? "" : " voters", error);
 }
 
-static bool choose_replication_factors(struct described_cluster *cluster,
+static bool choose_replication_factors(struct resolved_cluster *cluster,
                                        const struct cluster_flags *flags, struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    uint64_t brokers = starter->brokers, usual = min_u64(brokers, 3);
-    starter->replicas =
-        count_from_file_or_default(cluster, STARTER_REPLICAS, SHAPE_REPLICAS, usual);
-    starter->offsets_replicas = count_from_file_or_default(cluster, STARTER_OFFSETS_REPLICAS,
-                                                           SHAPE_OFFSETS_REPLICAS, usual);
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    uint64_t brokers = cluster_spec->brokers, usual = min_u64(brokers, 3);
+    cluster_spec->replicas =
+        count_from_file_or_default(cluster, SPEC_REPLICAS, SHAPE_REPLICAS, usual);
+    cluster_spec->offsets_replicas =
+        count_from_file_or_default(cluster, SPEC_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
     if (flags->to_edit) {
-        starter->replicas = min_u64(starter->replicas, brokers);
-        starter->offsets_replicas = min_u64(starter->offsets_replicas, brokers);
+        cluster_spec->replicas = min_u64(cluster_spec->replicas, brokers);
+        cluster_spec->offsets_replicas = min_u64(cluster_spec->offsets_replicas, brokers);
     }
     if (flags->replicas) {
-        starter->replicas = flags->replicas;
-        starter->origins[STARTER_REPLICAS] = flag_origin("--replicas");
+        cluster_spec->replicas = flags->replicas;
+        cluster_spec->origins[SPEC_REPLICAS] = flag_origin("--replicas");
     }
-    starter->min_isr = count_from_file_or_default(
-        cluster, STARTER_MIN_ISR, SHAPE_MIN_ISR,
-        min_u64(starter->replicas, starter->offsets_replicas) > 2 ? 2 : 1);
-    return check_count_in_range(&starter->origins[STARTER_REPLICAS], starter->replicas, brokers,
-                                " (the number of brokers) as replication factor", error) &&
+    cluster_spec->min_isr = count_from_file_or_default(
+        cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR,
+        min_u64(cluster_spec->replicas, cluster_spec->offsets_replicas) > 2 ? 2 : 1);
+    return check_count_in_range(&cluster_spec->origins[SPEC_REPLICAS], cluster_spec->replicas,
+                                brokers, " (the number of brokers) as replication factor", error) &&
            check_count_in_range(
-               &starter->origins[STARTER_OFFSETS_REPLICAS], starter->offsets_replicas, brokers,
-               " (the number of brokers) as offsets.topic.replication.factor", error);
+               &cluster_spec->origins[SPEC_OFFSETS_REPLICAS], cluster_spec->offsets_replicas,
+               brokers, " (the number of brokers) as offsets.topic.replication.factor", error);
 }
 
-static bool choose_broker_and_replica_counts(struct described_cluster *cluster,
+static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
                                              const struct cluster_flags *flags, struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    struct starter_origin *origin = &starter->origins[STARTER_BROKERS];
-    const struct shape_fact *facts = cluster->found.shape.facts;
-    if (!is_kafka(starter))
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_BROKERS];
+    const struct shape_count *facts = cluster->found.shape.facts;
+    if (!is_kafka(cluster_spec))
         return (!flags->brokers && !flags->replicas) ||
                refuse(error, "%s; add --preset kraft",
                       flags->brokers ? "--brokers: only Kafka has brokers"
@@ -250,61 +249,64 @@ static bool choose_broker_and_replica_counts(struct described_cluster *cluster,
     if (flags->brokers == 1 || flags->brokers > BROKERS_MAX)
         return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
                       flags->brokers);
-    starter->combined = shape_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
+    cluster_spec->combined =
+        shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
     uint64_t needed = max_u64(flags->replicas ? flags->replicas : facts[SHAPE_REPLICAS].value,
                               facts[SHAPE_OFFSETS_REPLICAS].value);
     uint64_t assumed =
-        max_u64(min_u64(needed, BROKERS_MAX), starter->combined ? starter->nodes : 3);
-    starter->brokers = count_from_file_or_default(cluster, STARTER_BROKERS, SHAPE_BROKERS, assumed);
+        max_u64(min_u64(needed, BROKERS_MAX), cluster_spec->combined ? cluster_spec->nodes : 3);
+    cluster_spec->brokers =
+        count_from_file_or_default(cluster, SPEC_BROKERS, SHAPE_BROKERS, assumed);
     if (flags->brokers) {
-        starter->brokers = flags->brokers;
+        cluster_spec->brokers = flags->brokers;
         *origin = flag_origin("--brokers");
     }
-    return check_count_in_range(origin, starter->brokers, BROKERS_MAX, " brokers", error) &&
+    return check_count_in_range(origin, cluster_spec->brokers, BROKERS_MAX, " brokers", error) &&
            choose_replication_factors(cluster, flags, error);
 }
 
-static bool resolve_zones(struct described_cluster *cluster, const struct cluster_flags *flags,
+static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                           struct error *error)
 {
-    struct starter *starter = &cluster->starter;
-    uint64_t most = min_u64(max_u64(starter->nodes, starter->brokers), ZONES_MAX);
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    uint64_t most = min_u64(max_u64(cluster_spec->nodes, cluster_spec->brokers), ZONES_MAX);
     if (!flags->zones) {
-        uint64_t count = count_from_file_or_default(cluster, STARTER_ZONES, SHAPE_ZONES,
+        uint64_t count = count_from_file_or_default(cluster, SPEC_ZONES, SHAPE_ZONES,
                                                     flags->needs_zones ? 3 : 0);
-        zones_set_count(&starter->zones, min_u64(count, most));
+        zones_set_count(&cluster_spec->zones, min_u64(count, most));
         return true;
     }
-    starter->origins[STARTER_ZONES] = flag_origin("--zones");
-    return zones_read(&starter->zones, flags->zones, error) &&
-           (starter->zones.count <= most ||
+    cluster_spec->origins[SPEC_ZONES] = flag_origin("--zones");
+    return zones_read(&cluster_spec->zones, flags->zones, error) &&
+           (cluster_spec->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
-                   starter->zones.count, starter->nodes));
+                   cluster_spec->zones.count, cluster_spec->nodes));
 }
 
 /* Takes the round-trip times from --rtt or --metrics, and the fsync times from --metrics. */
-static bool resolve_latencies(struct described_cluster *cluster, const struct cluster_flags *flags,
+static bool resolve_latencies(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                               struct error *error)
 {
     static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
     static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
-    struct starter *starter = &cluster->starter;
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     if (flags->metrics && flags->rtt)
         return refuse(error, "expected --rtt or --metrics, got both");
-    if (flags->rtt && !zones_read_rtts(&starter->zones, flags->rtt, error))
+    if (flags->rtt && !zones_read_rtts(&cluster_spec->zones, flags->rtt, error))
         return false;
-    if (starter->zones.longest_ns)
-        starter->origins[STARTER_RTT] = flag_origin("--rtt");
+    if (cluster_spec->zones.longest_ns)
+        cluster_spec->origins[SPEC_RTT] = flag_origin("--rtt");
     else
-        starter->zones.shortest_ns = starter->zones.longest_ns = STARTER_RTT_NS;
+        cluster_spec->zones.shortest_ns = cluster_spec->zones.longest_ns = SPEC_DEFAULT_RTT_NS;
     if (!flags->metrics)
         return true;
     if (!histogram_read(flags->metrics, &rtt, &cluster->rtt, error) ||
         !histogram_read(flags->metrics, &fsync, &cluster->fsync, error))
         return false;
-    starter->rtt = text_of(&cluster->rtt);
-    starter->fsync = text_of(&cluster->fsync);
-    starter->origins[STARTER_RTT] = starter->origins[STARTER_DISK] = file_origin(flags->metrics, 0);
+    cluster_spec->rtt = text_of(&cluster->rtt);
+    cluster_spec->fsync = text_of(&cluster->fsync);
+    cluster_spec->origins[SPEC_RTT] = cluster_spec->origins[SPEC_DISK] =
+        file_origin(flags->metrics, 0);
     return true;
 }
 
@@ -318,16 +320,16 @@ static void append_flag_if_given(struct text *text, const char *name, const char
 
 /* Builds the command-line flags that reproduce this cluster. Includes --nodes even if the number
  * was only a default, because `raftsim new` has a different default. */
-static void build_reproducing_flags(struct described_cluster *cluster,
+static void build_reproducing_flags(struct resolved_cluster *cluster,
                                     const struct cluster_flags *flags, const char *file)
 {
-    const struct starter *starter = &cluster->starter;
+    const struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     struct text *text = &cluster->flags;
-    append_flag_if_given(text, "preset", starter->preset->name);
+    append_flag_if_given(text, "preset", cluster_spec->preset->name);
     append_flag_if_given(text, "settings", file);
     if (flags->nodes ||
-        (!starter->brokers && starter->origins[STARTER_VOTERS].kind == STARTER_ASSUMED))
-        text_add(text, " --nodes %" PRIu64, starter->nodes);
+        (!cluster_spec->brokers && cluster_spec->origins[SPEC_VOTERS].kind == SPEC_ASSUMED))
+        text_add(text, " --nodes %" PRIu64, cluster_spec->nodes);
     if (flags->brokers)
         text_add(text, " --brokers %" PRIu64, flags->brokers);
     if (flags->replicas)
@@ -336,12 +338,13 @@ static void build_reproducing_flags(struct described_cluster *cluster,
     append_flag_if_given(text, "rtt", flags->rtt);
     append_flag_if_given(text, "metrics", flags->metrics);
     for (size_t i = 0; i < system_setting_count(); i++)
-        append_flag_if_given(text, system_setting_name(starter->preset->name, i), flags->own[i]);
+        append_flag_if_given(text, system_setting_name(cluster_spec->preset->name, i),
+                             flags->own[i]);
 }
 
 /* Copies the --objective flags among the scenario overrides, `changes`, into the cluster's
  * description. */
-static bool resolve_objectives(struct described_cluster *cluster, const struct settings *changes,
+static bool resolve_objectives(struct resolved_cluster *cluster, const struct settings *changes,
                                struct error *error)
 {
     struct settings objectives = {.items = cluster->objective_items};
@@ -351,18 +354,18 @@ static bool resolve_objectives(struct described_cluster *cluster, const struct s
     must(json_open(&cluster->objectives, "new", "{}", 2, error));
     if (!settings_apply(&cluster->objectives, &objectives, error))
         return false;
-    cluster->starter.objectives = json_member(cluster->objectives.root, "objectives");
+    cluster->cluster_spec.objectives = json_member(cluster->objectives.root, "objectives");
     settings_add_flags(&objectives, &cluster->flags);
     return true;
 }
 
 /* Works out the cluster's size, settings and latencies from the flags and the settings file. */
-bool cluster_resolve_from_flags(struct described_cluster *cluster,
-                                const struct cluster_flags *flags, const char *file,
-                                const struct settings *changes, struct error *error)
+bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                                const char *file, const struct settings *changes,
+                                struct error *error)
 {
-    *cluster = (struct described_cluster){.starter = {flags->preset, .file = file}};
-    struct starter *starter = &cluster->starter;
+    *cluster = (struct resolved_cluster){.cluster_spec = {flags->preset, .file = file}};
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     if (!resolve_settings(cluster, flags, file, error) ||
         !choose_voter_count(cluster, flags, error) ||
         !choose_broker_and_replica_counts(cluster, flags, error) ||
@@ -370,12 +373,12 @@ bool cluster_resolve_from_flags(struct described_cluster *cluster,
         return false;
     build_reproducing_flags(cluster, flags, file);
     bool ok = resolve_objectives(cluster, changes, error);
-    starter->flags = text_of(&cluster->flags);
+    cluster_spec->flags = text_of(&cluster->flags);
     return ok;
 }
 
 /* Frees the memory that cluster_resolve_from_flags allocated for `cluster`. */
-void described_cluster_close(struct described_cluster *cluster)
+void resolved_cluster_close(struct resolved_cluster *cluster)
 {
     json_close(&cluster->deployed);
     json_close(&cluster->objectives);

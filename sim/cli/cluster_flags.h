@@ -53,12 +53,12 @@ bool take_preset(void *field, const char *argument, struct error *error);
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error);
 /* Returns false and sets `error` if a flag such as --nodes was given without --preset. */
-bool cluster_flags_require_preset(const struct cluster_flags *flags, struct error *error);
+bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct error *error);
 
 /* Holds the cluster that the flags and the settings file describe, for generating scenarios. */
-struct described_cluster {
+struct resolved_cluster {
     /* The description: sizes, settings and latencies. It points into the fields below. */
-    struct starter starter;
+    struct cluster_spec cluster_spec;
     struct deployed_file found; /* what was read from the settings file */
     struct json deployed, objectives;
     const char *objective_items[OBJECTIVES_MAX];
@@ -68,10 +68,10 @@ struct described_cluster {
 /* Works out the cluster's size and settings from the flags and a settings file; flags override the
  * file. Only the --objective entries of `changes` are used. `file` and `changes` may be NULL, and
  * must outlive `cluster`. The caller must close `cluster`, even after a failure. */
-bool cluster_resolve_from_flags(struct described_cluster *cluster,
-                                const struct cluster_flags *flags, const char *file,
-                                const struct settings *changes, struct error *error);
-void described_cluster_close(struct described_cluster *cluster);
+bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                                const char *file, const struct settings *changes,
+                                struct error *error);
+void resolved_cluster_close(struct resolved_cluster *cluster);
 /* Returns the file given with --settings, or NULL. */
 const char *settings_flag_file(const struct settings_flag *flag);
 

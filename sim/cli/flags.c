@@ -224,11 +224,11 @@ static bool check_output(const struct given_flag *output, const struct given_fla
     const char *flag = output->flag->name, *path = output->argument;
     bool is_input = false;
     for (; *operands; operands++)
-        is_input |= operand_refers_to(*operands, path);
+        is_input |= operand_uses_file(*operands, path);
     for (const struct given_flag *other = given->items; other < given->items + given->count;
          other++)
         if (!is_output(other) && other->flag->take != take_store)
-            is_input |= may_name_file(other) && argument_refers_to(other->argument, path);
+            is_input |= may_name_file(other) && flag_argument_uses_file(other->argument, path);
         else if (!replaces(other, output) && path_is_same_output(path, other->argument))
             return refuse(error, "--%s and --%s would both write %.200s", flag, other->flag->name,
                           path);

@@ -50,7 +50,7 @@ static void note_scenario(const struct usage *usage, const char *operand)
     if (!usage || usage->most != 1 || !strstr(usage->operands, "FILE"))
         return;
     struct error note;
-    char *path = scenario_find_path(operand);
+    char *path = scenario_find_by_path(operand);
     if (!path && scenario_find(operand, &path, &note)) {
         refuse(&note, "note: used %.400s", path);
         fflush(stdout);

@@ -85,14 +85,14 @@ static bool refers_to_file(void (*add_files)(struct paths *, const char *), cons
 
 /* Returns true if a flag's argument, such as FILE or KEY=FILE, names the existing file `path`,
  * directly or through a scenario that uses the file. */
-bool argument_refers_to(const char *argument, const char *path)
+bool flag_argument_uses_file(const char *argument, const char *path)
 {
     return refers_to_file(add_input_files_of_flag, argument, path);
 }
 
 /* Returns true if an operand (a positional argument) names the existing file `path`, directly or
  * through a scenario or a folder of scenarios. */
-bool operand_refers_to(const char *operand, const char *path)
+bool operand_uses_file(const char *operand, const char *path)
 {
     return refers_to_file(add_input_files_of_operand, operand, path);
 }

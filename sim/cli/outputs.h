@@ -8,10 +8,10 @@
 
 /* Returns true if a flag's argument, FILE or KEY=FILE, names the existing file `path`. If FILE is a
  * scenario, the files that the scenario names count too, such as settings and samples. */
-bool argument_refers_to(const char *argument, const char *path);
+bool flag_argument_uses_file(const char *argument, const char *path);
 /* Does the same for an operand (a positional argument), which may be a file, the name of a scenario
  * or a folder of scenarios. */
-bool operand_refers_to(const char *operand, const char *path);
+bool operand_uses_file(const char *operand, const char *path);
 
 /* Returns "a scenario", "a baseline" or "a results file" if `path` is such a file, or else NULL. No
  * report may overwrite these files. */

@@ -76,7 +76,7 @@ static struct impact compute_fault_impact(const struct cluster_state *cluster,
 
 /* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
  * messages. */
-uint64_t raft_message_kinds(void)
+uint64_t raft_peer_message_mask(void)
 {
     enum { TO_BROKER, TO_BACKEND };
     uint64_t kinds = 0;
@@ -88,7 +88,7 @@ uint64_t raft_message_kinds(void)
 
 /* Returns true if the fault applies to any message kind in the mask `kinds`. A fault without a
  * "kinds" parameter applies to all messages. */
-bool fault_applies_to_kinds(const struct deed *fault, uint64_t kinds)
+bool fault_hits_message_kinds(const struct deed *fault, uint64_t kinds)
 {
     const struct field *field = field_find(fault->action->fields, "kinds");
     uint64_t chosen = 0;
@@ -102,7 +102,7 @@ static bool matches_action_filters(const struct deed *fault, const struct fault_
 {
     const struct action *action = fault->action;
     return (!query->effects || action_does(action, query->effects)) &&
-           (!query->kinds || fault_applies_to_kinds(fault, query->kinds)) &&
+           (!query->kinds || fault_hits_message_kinds(fault, query->kinds)) &&
            (!query->causes || query->causes >> action->cause & 1) &&
            (!query->item || query->item == fault->item + 1) && (!query->lasting || action->ends_by);
 }
@@ -126,8 +126,8 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *fault
 
 /* Returns false if the fault is a network partition that leaves the query's link intact. Returns
  * true for every other fault, without checking that fault's links. */
-bool fault_affects_link(const struct cluster_state *cluster, const struct deed *fault,
-                        struct fault_query query)
+bool fault_may_affect_link(const struct cluster_state *cluster, const struct deed *fault,
+                           struct fault_query query)
 {
     query.node = 0;
     return !action_does(fault->action, EFFECT(PARTITIONS)) || query.from == query.to ||

@@ -53,12 +53,12 @@ struct fault_query {
 
 /* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
  * messages. */
-uint64_t raft_message_kinds(void);
+uint64_t raft_peer_message_mask(void);
 
 #define CAUSE_BIT(id) (1u << CAUSE_##id)
 
 /* Returns true if a link fault applies to one of these message kinds. */
-bool fault_applies_to_kinds(const struct deed *fault, uint64_t kinds);
+bool fault_hits_message_kinds(const struct deed *fault, uint64_t kinds);
 bool fault_matches(const struct cluster_state *cluster, const struct deed *fault,
                    const struct fault_query *query);
 /* Returns false if the fault is a network partition that leaves the query's link intact. Returns
@@ -67,8 +67,8 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *fault
  * Use it as a second check on a fault that matched the query. A partition may match the query's
  * node and still leave the link intact: for example, a heal may have reconnected an isolated node
  * to one peer. */
-bool fault_affects_link(const struct cluster_state *cluster, const struct deed *fault,
-                        struct fault_query query);
+bool fault_may_affect_link(const struct cluster_state *cluster, const struct deed *fault,
+                           struct fault_query query);
 /* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query);
 /* fault_next and fault_previous iterate over the matching faults by start time. Pass NULL to start;

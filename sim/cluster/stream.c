@@ -126,7 +126,7 @@ static bool continues_after_violation(const struct scenario *scenario, const cha
 }
 
 /* Returns the violation of the named rule in this run, or NULL. */
-const struct judge *stream_find_break(const struct stream *stream, const char *rule)
+const struct judge *stream_find_violation(const struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->damage_count; i++)
         if (strcmp(stream->damage[i].rule, rule) == 0)
@@ -173,7 +173,7 @@ static struct judge *add_violation(const struct cluster_state *cluster, const ch
     struct stream *stream = cluster->stream;
     if (accepts_violation_of(cluster->scenario, rule))
         return add_accepted_violation(stream, rule);
-    if (stream->judge.broken && (stream->stopped || stream_find_break(stream, rule)))
+    if (stream->judge.broken && (stream->stopped || stream_find_violation(stream, rule)))
         return NULL;
     if (!continues_after_violation(cluster->scenario, rule))
         stream->stopped = true;

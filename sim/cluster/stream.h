@@ -75,7 +75,8 @@ struct stream {
     /* The run must end: a rule was violated, the scenario's `until` is met, or a timeline entry
      * found nothing to act on, such as a crash of the leader while there is no leader. */
     bool stopped;
-    uint64_t deadline_ns; /* when observers next check their deadlines; see cluster_wake_by */
+    uint64_t
+        deadline_ns; /* when observers next check their deadlines; see cluster_check_deadlines_by */
     struct trace_hash hash;
     /* Counts sent, delivered, lost and duplicated messages, at [message kind * MESSAGE_RECORDS +
      * record kind]. */
@@ -136,21 +137,21 @@ void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output);
 
 /* Returns how the named rule was broken in this run, or NULL if it was not. */
-const struct judge *stream_find_break(const struct stream *stream, const char *rule);
+const struct judge *stream_find_violation(const struct stream *stream, const char *rule);
 /* Returns the first broken rule that shows a loss of committed or acknowledged data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream);
 
 /* Asks for the observers' deadlines to be checked as soon as the run has reached `at_ns`. The check
- * happens only after an event, so it may be late in an idle cluster. Use cluster_alarm to schedule
- * such an event. */
-static inline void cluster_wake_by(const struct cluster_state *cluster, uint64_t at_ns)
+ * happens only after an event, so it may be late in an idle cluster. Use cluster_schedule_wakeup to
+ * schedule such an event. */
+static inline void cluster_check_deadlines_by(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->deadline_ns = min_u64(cluster->stream->deadline_ns, at_ns);
 }
 
 /* Schedules an event at `at_ns`, so that an observer's deadline is checked on time even in an idle
  * cluster. */
-static inline void cluster_alarm(const struct cluster_state *cluster, uint64_t at_ns)
+static inline void cluster_schedule_wakeup(const struct cluster_state *cluster, uint64_t at_ns)
 {
     cluster->stream->alarm(cluster->stream->driver, at_ns);
 }

@@ -18,8 +18,8 @@ struct voter_list {
     uint64_t count, ids[VOTERS_MAX];
 };
 
-/* Marks a parsed line for removal by facts_remove_dropped. */
-void fact_drop(struct fact *fact)
+/* Marks a parsed line for removal by logs_remove_dropped_lines. */
+void parsed_line_drop(struct fact *fact)
 {
     free(fact->text);
     fact->text = NULL;
@@ -30,12 +30,12 @@ void fact_drop(struct fact *fact)
  * by `low_ns`, which holds a serial number of the input line until logs_order runs. */
 void parsed_line_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
-    logs->fates[fate] += logs->last_dropped_line != fact->low_ns;
+    logs->line_counts[fate] += logs->last_dropped_line != fact->low_ns;
     logs->last_dropped_line = fact->low_ns;
-    fact_drop(fact);
+    parsed_line_drop(fact);
 }
 
-void facts_remove_dropped(struct logs *logs)
+void logs_remove_dropped_lines(struct logs *logs)
 {
     size_t kept = 0;
     for (size_t i = 0; i < logs->count; i++)
@@ -90,7 +90,7 @@ static void drop_repetitive_lines(struct logs *logs)
     }
     map_close(&minutes);
     free(latest_ns);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 static bool identifies_members(const struct fact *fact)
@@ -123,7 +123,7 @@ static void drop_earlier_half(struct logs *logs)
         else
             parsed_line_drop_as(logs, fact, FATE_TOO_MANY);
     }
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 static void make_room_for_parsed_line(struct logs *logs)
@@ -279,7 +279,7 @@ static void keep_busiest_raft_group(struct logs *logs)
     for (size_t i = 0; i < logs->count; i++)
         if (logs->facts[i].group && logs->facts[i].group != logs->group)
             parsed_line_drop_as(logs, &logs->facts[i], FATE_OTHER_GROUP);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 /* Keeps a Vault node's first start from looking like a restart. A start with committed Raft entries
@@ -305,7 +305,7 @@ static void mark_first_starts(struct logs *logs)
         later->start = fact->kind == FACT_START ? fact : NULL;
     }
     free(all);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 /* Makes `list` the current voters. A restarted process replays its log and adds the members one by

@@ -10,12 +10,12 @@ bool collect_setting(struct logs *logs, const struct match *match);
 /* Stores a parsed line unless it repeats another, and takes ownership of its text. The caller must
  * have set its source and time. */
 void collect_parsed_line(struct logs *logs, struct match *match, bool newest_first);
-/* Marks a parsed line for removal by `facts_remove_dropped`. */
-void fact_drop(struct fact *fact);
+/* Marks a parsed line for removal by `logs_remove_dropped_lines`. */
+void parsed_line_drop(struct fact *fact);
 /* Marks a parsed line for removal, and counts it under the reason `fate`, such as "given twice",
  * instead of as analysed. */
 void parsed_line_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate);
-void facts_remove_dropped(struct logs *logs);
+void logs_remove_dropped_lines(struct logs *logs);
 /* Reorders logs->facts in place, moving the element at from[i] to i. Overwrites `from`. */
 void logs_reorder_lines(struct logs *logs, size_t *from);
 

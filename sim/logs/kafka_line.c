@@ -294,7 +294,7 @@ static struct kafka_brokers unpack_brokers(const char **at)
 bool kafka_compact_stored_line(struct fact *fact)
 {
     enum { NAME_MOST = 260 }; /* room for a topic, a dash and a number */
-    const struct kafka_line line = kafka_fact_read(fact);
+    const struct kafka_line line = kafka_line_from_stored(fact);
     struct text text = {0};
     if (!line.name || line.name_size > NAME_MOST)
         return false;
@@ -342,7 +342,7 @@ static struct kafka_line unpack_line(const struct fact *fact)
 }
 
 /* Parses a stored log line about brokers or partitions, whether it is compacted or not. */
-struct kafka_line kafka_fact_read(const struct fact *fact)
+struct kafka_line kafka_line_from_stored(const struct fact *fact)
 {
     if (fact->kind != FACT_KAFKA)
         return empty_line;

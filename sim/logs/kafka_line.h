@@ -77,6 +77,6 @@ struct kafka_line kafka_line_read(const char *message);
 bool kafka_compact_stored_line(struct fact *fact);
 /* Parses a stored log line, compacted or not. The event is KAFKA_NOTHING unless the line is a
  * FACT_KAFKA. */
-struct kafka_line kafka_fact_read(const struct fact *fact);
+struct kafka_line kafka_line_from_stored(const struct fact *fact);
 
 #endif

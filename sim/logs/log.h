@@ -58,11 +58,11 @@
     X(NAME, "name")                   /* the node's name is `word` */                              \
     X(ADDRESS, "address")             /* the address of `peer` is `word` */                        \
     X(SELF, "self")                   /* the node's own id: `peer` */                              \
-    X(KAFKA, "kafka")                 /* about brokers or partitions: see kafka_fact_read */       \
-    X(VERSION, "version")             /* the program's version is `word` */                        \
-    X(HEARTBEAT, "heartbeat")         /* the heartbeat interval is `took` */                       \
-    X(ELECTION, "election")           /* the election timeout is `took` */                         \
-    X(PREVOTE, "prevote")             /* pre-vote is on if `word` is "true" */
+    X(KAFKA, "kafka")         /* about brokers or partitions: see kafka_line_from_stored */        \
+    X(VERSION, "version")     /* the program's version is `word` */                                \
+    X(HEARTBEAT, "heartbeat") /* the heartbeat interval is `took` */                               \
+    X(ELECTION, "election")   /* the election timeout is `took` */                                 \
+    X(PREVOTE, "prevote")     /* pre-vote is on if `word` is "true" */
 
 #define X(id, name) FACT_##id,
 enum fact_kind { FACTS(X) FACT_COUNT };

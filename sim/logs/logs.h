@@ -85,11 +85,12 @@ struct logs {
     size_t file_count; /* without those that were skipped */
     struct skipped *skipped;
     size_t skipped_count, skipped_room;
-    struct unread *unread; /* unrecognised errors and warnings, the most important first */
-    size_t unread_count;
-    struct unread *warnings; /* warnings that a pattern did match */
+    struct unrecognised
+        *unrecognised; /* unrecognised errors and warnings, the most important first */
+    size_t unrecognised_count;
+    struct unrecognised *warnings; /* warnings that a pattern did match */
     size_t warning_count;
-    uint64_t fates[FATE_COUNT]; /* the number of input lines in each category */
+    uint64_t line_counts[FATE_COUNT]; /* the number of input lines in each category */
     /* The serial number of the input line that was last counted as dropped, so that a line with
      * several matches is counted once. */
     uint64_t last_dropped_line;
@@ -114,7 +115,7 @@ bool log_reader_read(struct log_reader *reader, const char *path, struct error *
 /* Finishes reading and frees the reader; call it after the last file. Assigns the lines to members,
  * and infers missing terms. Returns false if no file was usable or the members' lines cannot be
  * told apart. Even then, `logs` gets its line counts and its unrecognised errors. */
-bool log_reader_end(struct log_reader *reader, struct error *error);
+bool log_reader_finish(struct log_reader *reader, struct error *error);
 
 /* Puts the parsed lines of all logs in one order, on one clock. Then lets the format correct lines
  * whose meaning depends on their neighbours (log_format.refine). */
@@ -132,7 +133,7 @@ static inline uint64_t logs_line_count(const struct logs *logs)
 {
     uint64_t count = 0;
     for (enum line_fate fate = 0; fate < FATE_COUNT; fate++)
-        count += logs->fates[fate];
+        count += logs->line_counts[fate];
     return count;
 }
 

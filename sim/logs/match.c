@@ -160,7 +160,7 @@ struct matcher *matcher_new(void)
 
 /* Creates a matcher for one format, with the extra patterns that `raftsim live` uses on the logs of
  * the real servers that it runs. */
-struct matcher *matcher_new_live(const struct log_format *format)
+struct matcher *matcher_new_for_live_run(const struct log_format *format)
 {
     struct matcher *matcher = empty_matcher();
     add_patterns(matcher, format, format->live_texts);

@@ -35,7 +35,7 @@ struct matcher;
 
 struct matcher *matcher_new(void);
 /* Creates a matcher for one format, including the patterns that only `raftsim live` uses. */
-struct matcher *matcher_new_live(const struct log_format *format);
+struct matcher *matcher_new_for_live_run(const struct log_format *format);
 void matcher_free(struct matcher *matcher);
 
 /* Returns the first position from `at` on where a pattern may match, or NULL. */

@@ -85,7 +85,7 @@ static bool is_log_extension(const char *word, size_t size)
 }
 
 /* Returns the length of a log file's path without extensions such as ".log.2.gz". */
-size_t log_stem_size(const char *path)
+size_t log_path_stem_length(const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
     const char *dot = *name ? strchr(name + 1, '.') : NULL;
@@ -119,10 +119,10 @@ static bool write_possible_name(const struct log_source *source, size_t choice,
 {
     if (choice < 2) {
         const char *word = choice ? source->unit : source->label;
-        copy_path_component(name, word, log_stem_size(word), false);
+        copy_path_component(name, word, log_path_stem_length(word), false);
         return true;
     }
-    const char *end = source->path + log_stem_size(source->path), *begin = end;
+    const char *end = source->path + log_path_stem_length(source->path), *begin = end;
     for (size_t i = 2;; i++) {
         while (begin > source->path && begin[-1] != '/')
             begin--;

@@ -16,6 +16,6 @@ void members_assign_names(struct logs *logs);
 
 /* Returns the length of the path without its extensions and rotation suffixes. For
  * "a/m1.previous.log.2.gz", that is the length of "a/m1". */
-size_t log_stem_size(const char *path);
+size_t log_path_stem_length(const char *path);
 
 #endif

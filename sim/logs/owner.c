@@ -79,7 +79,8 @@ static uint64_t hash_label_or_file_stem(const struct log_source *source)
     if (*source->label)
         text_add(&place, "|%s", source->label);
     else
-        text_add(&place, "%.*s|%s", (int)log_stem_size(source->path), source->path, source->unit);
+        text_add(&place, "%.*s|%s", (int)log_path_stem_length(source->path), source->path,
+                 source->unit);
     uint64_t hash = name_hash(text_of(&place));
     text_close(&place);
     return hash;
@@ -350,7 +351,7 @@ static void assign_lines_to_members(struct logs *logs, const struct writers *all
     }
     free(latest);
     free(next);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 /* Drops duplicate lines. A log may be given twice: as a file and in an archive, or as two excerpts
@@ -378,7 +379,7 @@ static void drop_duplicate_lines(struct logs *logs)
     }
     map_close(&seen);
     free(overlaps);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 /* ---- one source for each member and file ---- */
@@ -476,18 +477,18 @@ static void sort_parsed_lines(struct logs *logs, struct placed *placed)
 }
 
 /* Returns the member that wrote an error or warning line, or 0 if it is unknown. */
-uint64_t owner_of(const struct logs *logs, const char *path, const struct unread_writer *writer)
+uint64_t owner_of(const struct logs *logs, const char *path, const struct line_writer *writer)
 {
     if (writer->kafka_node && logs->format->has_brokers)
         return writer->kafka_node;
     uint64_t any = 0, covering = 0;
-    size_t any_count = 0, covering_count = 0, stem = log_stem_size(path);
+    size_t any_count = 0, covering_count = 0, stem = log_path_stem_length(path);
     bool has_label = writer->label != name_hash("");
     for (const struct log_source *source = logs->sources;
          source < logs->sources + logs->source_count; source++) {
         if (name_hash(source->label) != writer->label ||
-            (!has_label &&
-             (log_stem_size(source->path) != stem || strncmp(source->path, path, stem) != 0)))
+            (!has_label && (log_path_stem_length(source->path) != stem ||
+                            strncmp(source->path, path, stem) != 0)))
             continue;
         any_count += source->node != any;
         any = source->node;
@@ -509,17 +510,17 @@ static void drop_repeated_wins(struct logs *logs)
         if (!is_election(fact))
             continue;
         if (win && fact->kind == FACT_LEADER && fact->at_ns <= win->at_ns + NS_PER_S)
-            fact_drop(win);
+            parsed_line_drop(win);
         wins[fact->source] = fact->kind == FACT_LEADER && !fact->node ? fact : NULL;
     }
     free(wins);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 /* Determines which member wrote each parsed line, and drops duplicates and lines of unknown
  * members. Then regroups logs->sources by member and file, and sorts each source's lines by
  * time. */
-void logs_assign_writers(struct logs *logs)
+void logs_assign_lines_to_members(struct logs *logs)
 {
     if (logs->format->omits_writer)
         drop_repeated_wins(logs);

@@ -18,7 +18,7 @@ struct log_prefixes {
  * none or the set is full. */
 uint16_t log_prefixes_find_or_add(struct log_prefixes *prefixes, const char *line);
 /* Fills logs->merged if one member's lines have different prefixes. Call it after
- * logs_assign_writers. */
+ * logs_assign_lines_to_members. */
 void log_prefixes_detect_mixed_log(const struct log_prefixes *prefixes, struct logs *logs);
 void log_prefixes_close(struct log_prefixes *prefixes);
 

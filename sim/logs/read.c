@@ -31,7 +31,7 @@ struct file {
     char *path;
     char first_line[FIRST_LINE_SIZE];
     uint64_t known; /* lines that matched */
-    uint64_t fates[FATE_COUNT];
+    uint64_t line_counts[FATE_COUNT];
     bool has_time;
     char *problem; /* why the file was skipped or could not be read to its end, or NULL */
 };
@@ -39,13 +39,13 @@ struct file {
 struct log_reader {
     struct logs *logs;
     struct matcher *matcher;
-    struct sieve *sieve;
+    struct prefilter *prefilter;
     bool format_is_settled;
     struct file *files; /* the last is being read */
     size_t file_count, file_room;
     struct tracks tracks;
     struct reboots reboots;
-    struct warning_table *unread, *warnings;
+    struct warning_table *unrecognised, *warnings;
     struct log_prefixes prefixes;
     struct map origins; /* the (file, program) pairs that had a recognised line */
     uint64_t first_ns;  /* the earliest time so far */
@@ -63,9 +63,9 @@ struct log_reader *log_reader_new(struct logs *logs)
     struct log_reader *reader = allocate(1, sizeof *reader);
     reader->logs = logs;
     reader->matcher = matcher_new();
-    reader->sieve = sieve_new();
-    reader->unread = unread_new();
-    reader->warnings = unread_new();
+    reader->prefilter = prefilter_new();
+    reader->unrecognised = warning_table_new();
+    reader->warnings = warning_table_new();
     reader->first_ns = NS_MAX;
     return reader;
 }
@@ -79,7 +79,7 @@ void logs_close(struct logs *logs)
         free(logs->skipped[i].why);
     }
     sources_free(logs->sources, logs->source_count);
-    warning_groups_free(logs->unread, logs->unread_count);
+    warning_groups_free(logs->unrecognised, logs->unrecognised_count);
     warning_groups_free(logs->warnings, logs->warning_count);
     free(logs->facts);
     free(logs->index.entries);
@@ -137,8 +137,8 @@ static bool accept_format_of_match(struct log_reader *reader, const struct log_f
         *logs = empty;
         map_clear(&reader->origins);
         for (struct file *file = reader->files; file < reader->files + reader->file_count; file++) {
-            file->fates[FATE_OTHER_PROGRAM] += file->fates[FATE_READ];
-            file->known = file->fates[FATE_READ] = 0;
+            file->line_counts[FATE_OTHER_PROGRAM] += file->line_counts[FATE_READ];
+            file->known = file->line_counts[FATE_READ] = 0;
         }
         for (size_t i = 0; i < reader->tracks.stretch_count; i++)
             reader->tracks.stretches[i].source = 0;
@@ -244,19 +244,19 @@ static void classify_and_count_line(struct log_reader *reader, struct level_mark
                                                        reader->fate != FATE_OTHER_PROGRAM &&
                                                        reader->fate != FATE_NO_TIME,
                                       .is_outside = is_outside_time_range(reader, stamp),
-                                      .fates = file->fates};
+                                      .line_counts = file->line_counts};
     reboots_scan_line(&reader->reboots, entry, line.is_outside && reader->logs->until.grain_ns);
     if (line.is_recognised) {
         warning_table_add_recognised(reader->warnings, &line, &reader->fact);
         map_put(&reader->origins, line.file, name_hash(entry->origin.unit), 0);
     }
-    if (warning_table_add_unrecognised(reader->unread, &line))
+    if (warning_table_add_unrecognised(reader->unrecognised, &line))
         return;
     bool is_cut = *entry->line == '{' && entry->line[1] && !strchr(entry->line, '}');
-    file->fates[reader->fate != FATE_UNKNOWN  ? reader->fate
-                : entry->is_long              ? FATE_TOO_LONG
-                : entry->is_damaged || is_cut ? FATE_DAMAGED
-                                              : FATE_UNKNOWN]++;
+    file->line_counts[reader->fate != FATE_UNKNOWN  ? reader->fate
+                      : entry->is_long              ? FATE_TOO_LONG
+                      : entry->is_damaged || is_cut ? FATE_DAMAGED
+                                                    : FATE_UNKNOWN]++;
 }
 
 static bool parse_log_line(void *context, struct log_entry *entry)
@@ -274,7 +274,7 @@ static bool parse_log_line(void *context, struct log_entry *entry)
     reader->track = tracks_timestamp_entry(&reader->tracks, entry);
     reader->fate = FATE_UNKNOWN;
     if (!reader->track) {
-        file->fates[FATE_TOO_MANY]++;
+        file->line_counts[FATE_TOO_MANY]++;
         return false;
     }
     file->has_time |= reader->track->stamp.grain_ns != 0;
@@ -331,8 +331,9 @@ static void read_file(void *context, struct log_stream *stream)
     uint64_t changed_s = stream->changed_s ? stream->changed_s : (uint64_t)date_s();
     struct error why;
     tracks->today = date_of(max_u64(min_u64(changed_s * NS_PER_S, NS_MAX), NS_MAX / 100));
-    const struct splitting splitting = {reader->sieve, tracks->today,  parse_log_line,
-                                        reader,        reader->unread, file->fates};
+    const struct splitting splitting = {reader->prefilter,    tracks->today,
+                                        parse_log_line,       reader,
+                                        reader->unrecognised, file->line_counts};
     if (!split_stream(stream, &splitting, &why))
         file->problem = copy_text(why.text);
     for (size_t i = 0; i < tracks->stretch_count; i++) {
@@ -427,33 +428,33 @@ static void list_skipped_files(const struct log_reader *reader)
  * it, so it is subtracted from the analysed lines (FATE_READ). */
 static void sum_line_counts(const struct log_reader *reader)
 {
-    uint64_t *fates = reader->logs->fates, read = 0;
+    uint64_t *line_counts = reader->logs->line_counts, read = 0;
     for (size_t i = 0; i < reader->file_count; i++)
-        read += reader->files[i].problem ? 0 : reader->files[i].fates[FATE_READ];
+        read += reader->files[i].problem ? 0 : reader->files[i].line_counts[FATE_READ];
     for (enum line_fate fate = 0; fate < FATE_COUNT; fate++) {
-        fates[fate] = min_u64(fates[fate], read);
-        read -= fates[fate];
+        line_counts[fate] = min_u64(line_counts[fate], read);
+        read -= line_counts[fate];
     }
     for (const struct file *file = reader->files; file < reader->files + reader->file_count; file++)
         for (enum line_fate fate = 0; fate < FATE_COUNT; fate++)
-            fates[file->problem                          ? FATE_DAMAGED
-                  : fate == FATE_UNKNOWN && !file->known ? FATE_OTHER_PROGRAM
-                                                         : fate] += file->fates[fate];
-    fates[FATE_READ] = read;
+            line_counts[file->problem                          ? FATE_DAMAGED
+                        : fate == FATE_UNKNOWN && !file->known ? FATE_OTHER_PROGRAM
+                                                               : fate] += file->line_counts[fate];
+    line_counts[FATE_READ] = read;
 }
 
 /* Frees the table, and returns its groups of similar errors and warnings, the most important first.
  * Finds the members that logged each group, and marks the groups that come from other programs. */
-static struct unread *finish_warning_groups(const struct log_reader *reader,
-                                            struct warning_table *table, size_t *count)
+static struct unrecognised *finish_warning_groups(const struct log_reader *reader,
+                                                  struct warning_table *table, size_t *count)
 {
     struct logs *logs = reader->logs;
-    struct unread *groups = unread_take_groups(table, count);
+    struct unrecognised *groups = warning_table_take_groups(table, count);
     for (size_t i = 0; i < *count; i++) {
-        struct unread *group = &groups[i];
+        struct unrecognised *group = &groups[i];
         group->is_foreign = reader->origins.count > 0;
         for (size_t j = 0; j < group->writer_count; j++) {
-            struct unread_writer *writer = &group->writers[j];
+            struct line_writer *writer = &group->writers[j];
             const struct file *file = &reader->files[writer->file];
             writer->node = logs->count ? owner_of(logs, file->path, writer) : 0;
             if (file->known ? !!map_find(&reader->origins, writer->file, writer->unit)
@@ -469,7 +470,7 @@ static void resolve_members_and_terms(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
     collect_finish_reading(logs);
-    logs_assign_writers(logs);
+    logs_assign_lines_to_members(logs);
     if (logs->format->terms_before)
         logs_find_terms(logs);
     members_assign_names(logs);
@@ -482,7 +483,7 @@ static void resolve_members_and_terms(struct logs *logs)
 /* Finishes reading and frees the reader. Assigns the lines to members, infers missing terms, checks
  * for mixed logs, and totals the line counts and warnings. Returns false if no file was usable or
  * the members' lines cannot be told apart. */
-bool log_reader_end(struct log_reader *reader, struct error *error)
+bool log_reader_finish(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;
     list_skipped_files(reader);
@@ -495,7 +496,8 @@ bool log_reader_end(struct log_reader *reader, struct error *error)
     log_prefixes_detect_mixed_log(&reader->prefixes, logs);
     log_prefixes_close(&reader->prefixes);
     sum_line_counts(reader);
-    logs->unread = finish_warning_groups(reader, reader->unread, &logs->unread_count);
+    logs->unrecognised =
+        finish_warning_groups(reader, reader->unrecognised, &logs->unrecognised_count);
     logs->warnings = finish_warning_groups(reader, reader->warnings, &logs->warning_count);
     map_close(&reader->origins);
     for (size_t i = 0; i < reader->file_count; i++) {
@@ -503,7 +505,7 @@ bool log_reader_end(struct log_reader *reader, struct error *error)
         free(reader->files[i].problem);
     }
     free(reader->files);
-    sieve_free(reader->sieve);
+    prefilter_free(reader->prefilter);
     matcher_free(reader->matcher);
     free(reader);
     return read;

@@ -19,7 +19,7 @@ struct gram {
     uint16_t next;       /* 1 + the index of the next gram with this hash, or 0 */
 };
 
-struct sieve {
+struct prefilter {
     uint16_t first[1 << HASH_BITS];
     struct gram *grams;
     size_t count, room;
@@ -32,21 +32,21 @@ static size_t hash_gram(const char *at)
     return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
 }
 
-static void add_search_string(struct sieve *sieve, const char *string)
+static void add_search_string(struct prefilter *prefilter, const char *string)
 {
     size_t size = strlen(string);
-    must(size >= STRING_MIN && sieve->count + STRIDE < UINT16_MAX);
-    for (size_t i = 0; i < sieve->count; i += STRIDE)
-        if (strcmp(sieve->grams[i].string, string) == 0)
+    must(size >= STRING_MIN && prefilter->count + STRIDE < UINT16_MAX);
+    for (size_t i = 0; i < prefilter->count; i += STRIDE)
+        if (strcmp(prefilter->grams[i].string, string) == 0)
             return;
-    sieve->grams =
-        make_room(sieve->grams, &sieve->room, sieve->count + STRIDE, sizeof *sieve->grams);
+    prefilter->grams = make_room(prefilter->grams, &prefilter->room, prefilter->count + STRIDE,
+                                 sizeof *prefilter->grams);
     char *copy = copy_text(string);
     for (size_t i = 0; i < STRIDE; i++) {
         size_t offset = (size - STRING_MIN) / 2 + i;
-        uint16_t *first = &sieve->first[hash_gram(string + offset)];
-        sieve->grams[sieve->count++] = (struct gram){copy, size, offset, *first};
-        *first = (uint16_t)sieve->count;
+        uint16_t *first = &prefilter->first[hash_gram(string + offset)];
+        prefilter->grams[prefilter->count++] = (struct gram){copy, size, offset, *first};
+        *first = (uint16_t)prefilter->count;
     }
 }
 
@@ -74,18 +74,18 @@ static void find_longest_literal(const char *text, const char *breaks, struct te
 }
 
 /* Adds a search string to the prefilter, with each double quote replaced by `quote`. */
-static void add_string_with_escaped_quotes(struct sieve *sieve, const char *string,
+static void add_string_with_escaped_quotes(struct prefilter *prefilter, const char *string,
                                            const char *quote)
 {
     struct text escaped = {0};
     for (const char *at = string; *at; at++)
         text_bytes(&escaped, *at == '"' ? quote : at, *at == '"' ? strlen(quote) : 1);
-    add_search_string(sieve, text_of(&escaped));
+    add_search_string(prefilter, text_of(&escaped));
     text_close(&escaped);
 }
 
 /* Makes the prefilter search for the longest literal part of the log pattern `text`. */
-static void add_literal_of_pattern(struct sieve *sieve, const struct log_format *format,
+static void add_literal_of_pattern(struct prefilter *prefilter, const struct log_format *format,
                                    const char *text)
 {
     struct text string = {0};
@@ -93,47 +93,47 @@ static void add_literal_of_pattern(struct sieve *sieve, const struct log_format 
      * format has. */
     find_longest_literal(text, format->uses_hclog ? "\"\\\t<>&':=" : "\"\\\t<>&'", &string);
     if (string.count >= STRING_MIN) {
-        add_search_string(sieve, text_of(&string));
+        add_search_string(prefilter, text_of(&string));
     } else {
         find_longest_literal(text, "", &string);
-        add_search_string(sieve, text_of(&string));
-        add_string_with_escaped_quotes(sieve, text_of(&string), "\\\"");
+        add_search_string(prefilter, text_of(&string));
+        add_string_with_escaped_quotes(prefilter, text_of(&string), "\\\"");
     }
     text_close(&string);
 }
 
 /* Creates the prefilter that finds the log lines worth decoding. It searches for parts of the log
  * patterns, for reboot markers and for known error phrases. */
-struct sieve *sieve_new(void)
+struct prefilter *prefilter_new(void)
 {
-    struct sieve *sieve = allocate(1, sizeof *sieve);
+    struct prefilter *prefilter = allocate(1, sizeof *prefilter);
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
-            add_literal_of_pattern(sieve, log_format_at(i), text->text);
+            add_literal_of_pattern(prefilter, log_format_at(i), text->text);
     static const char *const reboots[] = REBOOT_MARKS;
     for (size_t i = 0; i < countof(reboots); i++)
-        add_search_string(sieve, reboots[i]);
+        add_search_string(prefilter, reboots[i]);
     size_t position = 0;
     for (const char *phrase; (phrase = reason_next_error_phrase(&position)) != NULL;)
-        add_search_string(sieve, phrase);
-    return sieve;
+        add_search_string(prefilter, phrase);
+    return prefilter;
 }
 
-void sieve_free(struct sieve *sieve)
+void prefilter_free(struct prefilter *prefilter)
 {
-    for (size_t i = 0; i < sieve->count; i += STRIDE)
-        free(sieve->grams[i].string);
-    free(sieve->grams);
-    free(sieve);
+    for (size_t i = 0; i < prefilter->count; i += STRIDE)
+        free(prefilter->grams[i].string);
+    free(prefilter->grams);
+    free(prefilter);
 }
 
-static const char *find_next_search_string(const struct sieve *sieve, const char *at,
+static const char *find_next_search_string(const struct prefilter *prefilter, const char *at,
                                            const char *end)
 {
     size_t size = (size_t)(end - at);
     for (size_t i = 0; i + GRAM <= size; i += STRIDE)
-        for (size_t next = sieve->first[hash_gram(at + i)]; next;) {
-            const struct gram *gram = &sieve->grams[next - 1];
+        for (size_t next = prefilter->first[hash_gram(at + i)]; next;) {
+            const struct gram *gram = &prefilter->grams[next - 1];
             size_t begin = i - gram->offset;
             if (gram->offset <= i && gram->size <= size - begin && at[begin] == *gram->string &&
                 memcmp(at + begin, gram->string, gram->size) == 0)
@@ -147,14 +147,15 @@ static const char *find_next_search_string(const struct sieve *sieve, const char
  * space counts too, because it may match once that space is replaced. The search covers about 1 KiB
  * at a time, so that little scanning is wasted when a Unicode space comes before the next
  * pattern. */
-const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end)
+const char *prefilter_next_candidate(const struct prefilter *prefilter, const char *at,
+                                     const char *end)
 {
     enum { WINDOW = 1024 };
     while (at < end) {
         const char *stop =
             end - at > WINDOW ? memchr(at + WINDOW, '\n', (size_t)(end - at) - WINDOW) : NULL;
         stop = stop ? stop : end;
-        const char *string = find_next_search_string(sieve, at, stop);
+        const char *string = find_next_search_string(prefilter, at, stop);
         const char *space = line_find_unicode_space(at, string ? string : stop);
         if (space || string)
             return space ? space : string;

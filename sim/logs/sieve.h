@@ -3,12 +3,13 @@
 #ifndef SIM_LOGS_SIEVE_H
 #define SIM_LOGS_SIEVE_H
 
-struct sieve;
+struct prefilter;
 
-struct sieve *sieve_new(void);
-void sieve_free(struct sieve *sieve);
+struct prefilter *prefilter_new(void);
+void prefilter_free(struct prefilter *prefilter);
 /* Searches [at, end) for a line that may match a pattern. Returns a position in the first such
  * line, or NULL. */
-const char *sieve_next_candidate(const struct sieve *sieve, const char *at, const char *end);
+const char *prefilter_next_candidate(const struct prefilter *prefilter, const char *at,
+                                     const char *end);
 
 #endif

@@ -22,8 +22,8 @@ struct seen {
 };
 
 struct skim {
-    struct warning_table *unread;
-    uint64_t *fates;
+    struct warning_table *unrecognised;
+    uint64_t *line_counts;
     uint64_t block, exact;
     uint32_t decoded[LEVEL_FATAL + 1]; /* lines decoded in the current 1 MiB block, by log level */
     /* `marks` caches where in a line each log level (such as "WARN") was last found, since most
@@ -39,11 +39,11 @@ struct skim {
 };
 
 /* Creates the state that decides which errors and warnings of one large file are decoded. */
-struct skim *skim_new(struct warning_table *unread, uint64_t *fates)
+struct skim *skim_new(struct warning_table *unrecognised, uint64_t *line_counts)
 {
     struct skim *skim = allocate(1, sizeof *skim);
-    skim->unread = unread;
-    skim->fates = fates;
+    skim->unrecognised = unrecognised;
+    skim->line_counts = line_counts;
     return skim;
 }
 
@@ -104,7 +104,7 @@ static struct level_mark find_log_level_cached(struct skim *skim, const char *li
  * can be counted without decoding. */
 static void finish_and_cache_warning(struct skim *skim)
 {
-    const struct line_classification result = warning_table_flush_pending(skim->unread);
+    const struct line_classification result = warning_table_flush_pending(skim->unrecognised);
     for (size_t i = 0; i < countof(skim->waiting); i++) {
         if (skim->waiting[i])
             skim->waiting[i]->result = result;
@@ -126,9 +126,9 @@ void skim_prepare_forced_decode(struct skim *skim)
  * similar line. Always returns false, meaning "do not decode". */
 static bool count_without_decoding(struct skim *skim, struct line_classification result)
 {
-    skim->fates[result.fate]++;
+    skim->line_counts[result.fate]++;
     if (result.group_key)
-        warning_table_count_repeat(skim->unread, result.group_key);
+        warning_table_count_repeat(skim->unrecognised, result.group_key);
     return false;
 }
 
@@ -184,15 +184,15 @@ bool skim_should_decode(struct skim *skim, const char *line, const char *end, co
     size_t size = (size_t)(end - line);
     const struct level_mark mark = find_log_level_cached(skim, line, size);
     if (!mark.level && skim->previous_was_decoded &&
-        warning_table_accepts_continuation(skim->unread))
+        warning_table_accepts_continuation(skim->unrecognised))
         return true;
     if (skim->previous_was_decoded)
         finish_and_cache_warning(skim);
     skim->in_trace = mark.level ? mark.level > LEVEL_INFO : skim->in_trace;
     if (mark.level <= LEVEL_INFO) {
-        skim->fates[size > LINE_SIZE ? FATE_TOO_LONG
-                    : skim->in_trace ? FATE_CONTINUED
-                                     : FATE_UNKNOWN]++;
+        skim->line_counts[size > LINE_SIZE ? FATE_TOO_LONG
+                          : skim->in_trace ? FATE_CONTINUED
+                                           : FATE_UNKNOWN]++;
         return false;
     }
     skim->previous_was_decoded =

@@ -14,7 +14,7 @@ struct skim;
 
 /* Creates the state for one file. Lines that are not decoded are counted by category in the array
  * that is passed. */
-struct skim *skim_new(struct warning_table *unread, uint64_t *fates);
+struct skim *skim_new(struct warning_table *unrecognised, uint64_t *line_counts);
 void skim_next_block(struct skim *skim);
 /* Returns true if the caller should decode the line; otherwise counts it. The line ends at `end`.
  * `limit` is the end of the buffered text, for looking at the next line. */

@@ -67,7 +67,7 @@ static void deliver_lines(struct splitter *splitter, const struct log_entry *ent
     part->number = entry->number;
     part->is_long = entry->is_long;
     part->is_damaged = entry->is_damaged;
-    splitting->fates[FATE_UNKNOWN] += !entry->line[strspn(entry->line, "\r\n")];
+    splitting->line_counts[FATE_UNKNOWN] += !entry->line[strspn(entry->line, "\r\n")];
     for (const char *at = entry->line; *(at += strspn(at, "\r\n"));) {
         size_t size = strcspn(at, "\r\n");
         memcpy(part->line, at, size);
@@ -192,7 +192,7 @@ static bool deliver_json_records(struct splitter *splitter, const char *begin, c
     document_parse_bytes(splitter->document, begin, (size_t)(end - begin) - (end[-1] == '\n'));
     if (splitter->record_count == records)
         return false;
-    splitter->splitting->fates[FATE_DAMAGED] += document_is_inside_json(splitter->document);
+    splitter->splitting->line_counts[FATE_DAMAGED] += document_is_inside_json(splitter->document);
     return true;
 }
 
@@ -229,7 +229,7 @@ static void consume_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
     if (*begin == JOINED)
-        splitter->splitting->fates[FATE_CONTINUED]++;
+        splitter->splitting->line_counts[FATE_CONTINUED]++;
     else
         decode_and_deliver_line(splitter, begin, end);
     splitter->number += end[-1] == '\n';
@@ -299,8 +299,8 @@ static void decode_selected_lines(struct splitter *splitter)
     skim_next_block(splitter->skim);
     while (splitter->at < splitter->end) {
         if (!next_match || next_match < splitter->at) {
-            next_match =
-                sieve_next_candidate(splitter->splitting->sieve, splitter->at, splitter->end);
+            next_match = prefilter_next_candidate(splitter->splitting->prefilter, splitter->at,
+                                                  splitter->end);
             next_match = next_match ? line_begin(splitter, next_match) : splitter->end;
         }
         const char *next = next_final_line_to_decode(splitter, next_match);
@@ -399,7 +399,8 @@ static bool split_lines_or_records(struct splitter *splitter, struct log_stream 
         size = stream_read(stream, block, SPLIT_BLOCK);
     }
     if (kind == DOCUMENT_JSON)
-        splitter->splitting->fates[FATE_DAMAGED] += document_is_inside_json(splitter->document);
+        splitter->splitting->line_counts[FATE_DAMAGED] +=
+            document_is_inside_json(splitter->document);
     document_end(splitter->document);
     return true;
 }
@@ -410,9 +411,9 @@ bool split_stream(struct log_stream *stream, const struct splitting *splitting, 
     struct splitter *splitter = allocate(1, sizeof *splitter);
     splitter->splitting = splitting;
     splitter->number = 1;
-    splitter->skim = skim_new(splitting->unread, splitting->fates);
+    splitter->skim = skim_new(splitting->unrecognised, splitting->line_counts);
     bool read = split_lines_or_records(splitter, stream, why);
-    warning_table_flush_pending(splitting->unread);
+    warning_table_flush_pending(splitting->unrecognised);
     free(splitter->skim);
     free(splitter);
     if (*stream->problem.text)

@@ -14,7 +14,7 @@
 enum { SPLIT_BLOCK = 1 << 20 }; /* bytes read at once; a longer line is cut there */
 
 struct splitting {
-    const struct sieve *sieve;
+    const struct prefilter *prefilter;
     struct date today; /* supplies the year for timestamps without one */
     /* Receives each decoded line, and returns true if it recognised the line. Once a line of a pod
      * or host is recognised, that pod's or host's last line in each block is decoded too. */
@@ -22,8 +22,8 @@ struct splitting {
     void *context;
     /* These two count the lines that are not passed to `take`. The table counts repeated errors and
      * warnings by message. The array counts all such lines by category (enum line_fate). */
-    struct warning_table *unread;
-    uint64_t *fates;
+    struct warning_table *unrecognised;
+    uint64_t *line_counts;
 };
 
 /* Splits a log file into lines, and passes the relevant ones to `splitting->take`. Returns false,

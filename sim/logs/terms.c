@@ -263,12 +263,12 @@ static void resolve_announcements(struct logs *logs)
         *map_put(&heard, fact->source, 0, 0) = fact->at_ns;
         *map_put(&heard, fact->source, 1, 0) = fact->peer;
         if (is_duplicate)
-            fact_drop(fact);
+            parsed_line_drop(fact);
     }
     map_close(&elections);
     map_close(&names);
     map_close(&heard);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
     if (any)
         members_remove_unused(logs);
 }

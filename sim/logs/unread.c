@@ -21,7 +21,7 @@ enum {
 /* Groups of similar errors and warnings, and the pending message: the latest error or warning,
  * which is not in a group yet because a stack trace may still follow. */
 struct warning_table {
-    struct unread *groups;
+    struct unrecognised *groups;
     size_t count, room;
     struct map by_key;
 
@@ -30,7 +30,7 @@ struct warning_table {
     /* The first line of the pending message. Its `entry` is NULL, because the reader reuses that
      * buffer. */
     struct decoded_line line;
-    struct unread_writer writer;
+    struct line_writer writer;
     uint64_t number, group_key, trace_count;
     struct text text, cause;
     bool has_detail;
@@ -38,7 +38,7 @@ struct warning_table {
 };
 
 /* Creates an empty table for grouping similar errors and warnings. */
-struct warning_table *unread_new(void)
+struct warning_table *warning_table_new(void)
 {
     return allocate(1, sizeof(struct warning_table));
 }
@@ -197,7 +197,7 @@ static bool is_routine_warning(const char *text)
 
 /* ---- groups ---- */
 
-static int importance_of(const struct unread *group)
+static int importance_of(const struct unrecognised *group)
 {
     bool is_error =
         group->level == LEVEL_ERROR || group->topic || reason_is_specific(group->reason);
@@ -208,7 +208,7 @@ static int importance_of(const struct unread *group)
 
 static int by_importance(const void *a, const void *b)
 {
-    const struct unread *one = a, *other = b;
+    const struct unrecognised *one = a, *other = b;
     int order = importance_of(other) - importance_of(one);
     order = order ? order : compare_numbers(&other->count, &one->count);
     order = order ? order : compare_numbers(&one->first.at_ns, &other->first.at_ns);
@@ -217,7 +217,7 @@ static int by_importance(const void *a, const void *b)
 }
 
 /* Sorts groups of similar errors and warnings, the most important first. */
-void warning_groups_sort(struct unread *groups, size_t count)
+void warning_groups_sort(struct unrecognised *groups, size_t count)
 {
     stable_sort(groups, count, sizeof *groups, by_importance);
 }
@@ -229,7 +229,7 @@ static void evict_groups(struct warning_table *table)
     size_t kept[LEVEL_FATAL + 1] = {0}, count = 0;
     warning_groups_sort(table->groups, table->count);
     map_clear(&table->by_key);
-    for (struct unread *group = table->groups; group < table->groups + table->count; group++)
+    for (struct unrecognised *group = table->groups; group < table->groups + table->count; group++)
         if (kept[group->level]++ < GROUPS_MAX / (countof(kept) + 1)) {
             map_put(&table->by_key, group->group_key, 0, count);
             table->groups[count++] = *group;
@@ -240,13 +240,14 @@ static void evict_groups(struct warning_table *table)
     table->count = count;
 }
 
-static struct unread *group_of(struct warning_table *table, uint64_t group_key)
+static struct unrecognised *group_of(struct warning_table *table, uint64_t group_key)
 {
     const uint64_t *found = map_find(&table->by_key, group_key, 0);
     return found ? &table->groups[*found] : NULL;
 }
 
-static struct unread *insert_group(struct warning_table *table, const struct unread *group)
+static struct unrecognised *insert_group(struct warning_table *table,
+                                         const struct unrecognised *group)
 {
     if (table->count == GROUPS_MAX)
         evict_groups(table);
@@ -259,14 +260,14 @@ static struct unread *insert_group(struct warning_table *table, const struct unr
 /* Starts a new group of similar messages with the latest error or warning. A routine warning, which
  * healthy clusters log too, gets a group only if it shows a failed connection; otherwise this
  * returns NULL. */
-static struct unread *add_group(struct warning_table *table)
+static struct unrecognised *add_group(struct warning_table *table)
 {
     static const char *const fatal[] = {"fatal", "Fatal", "OutOfMemoryError", NULL};
     const char *text = text_of(&table->text);
-    struct unread group = {.group_key = table->group_key,
-                           .level = table->line.mark.level,
-                           .topic = topic_of(text),
-                           .reason = table->line.reason};
+    struct unrecognised group = {.group_key = table->group_key,
+                                 .level = table->line.mark.level,
+                                 .topic = topic_of(text),
+                                 .reason = table->line.reason};
     if (group.level == LEVEL_ERROR && contains_any(text, fatal) && !strstr(text, "on-fatal"))
         group.level = LEVEL_FATAL;
     group.is_routine = group.level != LEVEL_FATAL && !group.topic &&
@@ -276,12 +277,12 @@ static struct unread *add_group(struct warning_table *table)
     return insert_group(table, &group);
 }
 
-static bool is_same_writer(const struct unread_writer *one, const struct unread_writer *other)
+static bool is_same_writer(const struct line_writer *one, const struct line_writer *other)
 {
     return one->file == other->file && one->label == other->label && one->unit == other->unit;
 }
 
-static void count_line_in_group(struct unread *group, const struct warning_table *table)
+static void count_line_in_group(struct unrecognised *group, const struct warning_table *table)
 {
     const struct stamp *stamp = &table->line.stamp;
     size_t i = 0;
@@ -322,13 +323,13 @@ struct line_classification warning_table_flush_pending(struct warning_table *tab
         if (table->cause.count)
             append_detail_line(table, text_of(&table->cause));
         table->group_key += table->line.reason;
-        struct unread *group = group_of(table, table->group_key);
+        struct unrecognised *group = group_of(table, table->group_key);
         group = group ? group : add_group(table);
         if (group)
             count_line_in_group(group, table);
         table->result.fate = group && !group->is_routine ? FATE_PROBLEM : FATE_ROUTINE;
         table->result.group_key = group ? group->group_key : 0;
-        table->line.fates[table->result.fate]++;
+        table->line.line_counts[table->result.fate]++;
     }
     table->after = AFTER_NOTHING;
     return table->result;
@@ -343,7 +344,7 @@ bool warning_table_accepts_continuation(const struct warning_table *table)
 /* Counts one more line in the group of similar messages that has this key. */
 void warning_table_count_repeat(struct warning_table *table, uint64_t group_key)
 {
-    struct unread *group = group_of(table, group_key);
+    struct unrecognised *group = group_of(table, group_key);
     if (group)
         group->count++;
 }
@@ -411,12 +412,12 @@ static bool is_continuation(const struct warning_table *table, const struct deco
 }
 
 /* Returns where and when the line was logged: its file, pod or host, program and time. */
-static struct unread_writer origin_and_time_of(const struct decoded_line *line)
+static struct line_writer origin_and_time_of(const struct decoded_line *line)
 {
-    return (struct unread_writer){.file = line->file,
-                                  .label = name_hash(line->entry->origin.label),
-                                  .unit = name_hash(line->entry->origin.unit),
-                                  .at_ns = line->stamp.at_ns};
+    return (struct line_writer){.file = line->file,
+                                .label = name_hash(line->entry->origin.label),
+                                .unit = name_hash(line->entry->origin.unit),
+                                .at_ns = line->stamp.at_ns};
 }
 
 /* Returns 1 + the node id in a Kafka log prefix such as "[BrokerServer id=2]", or 0 if the line has
@@ -466,7 +467,7 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
         table->result = (struct line_classification){FATE_UNKNOWN, 0};
         return false;
     }
-    const struct unread_writer writer = origin_and_time_of(line);
+    const struct line_writer writer = origin_and_time_of(line);
     if (table->after == AFTER_UNRECOGNISED && !is_same_writer(&writer, &table->writer))
         warning_table_flush_pending(table);
     if (is_continuation(table, line, text)) {
@@ -474,7 +475,7 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
          * reason was recognised, so count the first line as recognised too. */
         if (table->after == AFTER_UNRECOGNISED && line->is_recognised && table->trace_count < 3 &&
             !is_exception(text) && text > entry->line) {
-            table->line.fates[FATE_READ]++;
+            table->line.line_counts[FATE_READ]++;
             table->after = AFTER_RECOGNISED;
         }
         if (table->after == AFTER_UNRECOGNISED)
@@ -482,7 +483,7 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
         if (line->reason && !reason_is_specific(table->line.reason))
             table->line.reason = line->reason;
         table->trace_count++;
-        line->fates[FATE_CONTINUED] += !line->is_recognised;
+        line->line_counts[FATE_CONTINUED] += !line->is_recognised;
         return !line->is_recognised;
     }
     warning_table_flush_pending(table);
@@ -513,7 +514,7 @@ enum warning_subject warning_subject_of(const struct fact *fact)
 void warning_table_add_recognised(struct warning_table *table, const struct decoded_line *line,
                                   const struct fact *fact)
 {
-    struct unread key = {.subject = warning_subject_of(fact), .level = line->mark.level};
+    struct unrecognised key = {.subject = warning_subject_of(fact), .level = line->mark.level};
     key.reason = reason_is_specific(fact->reason)   ? (enum reason)fact->reason
                  : reason_is_specific(line->reason) ? line->reason
                                                     : REASON_OTHER;
@@ -521,7 +522,7 @@ void warning_table_add_recognised(struct warning_table *table, const struct deco
     bool is_problem = key.reason || key.level >= LEVEL_WARNING || (!key.level && key.subject);
     if (!is_problem || line->is_outside)
         return;
-    struct unread *group = group_of(table, key.group_key);
+    struct unrecognised *group = group_of(table, key.group_key);
     group = group ? group : insert_group(table, &key);
     if (key.subject == WARNING_HEARTBEAT || key.subject == WARNING_SYNC)
         group->longest_ns = max_u64(group->longest_ns, fact->took_ns);
@@ -530,9 +531,9 @@ void warning_table_add_recognised(struct warning_table *table, const struct deco
 }
 
 /* Frees the table, and returns its groups of similar errors and warnings. */
-struct unread *unread_take_groups(struct warning_table *table, size_t *count)
+struct unrecognised *warning_table_take_groups(struct warning_table *table, size_t *count)
 {
-    struct unread *groups = table->groups;
+    struct unrecognised *groups = table->groups;
     *count = table->count;
     map_close(&table->by_key);
     text_close(&table->text);
@@ -542,7 +543,7 @@ struct unread *unread_take_groups(struct warning_table *table, size_t *count)
 }
 
 /* Frees groups of similar errors and warnings. */
-void warning_groups_free(struct unread *groups, size_t count)
+void warning_groups_free(struct unrecognised *groups, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         free(groups[i].text);

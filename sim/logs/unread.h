@@ -22,7 +22,7 @@ enum warning_subject warning_subject_of(const struct fact *fact);
 enum { WRITERS_MAX = 8 };
 
 /* A process that logged some of a group's errors or warnings. */
-struct unread_writer {
+struct line_writer {
     uint32_t file;
     uint64_t label, unit; /* hashes of its pod or host, and of its container or program */
     uint64_t at_ns;       /* the time of its first line in the group */
@@ -31,7 +31,7 @@ struct unread_writer {
 };
 
 /* A group of similar errors or warnings. The summary of recognised warnings uses it too. */
-struct unread {
+struct unrecognised {
     uint64_t group_key, count;
     enum log_level level;
     enum topic topic;
@@ -47,7 +47,7 @@ struct unread {
     uint64_t line;
     struct stamp first; /* grain_ns is 0 if the line has no time */
     uint64_t last_ns;
-    struct unread_writer writers[WRITERS_MAX]; /* the earliest line's writer comes first */
+    struct line_writer writers[WRITERS_MAX]; /* the earliest line's writer comes first */
     size_t writer_count;
 };
 
@@ -59,9 +59,9 @@ struct decoded_line {
     uint32_t file;
     struct stamp stamp;
     enum reason reason;
-    bool is_recognised; /* a pattern matched it */
-    bool is_outside;    /* outside --since and --until */
-    uint64_t *fates;    /* the file's line counts, indexed by enum line_fate */
+    bool is_recognised;    /* a pattern matched it */
+    bool is_outside;       /* outside --since and --until */
+    uint64_t *line_counts; /* the file's line counts, indexed by enum line_fate */
 };
 
 /* How a line was classified. The caller caches this, so that it can count repeats of the line
@@ -72,7 +72,7 @@ struct line_classification {
 };
 
 struct warning_table;
-struct warning_table *unread_new(void);
+struct warning_table *warning_table_new(void);
 /* Adds an error, a warning or a continuation of one. Returns false for any other line, which the
  * caller must count. */
 bool warning_table_add_unrecognised(struct warning_table *table, const struct decoded_line *line);
@@ -87,11 +87,11 @@ bool warning_table_accepts_continuation(const struct warning_table *table);
 struct line_classification warning_table_flush_pending(struct warning_table *table);
 void warning_table_count_repeat(struct warning_table *table, uint64_t group_key);
 /* Frees the table, and returns its groups. */
-struct unread *unread_take_groups(struct warning_table *table, size_t *count);
+struct unrecognised *warning_table_take_groups(struct warning_table *table, size_t *count);
 
 /* Sorts the groups: fatal lines, then errors, warnings and routine lines, each by frequency. Groups
  * from other programs rank lower. */
-void warning_groups_sort(struct unread *groups, size_t count);
-void warning_groups_free(struct unread *groups, size_t count);
+void warning_groups_sort(struct unrecognised *groups, size_t count);
+void warning_groups_free(struct unrecognised *groups, size_t count);
 
 #endif

@@ -43,14 +43,14 @@ static uint64_t parse_bits(const char *text, const struct unit_row *units)
 }
 
 /* Parses a size such as "64KiB", and returns it in bits. Returns 0 for invalid text. */
-uint64_t size_bits(const char *text)
+uint64_t parse_size_in_bits(const char *text)
 {
     return parse_bits(text, sizes);
 }
 
 /* Parses a bandwidth such as "100Mbit/s", and returns bits per second. Returns 0 for invalid
  * text. */
-uint64_t bandwidth_bits(const char *text)
+uint64_t parse_bandwidth_in_bits(const char *text)
 {
     return parse_bits(text, rates);
 }
@@ -58,7 +58,7 @@ uint64_t bandwidth_bits(const char *text)
 /* Parses a JSON size such as "64KiB", and stores it in `member` as bytes. The maximum is 1 GiB. */
 bool bind_size(struct reader *reader, const cJSON *value, void *member)
 {
-    uint64_t bytes = size_bits(cJSON_GetStringValue(value)) / 8;
+    uint64_t bytes = parse_size_in_bits(cJSON_GetStringValue(value)) / 8;
     *(uint64_t *)member = bytes;
     return (bytes > 0 && bytes <= 1 << 30) ||
            refuse_got(reader, value, "a size from 1B to 1GiB, such as \"64KiB\" or \"1.5MB\"");
@@ -67,7 +67,7 @@ bool bind_size(struct reader *reader, const cJSON *value, void *member)
 /* Parses a snapshot's size, and stores it in `member` as bytes. The maximum is 128 GiB. */
 bool bind_snapshot_size(struct reader *reader, const cJSON *value, void *member)
 {
-    uint64_t bytes = size_bits(cJSON_GetStringValue(value)) / 8;
+    uint64_t bytes = parse_size_in_bits(cJSON_GetStringValue(value)) / 8;
     *(uint64_t *)member = bytes;
     return (bytes > 0 && bytes <= UINT64_C(1) << 37) ||
            refuse_got(reader, value, "a size from 1B to 128GiB, such as \"100MB\" or \"2GiB\"");
@@ -88,7 +88,7 @@ bool bind_command_size(struct reader *reader, const cJSON *value, void *member)
  * notes that the scenario limits bandwidth. */
 bool bind_bandwidth(struct reader *reader, const cJSON *value, void *member)
 {
-    uint64_t bits = bandwidth_bits(cJSON_GetStringValue(value));
+    uint64_t bits = parse_bandwidth_in_bits(cJSON_GetStringValue(value));
     *(uint64_t *)member = bits;
     reader->scenario->any_bandwidth = true;
     return (bits >= 1000 && bits <= MILLION * MILLION) ||

@@ -6,7 +6,7 @@
 
 /* These return the bits in a size such as "64KiB", or the bits per second in a bandwidth such as
  * "100Mbit/s". They return 0 for invalid text. */
-uint64_t size_bits(const char *text);
-uint64_t bandwidth_bits(const char *text);
+uint64_t parse_size_in_bits(const char *text);
+uint64_t parse_bandwidth_in_bits(const char *text);
 
 #endif

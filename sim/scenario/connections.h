@@ -28,7 +28,7 @@ struct channel_rule {
     bool pooled; /* shares idle connections with the other pooled channels */
     /* If true, the channel carries a leader's messages. Its queue and backoff are reset when a new
      * term's first message is sent, and one call carries all waiting messages. */
-    bool of_leader;
+    bool leader_only;
     bool pipelined; /* keeps one connection per term; can send before the last reply */
     /* If true, `timeout_ns` is capped at the timeout of a broker's heartbeat request. */
     bool for_broker_heartbeats;
@@ -67,9 +67,10 @@ struct connection_style {
     const char *systems; /* the systems that use this style by default; may be "" */
     const char *name, *help;
     /* `versions` is set if only some releases of a system use TCP this way, such as "etcd
-     * 3.5.0-3.5.36". `versions_of` lists the presets that cover those releases. Reports for these
-     * presets warn that the releases can take longer to reconnect. Otherwise both are NULL. */
-    const char *versions, *versions_of;
+     * 3.5.0-3.5.36". `affected_presets` lists the presets that cover those releases. Reports for
+     * these presets warn that the releases can take longer to reconnect. Otherwise both are NULL.
+     */
+    const char *versions, *affected_presets;
     uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];
 };

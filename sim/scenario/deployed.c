@@ -404,8 +404,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     struct text text = {0}, summary = {0};
     bool any = false;
     list_settings_to_search(deployment);
-    bool ok = read_saved_text_file(lookup->file, FILE_MAX, &text, error) &&
-              lookup_run(lookup, text_of(&text), error);
+    bool ok = read_and_decode_text_file(lookup->file, FILE_MAX, &text, error) &&
+              lookup_find_settings(lookup, text_of(&text), error);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
         ok = store_found_value(deployment, &lookup->found[i], error);
     ok = ok && compute_options(deployment, &setup, error);
@@ -508,8 +508,8 @@ bool settings_file_read_topology(const char *preset, const char *file, struct cl
     *deployment = (struct deployment){
         .json = &json, .caller_sizes_cluster = true, .lookup = {.file = file, .preset = preset}};
     list_settings_to_search(deployment);
-    bool ok = read_saved_text_file(file, FILE_MAX, &text, error) &&
-              lookup_run(&deployment->lookup, text_of(&text), error);
+    bool ok = read_and_decode_text_file(file, FILE_MAX, &text, error) &&
+              lookup_find_settings(&deployment->lookup, text_of(&text), error);
     *shape = deployment->lookup.shape;
     lookup_close(&deployment->lookup);
     free(deployment->topics);
@@ -738,7 +738,7 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
             parse_assignment(deployment->lookup.preset, deployment->json->settings[positions[i]]);
         const struct setting *setting =
             assignment.position < system_setting_count() ? setting_at(assignment.position) : NULL;
-        if (timers != (setting && setting->parts & (TIMERS | COMPANIONS)))
+        if (timers != (setting && setting->controls & (TIMERS | COMPANIONS)))
             continue;
         deployment->mark.setting = positions[i] + 1;
         /* Choose the values that this override is applied on top of. The first timer override
@@ -752,7 +752,7 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
         if (!store_assignment(deployment, &assignment, error) ||
             (!timers && setting && !write_options_to_scenario(deployment, false, error)))
             return false;
-        overridden_bits |= timers ? setting->parts : 0;
+        overridden_bits |= timers ? setting->controls : 0;
     }
     return !overridden_bits ||
            write_options_to_scenario(deployment, (overridden_bits & TIMERS) != 0, error);

@@ -38,7 +38,7 @@ static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherw
 }
 
 static void add_node_and_zone_counts(struct json *json, struct json_mark mark, cJSON *cluster,
-                                     const struct shape_fact *file_counts)
+                                     const struct shape_count *file_counts)
 {
     uint32_t voters = file_counts[SHAPE_VOTERS].value, brokers = 0, nodes = voters;
     if (json_member(json->root, "topics")) {
@@ -53,7 +53,7 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
         add_count_member(json, mark, cluster, "brokers", brokers);
         add_count_member(json, mark, cluster, "controllers", voters);
     }
-    if (!shape_is_known(&file_counts[SHAPE_ZONES]) || json_member(cluster, "zones"))
+    if (!shape_count_is_known(&file_counts[SHAPE_ZONES]) || json_member(cluster, "zones"))
         return;
     cJSON *zones = cJSON_CreateArray();
     for (uint32_t i = 1; i <= file_counts[SHAPE_ZONES].value; i++) {
@@ -65,9 +65,9 @@ static void add_node_and_zone_counts(struct json *json, struct json_mark mark, c
 }
 
 /* Flags a count from the settings file as overridden if the scenario's `value` contradicts it. */
-static void mark_if_overridden(struct shape_fact *file_count, uint32_t value)
+static void mark_if_overridden(struct shape_count *file_count, uint32_t value)
 {
-    if (shape_is_known(file_count) ? value != file_count->value : value < file_count->value) {
+    if (shape_count_is_known(file_count) ? value != file_count->value : value < file_count->value) {
         file_count->is_overridden = true;
         file_count->simulated = value;
     }
@@ -88,7 +88,7 @@ static uint32_t max_replicas(const cJSON *root)
 }
 
 static void add_replication_factors(struct json *json, struct json_mark mark, uint32_t brokers,
-                                    struct shape_fact *factor)
+                                    struct shape_count *factor)
 {
     cJSON *topics = json_member(json->root, "topics");
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next) {
@@ -111,9 +111,9 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape)
 {
-    struct shape_fact *file_counts = shape->facts;
+    struct shape_count *file_counts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
-    if (!json_member(cluster, "nodes") && shape_is_known(&file_counts[SHAPE_VOTERS]))
+    if (!json_member(cluster, "nodes") && shape_count_is_known(&file_counts[SHAPE_VOTERS]))
         add_node_and_zone_counts(json, mark, cluster, file_counts);
     uint32_t nodes = read_count(cluster, "nodes", 0);
     if (!nodes)

@@ -242,20 +242,20 @@ static bool search_scenarios(const char *name, bool names_only, char **path, str
 
 /* Treats `name` as a path, with or without a scenario's extension. Returns a copy of the path that
  * exists, or NULL. "-" (standard input) is returned unchanged. */
-char *scenario_find_path(const char *name)
+char *scenario_find_by_path(const char *name)
 {
     return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_existing_path("", name);
 }
 
 /* Finds a scenario by its name in the scenarios/ folders; a path is refused. */
-bool scenario_find_name(const char *name, char **path, struct error *error)
+bool scenario_find_by_name(const char *name, char **path, struct error *error)
 {
     return search_scenarios(name, true, path, error);
 }
 
 bool scenario_find(const char *name, char **path, struct error *error)
 {
-    *path = scenario_find_path(name);
+    *path = scenario_find_by_path(name);
     return *path || search_scenarios(name, false, path, error);
 }
 

@@ -12,12 +12,12 @@ bool scenario_find(const char *name, char **path, struct error *error);
 
 /* Resolves the name only as a path, with or without its extension. Returns NULL if no such file
  * exists. Unlike scenario_find, it never substitutes a shipped scenario for a missing file. */
-char *scenario_find_path(const char *name);
+char *scenario_find_by_path(const char *name);
 /* Finds a scenario by a name such as "split-vote", looking only in the scenarios/ folders. Fails
  * for anything that is written like a path: a name with a scenario's extension, with a leading "/",
  * "./" or "../", with a trailing "/", or whose first component is "scenarios". */
-bool scenario_find_name(const char *name, char **path, struct error *error);
-/* Returns true if a result of scenario_find_name is part of raftsim rather than the user's
+bool scenario_find_by_name(const char *name, char **path, struct error *error);
+/* Returns true if a result of scenario_find_by_name is part of raftsim rather than the user's
  * project. */
 bool scenario_is_shipped(const char *found);
 

@@ -224,7 +224,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
 bool metrics_read(const char *file, struct bucket_samples *samples, struct error *error)
 {
     struct text text = {0};
-    bool ok = read_saved_text_file(file, FILE_SIZE_MAX, &text, error) &&
+    bool ok = read_and_decode_text_file(file, FILE_SIZE_MAX, &text, error) &&
               buckets_parse(file, text_of(&text), samples, error);
     text_close(&text);
     return ok;

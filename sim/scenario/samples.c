@@ -115,7 +115,7 @@ static bool load_sample_file(struct reader *reader, const cJSON *value,
         refuse(&file->error, "cannot read the samples, because there is no file %s",
                text_shown(path).text);
     text_add(&text, "%s", ""); /* allocates text.data, even if the file is empty */
-    ok = ok && read_saved_text_file(path, FILE_SIZE_MAX, &text, &file->error) &&
+    ok = ok && read_and_decode_text_file(path, FILE_SIZE_MAX, &text, &file->error) &&
          parse_sample_file(path, text.data, file);
     distribution->samples = file->samples;
     distribution->count = file->count;

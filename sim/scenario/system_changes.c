@@ -38,7 +38,7 @@ static uint32_t differing_option_bits(const struct node_options *a, const struct
     uint32_t bits = unconfigurable_options_differ(&a->raft, &b->raft) ? OTHER : 0;
     for (uint32_t option_bit = 1; option_bit < OTHER; option_bit <<= 1) {
         bool same = node_option_value(a, option_bit) == node_option_value(b, option_bit);
-        if (option_bit & (MINIMUM | SPREAD))
+        if (option_bit & (MINIMUM | MAXIMUM))
             same = is_near(node_option_ratio(a, b, option_bit), node_option_ratio(a, b, ELECTION));
         else if (option_bit & TIMERS)
             same = is_near(node_option_value(a, option_bit), node_option_value(b, option_bit));
@@ -95,11 +95,12 @@ bool system_can_change_raft_options(const char *preset, const struct raft_option
 /* Returns true if the leader's lease (`quorum_timeout`) should be scaled whenever the election
  * timeout is. That holds if one setting controls both, or if the lease is at most the maximum
  * election timeout. Any other lease is treated as an independent timer. */
-bool lease_scales_with_election(const char *preset, const struct raft_options *options)
+bool should_scale_lease_with_timeout(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
         system_allows_any_option(preset) ? NULL : recommended_setting_for(preset, ELECTION);
-    return options->quorum_timeout <= options->election_max || (setting && setting->parts & LEASE);
+    return options->quorum_timeout <= options->election_max ||
+           (setting && setting->controls & LEASE);
 }
 
 static uint64_t multiply_and_round(uint64_t number, double by)
@@ -193,9 +194,9 @@ bool system_scale_election_timeouts(const char *preset, struct raft_options *opt
     options->election_max = scale_max_election_timeout(&before, before.election_max, times);
     options->candidate_min = multiply_and_round(before.candidate_min, times);
     options->candidate_max = multiply_and_round(before.candidate_max, times);
-    if (lease_scales_with_election(preset, &before))
+    if (should_scale_lease_with_timeout(preset, &before))
         options->quorum_timeout = multiply_and_round(before.quorum_timeout, times);
-    if (setting && setting->parts & HEARTBEAT)
+    if (setting && setting->controls & HEARTBEAT)
         options->heartbeat = multiply_and_round(before.heartbeat, times);
     if (setting && before.tick_ns && times < 1 &&
         !system_can_change_raft_options(preset, &before, options)) {
@@ -212,7 +213,7 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
     must(!options->tick_ns);
     const struct setting *election = recommended_setting_for(preset, ELECTION);
     const struct setting *setting = recommended_setting_for(preset, HEARTBEAT);
-    if (!setting || setting->parts != HEARTBEAT || !setting_is_time(setting) ||
+    if (!setting || setting->controls != HEARTBEAT || !setting_is_time(setting) ||
         (election && election->unit == UNIT_OF_BEATS))
         return;
     const struct node_options was = system_preset_options(preset);
@@ -238,7 +239,7 @@ static bool should_list_setting(const struct setting *setting, const struct node
     double value = setting_value_for_options(setting, was, to);
     bool follows = setting->follows && is_same_value(value, setting_default(setting, was, to));
     if (!from)
-        return setting->parts & TIMERS && !(follows && setting->unit == UNIT_OF_TICKS);
+        return setting->controls & TIMERS && !(follows && setting->unit == UNIT_OF_TICKS);
     double before = setting_value_for_options(setting, was, from);
     if (setting->follows && is_same_value(before, setting_default(setting, was, from)))
         return !follows;
@@ -277,7 +278,7 @@ static void append_setting_changes(const char *preset, const struct node_options
         const struct setting *setting = setting_at(i);
         if (recommended_setting_for(preset, first_option_bit(setting)) != setting)
             continue;
-        bool needs = setting->parts & COMPANIONS && needed.instead[i] > 0 &&
+        bool needs = setting->controls & COMPANIONS && needed.instead[i] > 0 &&
                      needed.instead[i] != present.instead[i];
         double value = needs ? needed.instead[i] : setting_value_for_options(setting, &was, to);
         if ((needs || should_list_setting(setting, &was, from, to)) &&
@@ -299,8 +300,8 @@ void system_describe_changes(const char *preset, const struct node_options *from
 
 /* Appends all timers as the real system's settings, with values as its configuration file needs
  * them, such as "election-timeout = 150". */
-void system_format_config_timers(const char *preset, const struct raft_options *timers,
-                                 struct text *text)
+void system_timers_as_config_text(const char *preset, const struct raft_options *timers,
+                                  struct text *text)
 {
     if (system_allows_any_option(preset))
         return;

@@ -80,7 +80,7 @@ bool setting_applies(const struct setting *setting, const char *preset)
 const struct setting *resolve_setting_alias(const struct setting *setting, const char *preset)
 {
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
-        if (earlier->parts == setting->parts && setting_applies(earlier, preset))
+        if (earlier->controls == setting->controls && setting_applies(earlier, preset))
             return earlier;
     return setting;
 }
@@ -94,7 +94,7 @@ const struct setting *recommended_setting_for(const char *preset, uint32_t optio
     bool own_only = preset_is_of(built_in_systems, preset);
     for (const struct setting *setting = settings; setting < settings + countof(settings);
          setting++)
-        if (setting->parts & option_bit && setting->source && setting_applies(setting, preset) &&
+        if (setting->controls & option_bit && setting->source && setting_applies(setting, preset) &&
             (!own_only || preset_is_of(setting->systems, preset)))
             return setting;
     return NULL;
@@ -146,7 +146,7 @@ double node_option_value(const struct node_options *options, uint32_t option_bit
         return (double)raft->election_min * unit;
     /* The maximum election timeout. Systems that count ticks configure an exclusive maximum, but
      * election_max is inclusive, so add one tick. */
-    case SPREAD:
+    case MAXIMUM:
         return (double)(raft->election_max + (raft->tick_ns > 0)) * unit;
     case CANDIDATE:
         return (double)raft->candidate_min * unit;
@@ -277,13 +277,13 @@ bool setting_can_express(const struct setting *setting, const struct node_option
 {
     /* With Consul's leave_on_terminate, a stopping leader hands over its leadership only if it also
      * leaves the cluster. */
-    if (setting->parts == (LEAVES | HANDS_OVER))
+    if (setting->controls == (LEAVES | HANDS_OVER))
         return options->host.leaves || !options->host.hands_over;
-    if (!(setting->parts & TIMERS) || setting->unit == UNIT_OF_PROFILE)
+    if (!(setting->controls & TIMERS) || setting->unit == UNIT_OF_PROFILE)
         return true;
     double first = node_option_ratio(options, preset, first_option_bit(setting));
     for (uint32_t option_bit = 1; option_bit & TIMERS; option_bit <<= 1)
-        if (setting->parts & option_bit &&
+        if (setting->controls & option_bit &&
             !is_near(node_option_ratio(options, preset, option_bit), first))
             return false;
     return true;

@@ -13,7 +13,7 @@ enum option_bit {
     TICK = 1 << 0,
     ELECTION = 1 << 1,  /* the election timeout */
     MINIMUM = 1 << 2,   /* the minimum of the random timeout, if it has its own setting */
-    SPREAD = 1 << 3,    /* the maximum of the random timeout, if it has its own setting */
+    MAXIMUM = 1 << 3,   /* the maximum of the random timeout, if it has its own setting */
     CANDIDATE = 1 << 4, /* the timeout of candidates */
     HEARTBEAT = 1 << 5,
     LEASE = 1 << 6, /* how long a leader leads without a quorum */
@@ -34,7 +34,7 @@ enum option_bit {
     SNAPSHOT_KEEP = 1 << 21,
     SNAPSHOT_INTERVAL = 1 << 22,
     OTHER = 1 << 23, /* any option for which no system has a setting */
-    TIMERS = TICK | ELECTION | MINIMUM | SPREAD | CANDIDATE | HEARTBEAT | LEASE,
+    TIMERS = TICK | ELECTION | MINIMUM | MAXIMUM | CANDIDATE | HEARTBEAT | LEASE,
     /* Durations that must fit the timers for the system to start, such as TiKV's read lease. If a
      * scenario leaves one unset and its default does not fit, advice gives a value that fits. */
     COMPANIONS = READ_LEASE | STALE_CHECK | LEADER_MISSING
@@ -65,7 +65,7 @@ struct setting {
      * is UNCHECKED, the setting is read from files but never recommended. */
     const char *source;
     /* The node options that this setting controls, as a set of `enum option_bit`. */
-    uint32_t parts;
+    uint32_t controls;
     /* The bit of the option that the default scales with, or 0 if the default is fixed. */
     uint32_t follows;
     enum unit_of_setting unit;
@@ -115,7 +115,7 @@ static inline bool setting_is_time(const struct setting *setting)
 /* Returns the lowest `enum option_bit` among the options that the setting controls. */
 static inline uint32_t first_option_bit(const struct setting *setting)
 {
-    return setting->parts & -setting->parts;
+    return setting->controls & -setting->controls;
 }
 
 struct node_options system_preset_options(const char *preset);

@@ -97,7 +97,7 @@ static const struct setting *find_timer_setting(const char *preset, uint32_t opt
 {
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
-        if (setting->parts & option_bit && setting->unit <= UNIT_OF_TICKS &&
+        if (setting->controls & option_bit && setting->unit <= UNIT_OF_TICKS &&
             setting_applies(setting, preset))
             return setting;
     }
@@ -130,7 +130,7 @@ static struct rule_operand evaluate_rule_operand(const char *preset,
  * rule. */
 static bool is_unset_optional_duration(const struct rule_operand *operand)
 {
-    return operand->setting && operand->setting->parts & COMPANIONS && !operand->given;
+    return operand->setting && operand->setting->controls & COMPANIONS && !operand->given;
 }
 
 static void report_broken_rule(const char *preset, const struct rule *rule,
@@ -194,12 +194,12 @@ void options_to_setting_values(const char *preset, const struct node_options *op
     for (size_t i = 0; i < system_setting_count(); i++) {
         const struct setting *setting = setting_at(i);
         values[i] = (struct system_value){0};
-        if (!(setting->parts & (TIMERS | COMPANIONS)) || setting->unit == UNIT_OF_PROFILE ||
+        if (!(setting->controls & (TIMERS | COMPANIONS)) || setting->unit == UNIT_OF_PROFILE ||
             !setting_applies(setting, preset))
             continue;
         double value = setting_value_for_options(setting, &defaults, options);
-        bool differs = setting->parts & COMPANIONS
-                           ? node_option_value(options, setting->parts) > 0
+        bool differs = setting->controls & COMPANIONS
+                           ? node_option_value(options, setting->controls) > 0
                            : value != setting_default(setting, &defaults, options);
         /* Some systems replace a value below the minimum with the default. Treat such a value as
          * not given. */

@@ -44,8 +44,8 @@ bool system_can_change_raft_options(const char *preset, const struct raft_option
 void system_describe_raft_changes(const char *preset, const struct raft_options *from,
                                   const struct raft_options *to, struct text *text);
 /* Appends all timer settings, with values in the notation of the system's configuration file. */
-void system_format_config_timers(const char *preset, const struct raft_options *timers,
-                                 struct text *text);
+void system_timers_as_config_text(const char *preset, const struct raft_options *timers,
+                                  struct text *text);
 
 /* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as
  * closely as the real system's setting allows. Returns false if the system has no such setting, or
@@ -58,7 +58,7 @@ void system_set_heartbeat(const char *preset, struct raft_options *options, uint
 /* Returns true if the leader's lease (`quorum_timeout`) should be scaled along with the election
  * timeout. This holds if the lease is at most the maximum election timeout, or if one setting
  * controls both. */
-bool lease_scales_with_election(const char *preset, const struct raft_options *options);
+bool should_scale_lease_with_timeout(const char *preset, const struct raft_options *options);
 
 /* ---- the table of all real systems' settings (system_rows.c) ---- */
 

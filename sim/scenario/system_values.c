@@ -107,7 +107,7 @@ static bool parse_profile_name(const char *text, double *number)
 /* Returns true if the real system's setting at this index of the SETTING rows controls a timer. */
 bool system_setting_is_timer(size_t position)
 {
-    return (setting_at(position)->parts & TIMERS) != 0;
+    return (setting_at(position)->controls & TIMERS) != 0;
 }
 
 /* Returns true if the real system's setting at this index of the SETTING rows is a boolean. */
@@ -171,7 +171,7 @@ static void set_timer_option(struct raft_options *options, const struct node_opt
     case MINIMUM:
         options->election_min = to_timer_units(options, ns);
         break;
-    case SPREAD:
+    case MAXIMUM:
         options->election_max = to_timer_units(options, ns) - end;
         break;
     case CANDIDATE:
@@ -191,7 +191,7 @@ static void set_timers_from_setting(const struct setting *setting,
                                     double value)
 {
     for (uint32_t option_bit = 1; option_bit & TIMERS; option_bit <<= 1) {
-        if (!(setting->parts & option_bit) || node_option_value(preset, option_bit) <= 0)
+        if (!(setting->controls & option_bit) || node_option_value(preset, option_bit) <= 0)
             continue;
         double ns = node_option_value(preset, option_bit) * value /
                     setting_value_for_options(setting, preset, preset);
@@ -228,40 +228,40 @@ static void set_non_timer_option(const struct setting *setting, double value,
 {
     struct node_options *options = &setup->options;
     bool on = (value > 0) != (setting->unit == UNIT_OF_OFF_SWITCH);
-    if (setting->parts & PRE_VOTE)
+    if (setting->controls & PRE_VOTE)
         set_boolean_option(setup, "pre_vote", &options->raft.pre_vote, on);
-    if (setting->parts & CHECK_QUORUM)
+    if (setting->controls & CHECK_QUORUM)
         set_boolean_option(setup, "check_quorum", &options->raft.check_quorum, on);
-    if (setting->parts & SKIP_TICKS)
+    if (setting->controls & SKIP_TICKS)
         set_boolean_option(setup, "skip_first_ticks", &options->host.skip_first_ticks, on);
-    if (setting->parts & HANDS_OVER)
+    if (setting->controls & HANDS_OVER)
         set_boolean_option(setup, "stop_hands_over", &options->host.hands_over, on);
-    if (setting->parts & LEAVES)
+    if (setting->controls & LEAVES)
         set_boolean_option(setup, "stop_leaves", &options->host.leaves, on);
-    if (setting->parts & REMOVES_DEAD) {
+    if (setting->controls & REMOVES_DEAD) {
         double ms = setting_is_time(setting) ? value : value * setting->value;
         options->host.dead_after_ns = round_and_clamp(ms * NS_PER_MS);
         add_option_text(setup, "remove_dead_after", "\"%s\"",
                         duration_write(options->host.dead_after_ns).text);
     }
-    if (setting->parts & MIN_VOTERS) {
+    if (setting->controls & MIN_VOTERS) {
         options->host.min_voters = (uint32_t)fmin(value, RAFT_VOTERS_MAX);
         add_option_text(setup, "min_voters", "%u", options->host.min_voters);
     }
-    if (setting->parts & PRIORITY)
+    if (setting->controls & PRIORITY)
         options->raft.priority = (int64_t)value;
-    if (setting->parts & READ_LEASE)
+    if (setting->controls & READ_LEASE)
         options->raft.read_lease_ns = round_and_clamp(value * NS_PER_MS);
-    if (setting->parts & SNAPSHOT_EVERY) {
+    if (setting->controls & SNAPSHOT_EVERY) {
         options->host.snapshot.every =
             round_and_clamp(setting->effective_to ? fmin(value, setting->effective_to) : value);
         add_option_text(setup, "snapshot.every", "%" PRIu64, options->host.snapshot.every);
     }
-    if (setting->parts & SNAPSHOT_KEEP) {
+    if (setting->controls & SNAPSHOT_KEEP) {
         options->host.snapshot.keep = round_and_clamp(value);
         add_option_text(setup, "snapshot.keep", "%" PRIu64, options->host.snapshot.keep);
     }
-    if (setting->parts & SNAPSHOT_INTERVAL) {
+    if (setting->controls & SNAPSHOT_INTERVAL) {
         options->host.snapshot.interval_ns = round_and_clamp(value * NS_PER_MS);
         add_option_text(setup, "snapshot.interval", "\"%s\"",
                         duration_write(options->host.snapshot.interval_ns).text);

@@ -91,7 +91,7 @@ static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t 
 
 /* Returns the kinds of message that can travel from node `from` to node `to`, as a set of
  * RAFT_MSG_BIT. */
-uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
+uint64_t message_kinds_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const uint64_t to_leader = RAFT_MSGS_OF_FOLLOWER | RAFT_MSG_BIT(PROPOSE) |
                                RAFT_MSG_BIT(READ_INDEX) | RAFT_MSG_BIT(BEGIN_EPOCH_REPLY) |

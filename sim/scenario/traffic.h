@@ -15,7 +15,7 @@ struct traffic {
 
 struct traffic possible_traffic_of(const struct scenario *scenario);
 /* Returns the kinds of message that can travel on the link, as a set of RAFT_MSG_BIT. */
-uint64_t traffic_on_link(const struct traffic *traffic, uint32_t from, uint32_t to);
+uint64_t message_kinds_on_link(const struct traffic *traffic, uint32_t from, uint32_t to);
 
 #define BOTH_WAYS(id) (RAFT_MSG_BIT(id) | RAFT_MSG_BIT(id##_REPLY))
 #define VOTING_MESSAGES (BOTH_WAYS(VOTE) | BOTH_WAYS(PREVOTE))

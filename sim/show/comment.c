@@ -8,7 +8,7 @@
 enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
 
 /* Begins a pull request comment with its title and verdict. */
-void comment_headline(struct doc *doc, const char *title, const char *verdict)
+void pr_comment_add_headline(struct doc *doc, const char *title, const char *verdict)
 {
     doc_print(doc, "## raftsim: %s\n\n**", title);
     markdown_escape_inline(doc_text(doc), verdict);
@@ -16,7 +16,7 @@ void comment_headline(struct doc *doc, const char *title, const char *verdict)
 }
 
 /* Adds `lines` to a pull request comment as a bullet list, and empties `lines`. */
-void comment_list(struct doc *doc, const char *title, struct text *lines)
+void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
 {
     uint32_t count = 0;
     if (!lines->count)
@@ -25,7 +25,7 @@ void comment_list(struct doc *doc, const char *title, struct text *lines)
     for (char *line = lines->data, *end; (end = strchr(line, '\n')); line = end + 1) {
         *end = 0;
         if (count++ == UNFOLDED_ITEMS_MAX) {
-            comment_fold(doc, "More");
+            pr_comment_begin_collapsed(doc, "More");
             doc_print(doc, "\n");
         }
         if (count > ITEMS_MAX)
@@ -37,14 +37,14 @@ void comment_list(struct doc *doc, const char *title, struct text *lines)
     if (count > ITEMS_MAX)
         doc_print(doc, "- and %u more\n", count - ITEMS_MAX);
     if (count > UNFOLDED_ITEMS_MAX)
-        comment_fold_end(doc);
+        pr_comment_end_collapsed(doc);
     text_clear(lines);
 }
 
 /* Appends to `lines` one line for a pull request comment: whether an objective was met, and its
  * value. `before` is the result of A (the original scenario), or NULL. */
-void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
-                       struct text *lines)
+void pr_comment_add_objective(const struct objective_answer *answer,
+                              const struct objective_answer *before, struct text *lines)
 {
     objective_name_text(answer, lines);
     text_add(lines, ": %s, %s", objective_answer_word(answer), answer->value_text);
@@ -56,13 +56,13 @@ void comment_objective(const struct objective_answer *answer, const struct objec
 }
 
 /* Opens a collapsed <details> section in a pull request comment. */
-void comment_fold(struct doc *doc, const char *title)
+void pr_comment_begin_collapsed(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n<details><summary>%s</summary>\n", title);
 }
 
 /* Closes the collapsed <details> section. */
-void comment_fold_end(struct doc *doc)
+void pr_comment_end_collapsed(struct doc *doc)
 {
     doc_print(doc, "\n</details>\n");
 }

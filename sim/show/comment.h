@@ -7,16 +7,16 @@
 #include "sim/show/document.h"
 
 /* Begins a pull request comment with its title, which is not escaped, and the verdict in bold. */
-void comment_headline(struct doc *doc, const char *title, const char *verdict);
+void pr_comment_add_headline(struct doc *doc, const char *title, const char *verdict);
 /* Adds a bullet list with one item per line, and empties `lines`. Items after the tenth are
  * collapsed. */
-void comment_list(struct doc *doc, const char *title, struct text *lines);
+void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines);
 /* Appends to `lines` one line for a pull request comment: whether an objective was met, and its
  * value. `before` is the result of A (the original scenario), or NULL. */
-void comment_objective(const struct objective_answer *answer, const struct objective_answer *before,
-                       struct text *lines);
+void pr_comment_add_objective(const struct objective_answer *answer,
+                              const struct objective_answer *before, struct text *lines);
 /* Everything between these two calls goes into a collapsed <details> section. */
-void comment_fold(struct doc *doc, const char *title);
-void comment_fold_end(struct doc *doc);
+void pr_comment_begin_collapsed(struct doc *doc, const char *title);
+void pr_comment_end_collapsed(struct doc *doc);
 
 #endif

@@ -30,7 +30,7 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
         if (replaces_default_limit(&scenario->objectives.items[i]))
             return;
-    uint64_t limit_ns = scenario_failover_ns(scenario);
+    uint64_t limit_ns = scenario_ordinary_failover_max_ns(scenario);
     limits->least_ns = limits->most_ns ? min_u64(limits->least_ns, limit_ns) : limit_ns;
     limits->most_ns = max_u64(limits->most_ns, limit_ns);
     limits->lacks_clients |= !scenario->client_count;
@@ -53,7 +53,8 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
 }
 
 /* Prints one scenario's default failover limit, but only if its verdict is green (a clean pass). */
-void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc)
+void print_default_limit_if_green(const struct scenario *scenario, enum light light,
+                                  struct doc *doc)
 {
     struct default_limits limits = {0};
     if (light == LIGHT_GREEN)

@@ -21,6 +21,7 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
 /* Prints one sentence about the limits, or nothing if they are empty. */
 void default_limits_print(struct default_limits limits, struct doc *doc);
 /* Prints one scenario's default failover limit, but only if its verdict is green (a clean pass). */
-void default_limit_print(const struct scenario *scenario, enum light light, struct doc *doc);
+void print_default_limit_if_green(const struct scenario *scenario, enum light light,
+                                  struct doc *doc);
 
 #endif

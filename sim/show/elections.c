@@ -6,7 +6,7 @@
 /* ---- outages ---- */
 
 /* Prints the heading of the ELECTIONS table and sets up its columns. Each row is one outage. */
-void outages_begin(struct doc *doc, enum origin origin)
+void outage_table_begin(struct doc *doc, enum origin origin)
 {
     bool logs = origin == ORIGIN_LOGS;
     const struct doc_column columns[] = {
@@ -26,7 +26,7 @@ void outages_begin(struct doc *doc, enum origin origin)
 }
 
 /* Prints one outage as a row of the ELECTIONS table. */
-void outages_add(struct doc *doc, const struct outage_row *row)
+void outage_table_add_row(struct doc *doc, const struct outage_row *row)
 {
     const char *leader = *row->leader.text ? row->leader.text : "nobody";
     const char *total = *row->total.text ? row->total.text : "-", *mark = row->resumed ? " *" : "";
@@ -85,7 +85,7 @@ static const char *campaign_result_text(const struct campaign_row *row)
 }
 
 /* Begins the TERMS table, which lists the campaigns. */
-void campaigns_begin(const struct campaign_table *table, int voters)
+void campaign_table_begin(const struct campaign_table *table, int voters)
 {
     struct doc *doc = table->doc;
     int why = candidate_column(table) + 10;
@@ -148,7 +148,7 @@ static void flush_repeated_campaigns(struct campaign_table *table)
 
 /* Adds a campaign to the TERMS table, or merges it with the previous row if the same node failed
  * again in the same way. Returns false if the table is full. */
-bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
+bool campaign_table_add(struct campaign_table *table, const struct campaign_row *row)
 {
     const struct campaign_row *before = &table->printed;
     if (table->rows && !row->won && before->node == row->node && before->group == row->group &&
@@ -167,7 +167,7 @@ bool campaigns_add(struct campaign_table *table, const struct campaign_row *row)
 }
 
 /* Prints the date of the rows that follow. */
-void campaigns_add_day(struct campaign_table *table, const char *day)
+void campaign_table_add_day(struct campaign_table *table, const char *day)
 {
     flush_repeated_campaigns(table);
     if (table->rows < table->rows_max) {
@@ -178,7 +178,7 @@ void campaigns_add_day(struct campaign_table *table, const char *day)
 }
 
 /* Ends the table. `count` is the number of all campaigns, including those that were not added. */
-void campaigns_end(struct campaign_table *table, size_t count)
+void campaign_table_end(struct campaign_table *table, size_t count)
 {
     flush_repeated_campaigns(table);
     if (table->added < count)

@@ -19,8 +19,8 @@ struct outage_row {
 /* The positions where two columns of a run's table end, for aligning notes below them. */
 enum { OUTAGES_DETECT_END = 36, OUTAGES_VOTE_END = 51 };
 
-void outages_begin(struct doc *doc, enum origin origin);
-void outages_add(struct doc *doc, const struct outage_row *row);
+void outage_table_begin(struct doc *doc, enum origin origin);
+void outage_table_add_row(struct doc *doc, const struct outage_row *row);
 
 struct campaign_row {
     uint64_t term, node;
@@ -49,13 +49,13 @@ struct campaign_table {
 
 /* Pass as `voters` if the number of voters changed during the run. Pass 0 if it is unknown. */
 enum { VOTERS_CHANGED = -1 };
-void campaigns_begin(const struct campaign_table *table, int voters);
+void campaign_table_begin(const struct campaign_table *table, int voters);
 /* Adds a campaign. Returns false if the table is full. */
-bool campaigns_add(struct campaign_table *table, const struct campaign_row *row);
+bool campaign_table_add(struct campaign_table *table, const struct campaign_row *row);
 /* Prints the date of the rows that follow. */
-void campaigns_add_day(struct campaign_table *table, const char *day);
+void campaign_table_add_day(struct campaign_table *table, const char *day);
 /* Ends the table. `count` is the number of all campaigns, including those that were not added. */
-void campaigns_end(struct campaign_table *table, size_t count);
+void campaign_table_end(struct campaign_table *table, size_t count);
 /* Returns why a node started an election, shortened to fit the table's column. */
 const char *campaign_why(enum trigger trigger);
 

@@ -39,7 +39,7 @@ static enum ending how_action_ends_process(const struct action *action, const vo
 
 /* Returns how the fault or operator action ends a node's process, such as by a crash or a restart.
  * Returns ENDING_EXIT if `fault` is NULL. */
-enum ending process_ending_of_fault(const struct deed *fault)
+enum ending how_fault_ends_process(const struct deed *fault)
 {
     return fault ? how_action_ends_process(fault->action, fault->params) : ENDING_EXIT;
 }
@@ -60,7 +60,7 @@ const struct deed *fault_that_ended_process(const struct cluster_state *cluster,
 }
 
 /* Returns how the old leader's process ended in this outage, such as by a crash or a restart. */
-enum ending ending_of_leader(const struct scenario *scenario, const struct episode *outage)
+enum ending how_leader_process_ended(const struct scenario *scenario, const struct episode *outage)
 {
     if (!outage->item)
         return ENDING_EXIT;
@@ -70,10 +70,10 @@ enum ending ending_of_leader(const struct scenario *scenario, const struct episo
 
 /* Returns how the process of the partition's old leader ended in this outage, such as by a crash or
  * a wipe. */
-enum ending ending_of_broker(const struct cluster_state *cluster,
-                             const struct partition_episode *outage)
+enum ending how_broker_process_ended(const struct cluster_state *cluster,
+                                     const struct partition_episode *outage)
 {
-    return process_ending_of_fault(
+    return how_fault_ends_process(
         fault_that_ended_process(cluster, outage->lost, outage->begin_ns));
 }
 
@@ -93,7 +93,7 @@ static bool hits_only_followers(const struct item *entry)
  * leader's process. The set is used to label failovers whose cause is "crash". A broker's graceful
  * stop has a failover cause of its own, and counts as "crash" only if the hand-over of leadership
  * fails. So for partitions, ENDING_STOP is left out unless it is the only way. */
-uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions)
+uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_partitions)
 {
     uint32_t endings = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
@@ -108,7 +108,7 @@ uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partit
 
 /* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
  * which processes ended. */
-void endings_text(uint32_t endings, struct text *text)
+void describe_how_processes_ended(uint32_t endings, struct text *text)
 {
     for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
         text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
@@ -116,7 +116,7 @@ void endings_text(uint32_t endings, struct text *text)
 
 /* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
  * processes ended. */
-struct short_text endings_name(uint32_t endings)
+struct short_text process_end_label(uint32_t endings)
 {
     struct short_text name = {"process ended"};
     if (!endings || __builtin_popcount(endings) > 2)
@@ -129,25 +129,25 @@ struct short_text endings_name(uint32_t endings)
 }
 
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
-uint32_t leader_endings(const struct run *run)
+uint32_t ways_leader_processes_ended(const struct run *run)
 {
     const struct episode *outages;
     uint32_t count = measures_episodes(run->measures, &outages), endings = 0;
     for (uint32_t i = 0; i < count; i++)
         if (outages[i].cause == CAUSE_CRASH)
-            endings |= 1U << ending_of_leader(run->scenario, &outages[i]);
+            endings |= 1U << how_leader_process_ended(run->scenario, &outages[i]);
     return endings;
 }
 
 /* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
-struct short_text broker_endings_name(const struct run *run)
+struct short_text broker_process_end_label(const struct run *run)
 {
     const struct partition_episode *outages;
     uint32_t count = measures_partitions(run->measures, &outages), endings = 0;
     for (uint32_t i = 0; i < count; i++)
         if (outages[i].cause == PARTITION_LOST_CRASH)
-            endings |= 1U << ending_of_broker(run->cluster, &outages[i]);
-    return endings_name(endings);
+            endings |= 1U << how_broker_process_ended(run->cluster, &outages[i]);
+    return process_end_label(endings);
 }
 
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
@@ -156,7 +156,7 @@ void partition_loss_text(const struct cluster_state *cluster,
 {
     if (outage->cause == PARTITION_LOST_CRASH)
         text_add(text, "its leader's broker %s",
-                 ending_words(ending_of_broker(cluster, outage))->past);
+                 ending_words(how_broker_process_ended(cluster, outage))->past);
     else
         text_add(text, "%s", partition_cause_help((enum partition_cause)outage->cause));
 }

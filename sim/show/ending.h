@@ -31,28 +31,28 @@ struct ending_words {
 const struct ending_words *ending_words(enum ending ending);
 /* Returns how the fault or operator action ends a process. Returns ENDING_EXIT if `fault` is NULL
  * or ends no process. */
-enum ending process_ending_of_fault(const struct deed *fault);
+enum ending how_fault_ends_process(const struct deed *fault);
 /* Returns the fault or operator action that ended the node's process at that time, or NULL. */
 const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
                                             uint64_t at_ns);
 /* For an outage whose cause is "crash", these return how the leader's process actually ended. */
-enum ending ending_of_leader(const struct scenario *scenario, const struct episode *outage);
-enum ending ending_of_broker(const struct cluster_state *cluster,
-                             const struct partition_episode *outage);
+enum ending how_leader_process_ended(const struct scenario *scenario, const struct episode *outage);
+enum ending how_broker_process_ended(const struct cluster_state *cluster,
+                                     const struct partition_episode *outage);
 /* Returns a bit set of the ways in which the scenario's actions can end the Raft leader's
  * process, or a partition leader's. Sweeps need this because their results record only the cause
  * "crash". */
-uint32_t possible_leader_endings(const struct scenario *scenario, bool of_partitions);
+uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_partitions);
 /* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
  * processes ended. */
-struct short_text endings_name(uint32_t endings);
+struct short_text process_end_label(uint32_t endings);
 /* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
  * which processes ended. */
-void endings_text(uint32_t endings, struct text *text);
+void describe_how_processes_ended(uint32_t endings, struct text *text);
 /* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
-uint32_t leader_endings(const struct run *run);
+uint32_t ways_leader_processes_ended(const struct run *run);
 /* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
-struct short_text broker_endings_name(const struct run *run);
+struct short_text broker_process_end_label(const struct run *run);
 /* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,
                          const struct partition_episode *outage, struct text *text);

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 /* Rounds `ns` up to the next of 1, 2, 5, 10, 20, 50 and so on, for use as the time per column. */
-uint64_t scope_step(uint64_t ns)
+uint64_t round_up_to_1_2_5(uint64_t ns)
 {
     static const uint64_t digits[] = {1, 2, 5};
     for (uint64_t power = 1;; power *= 10)
@@ -38,7 +38,7 @@ void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
 }
 
 /* Adds a line to the timeline with a tick mark (|) every SCOPE_TICK columns. */
-void lanes_ticks(struct lanes *lanes)
+void lanes_add_tick_marks(struct lanes *lanes)
 {
     doc_print(&lanes->body, "%s", doc_colour(&lanes->body, PAINT_DIM));
     for (uint32_t i = 0; i <= lanes->scope.columns; i += SCOPE_TICK)
@@ -69,7 +69,7 @@ void lanes_begin_lane(struct lanes *lanes, const char *name)
 
 /* Adds one character, such as 'L' for a leader, to the current line of the timeline. `rank` is the
  * character's position in the legend. */
-void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
+void lanes_add_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 {
     /* These colours are readable on dark and light backgrounds. The glyphs carry the same
      * information without colour. */
@@ -105,8 +105,8 @@ size_t lanes_legend_position(enum look look)
 /* Adds the character for a node's state, such as leader or down, to the current line. */
 void lanes_add_node_state(struct lanes *lanes, enum look look)
 {
-    lanes_glyph(lanes, lanes_legend_position(look),
-                (struct glyph){look_glyph(look), look, look_name(look)});
+    lanes_add_glyph(lanes, lanes_legend_position(look),
+                    (struct glyph){look_glyph(look), look, look_name(look)});
 }
 
 /* Appends uncoloured text, such as a label or a newline, to the current line of the timeline. */

@@ -31,7 +31,7 @@ static inline size_t scope_column(const struct scope *scope, uint64_t at_ns)
 }
 
 /* Rounds `ns` up to the next of 1, 2, 5, 10, 20, 50 and so on, for use as the time per column. */
-uint64_t scope_step(uint64_t ns);
+uint64_t round_up_to_1_2_5(uint64_t ns);
 
 enum { GLYPHS_MAX = LOOK_COUNT };
 struct glyph {
@@ -54,7 +54,7 @@ struct lanes lanes_begin(const struct doc *doc, struct scope scope);
  */
 void lanes_end(struct lanes *lanes, const char *title, struct doc *doc);
 /* Adds a line with a tick mark every SCOPE_TICK columns. */
-void lanes_ticks(struct lanes *lanes);
+void lanes_add_tick_marks(struct lanes *lanes);
 /* Prints a number in the column for `at_ns`. Returns false if it would overlap the previous number
  * or the edge of the page. */
 bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
@@ -64,7 +64,7 @@ bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number);
 void lanes_begin_lane(struct lanes *lanes, const char *name);
 /* Adds one character, such as 'L' for a leader, to the current line of the timeline. `rank` is the
  * character's position in the legend. */
-void lanes_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
+void lanes_add_glyph(struct lanes *lanes, size_t rank, struct glyph glyph);
 size_t lanes_legend_position(enum look look);
 void lanes_add_node_state(struct lanes *lanes, enum look look);
 /* Appends uncoloured text, such as a label or a newline, to the current line of the timeline. */

@@ -4,7 +4,7 @@
 
 /* Returns the subject of a sentence about a harm, such as "no run", "3 of 20 runs" or "all 20
  * runs". */
-struct short_text runs_subject(uint64_t runs, uint64_t all)
+struct short_text format_runs_out_of_total(uint64_t runs, uint64_t all)
 {
     struct short_text words;
     if (runs == 0 || all == 1)

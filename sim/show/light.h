@@ -31,11 +31,11 @@ static inline enum paint light_paint(enum light light)
 
 /* Returns the subject of a sentence about a harm, such as "no run", "3 of 20 runs" or "all 20
  * runs". */
-struct short_text runs_subject(uint64_t runs, uint64_t all);
+struct short_text format_runs_out_of_total(uint64_t runs, uint64_t all);
 
 /* A run can pass although harms occurred (an amber verdict). Returns the text to print between
  * "PASS" and the list of those harms. */
-static inline const char *amber_separator(uint32_t unexpected_harms)
+static inline const char *separator_before_harms(uint32_t unexpected_harms)
 {
     return unexpected_harms ? ", but " : ", with expected harm: ";
 }

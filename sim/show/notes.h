@@ -22,11 +22,11 @@ void notes_add_json(cJSON *object, const struct scenario *scenario);
 /* Prints the warning in `silence`, unless its text is empty. The warning says that a node of the
  * user's Raft library never sent requests, replied or campaigned, or that it campaigned before its
  * election timeout. */
-void silent_node_print(struct silent_node silence, struct doc *doc);
+void print_node_behaviour_warning(struct silent_node silence, struct doc *doc);
 /* Appends the warning in `silence` to the JSON list "notes", unless its text is empty. Creates the
  * list if needed. The warning is named "silent-node" if a node never sent requests, replied or
  * campaigned, and "early-campaign" if a node campaigned before its election timeout. */
-void silent_node_add_json(cJSON *object, struct silent_node silence);
+void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence);
 
 /* These add the standard error of a failed program (sim/base/last_output.h), or nothing if `lines`
  * is empty. The JSON field is "stderr". */

@@ -9,7 +9,7 @@ const char *objective_state_name(enum objective_state state)
 }
 
 /* Returns the colour in which to print the objective's result. */
-enum paint objective_paint(const struct objective_answer *answer)
+enum paint objective_result_colour(const struct objective_answer *answer)
 {
     if (answer->state != OBJECTIVE_UNDECIDED)
         return answer->state == OBJECTIVE_MET ? PAINT_GOOD : PAINT_BAD;
@@ -30,7 +30,7 @@ static void add_reason(const struct objective_answer *answer, struct text *text)
 
 /* Appends the objective's value and limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and
  * the reason if the objective is undecided. */
-void objective_text(const struct objective_answer *answer, struct text *text)
+void describe_objective_value(const struct objective_answer *answer, struct text *text)
 {
     text_add(text, "%s: %s, limit %s", answer->objective->text, answer->value_text,
              answer->limit->text);
@@ -53,8 +53,9 @@ static void print_objective_line(const struct objective_answer *answer, const ch
     struct text label = {0};
     text_add(&label, "  %s%s%s", scenario_label ? scenario_label : "", scenario_label ? " " : "",
              objective_answer_word(answer));
-    objective_text(answer, doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)));
-    doc_paint(doc, objective_paint(answer));
+    describe_objective_value(answer,
+                             doc_paragraph(doc, text_of(&label), max_u64(15, label.count + 1)));
+    doc_paint(doc, objective_result_colour(answer));
     text_close(&label);
 }
 
@@ -82,7 +83,7 @@ void objectives_append_rows(const struct objective_answers *answers, const char 
         doc_cell(doc, answer->value_text);
         doc_cell(doc, answer->limit->text);
         add_reason(answer, doc_cell(doc, objective_answer_word(answer)));
-        doc_paint(doc, objective_paint(answer));
+        doc_paint(doc, objective_result_colour(answer));
     }
 }
 
@@ -109,7 +110,7 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
 
 /* Returns the colour of a single run's verdict, including its objectives: green (passed), amber
  * (passed, with a harm or a warning) or red. */
-enum light run_light(const struct run *run)
+enum light run_verdict_colour(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
     return light_of(objectives_verdict(&answers, run->verdict) == VERDICT_PASS,
@@ -119,7 +120,8 @@ enum light run_light(const struct run *run)
 /* An upper limit on a failover time under the scenario's "expect" fails if the run has no failover.
  * If a limit failed for that reason, prints a hint to move it to "objectives", where a run without
  * a failover is not a failure. */
-void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc)
+void suggest_objectives_if_no_failover(const struct expectation_result *findings, uint32_t count,
+                                       struct doc *doc)
 {
     bool any = false;
     for (uint32_t i = 0; i < count; i++)
@@ -130,7 +132,7 @@ void objectives_hint(const struct expectation_result *findings, uint32_t count, 
 }
 
 /* Warns on stderr about each objective that needs more than `runs` runs to be decided. */
-void objectives_note_runs(const struct scenario *scenario, uint64_t runs)
+void objectives_warn_of_too_few_runs(const struct scenario *scenario, uint64_t runs)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
         const struct expectation *objective = &scenario->objectives.items[i];

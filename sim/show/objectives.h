@@ -12,12 +12,12 @@ const char *objective_state_name(enum objective_state state);
  * runs. For those, returns "within" or "outside" if the runs at hand gave a value to compare with
  * the limit. */
 const char *objective_answer_word(const struct objective_answer *answer);
-enum paint objective_paint(const struct objective_answer *answer);
+enum paint objective_result_colour(const struct objective_answer *answer);
 /* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text);
 /* Adds the value and the limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and the reason
  * if the objective is undecided. */
-void objective_text(const struct objective_answer *answer, struct text *text);
+void describe_objective_value(const struct objective_answer *answer, struct text *text);
 /* Prints each objective's result: as a line in plain text, or as a table row in Markdown and HTML.
  * `scenario_label` tells several scenarios apart, such as "B" for the changed one in a comparison;
  * it may be NULL. */
@@ -34,13 +34,14 @@ const struct objective_answer *first_unmet_objective(const struct objective_answ
 const char *objectives_amber_reason(const struct objective_answers *answers);
 /* Returns the colour of a single run's verdict, including its objectives: green (passed), amber
  * (passed, with a harm or a warning) or red. */
-enum light run_light(const struct run *run);
+enum light run_verdict_colour(const struct run *run);
 /* An upper limit on a failover time under the scenario's "expect" fails if the run has no failover.
  * If a limit failed for that reason, prints a hint to move it to "objectives", where a run without
  * a failover is not a failure. */
-void objectives_hint(const struct expectation_result *findings, uint32_t count, struct doc *doc);
+void suggest_objectives_if_no_failover(const struct expectation_result *findings, uint32_t count,
+                                       struct doc *doc);
 /* Warns on stderr about each objective that needs more than `runs` runs to be decided. Call it
  * before running. */
-void objectives_note_runs(const struct scenario *scenario, uint64_t runs);
+void objectives_warn_of_too_few_runs(const struct scenario *scenario, uint64_t runs);
 
 #endif

@@ -89,8 +89,8 @@ static bool init_or_check_names_file(FILE *names)
 
 /* Chooses a prefix for the scenario's output file names that no other scenario uses in `folder`,
  * and appends the prefix to `name`. Also reserves the prefix, in FOLDER/.raftsim-names. */
-void output_name(const struct scenario *scenario, const char *file, const char *folder,
-                 struct text *name)
+void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
+                         struct text *name)
 {
     struct text path = {0}, owner = {0}, plain = {0}, candidate = {0};
     struct error error;

@@ -10,7 +10,7 @@
  * there. FOLDER/.raftsim-names records which file used each name first. The name of a scenario in
  * scenarios/ always counts as taken for a file with another file name, such as a user's copy.
  * Creates the folder; if that fails, the caller's own write reports the error. */
-void output_name(const struct scenario *scenario, const char *file, const char *folder,
-                 struct text *name);
+void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
+                         struct text *name);
 
 #endif

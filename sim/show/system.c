@@ -52,7 +52,7 @@ static bool add_restart_problem(const struct scenario *scenario, const struct it
 }
 
 /* Appends a warning to `text` if the real system would not start with the options of some node. */
-void start_caveat(const struct scenario *scenario, struct text *text)
+void warn_if_system_would_not_start(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
         const struct node_options options = node_options_of(&scenario->nodes[id]);
@@ -93,16 +93,16 @@ static void add_model_limitations(const struct scenario *scenario, size_t before
 }
 
 /* Appends warnings to `text` about what the simulation of this system leaves out, if anything. */
-void model_caveat(const struct scenario *scenario, struct text *text)
+void warn_of_unsimulated_behaviour(const struct scenario *scenario, struct text *text)
 {
     add_model_limitations(scenario, text->count, text);
 }
 
 /* Appends two kinds of warning to `text`, where they apply: that the real system would not start
  * with these options, and what the simulation leaves out. */
-void system_caveat(const struct scenario *scenario, struct text *text)
+void warn_of_real_system_differences(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;
-    start_caveat(scenario, text);
+    warn_if_system_would_not_start(scenario, text);
     add_model_limitations(scenario, before, text);
 }

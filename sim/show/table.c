@@ -7,7 +7,7 @@
 #include "sim/base/csv.h"
 
 static const struct {
-    const char *key, *title, *statistics[TABLE_FIGURES];
+    const char *key, *title, *statistics[TABLE_STATISTICS];
 } quantities[QUANTITIES] = {
     [QUANTITY_CONVERGENCE] = {"convergence", "convergence", {"p50", "p99"}},
     [QUANTITY_CHURN] = {"term_churn", "term churn", {"mean"}},
@@ -22,11 +22,11 @@ static const struct shown {
     int statistic;
     bool optional; /* a narrow terminal has no room for it */
 } shown[] = {
-    {"convergence", QUANTITY_CONVERGENCE, FIGURE_TYPICAL, true},
-    {"churn", QUANTITY_CHURN, FIGURE_TYPICAL, true},
-    {"failover", QUANTITY_FAILOVER, FIGURE_TYPICAL, false},
-    {"p99", QUANTITY_FAILOVER, FIGURE_TAIL, false},
-    {"wait", QUANTITY_WAIT, FIGURE_TYPICAL, false},
+    {"convergence", QUANTITY_CONVERGENCE, STATISTIC_TYPICAL, true},
+    {"churn", QUANTITY_CHURN, STATISTIC_TYPICAL, true},
+    {"failover", QUANTITY_FAILOVER, STATISTIC_TYPICAL, false},
+    {"p99", QUANTITY_FAILOVER, STATISTIC_TAIL, false},
+    {"wait", QUANTITY_WAIT, STATISTIC_TYPICAL, false},
 };
 
 const char *quantity_key(enum quantity quantity)
@@ -40,28 +40,29 @@ const char *quantity_title(enum quantity quantity)
 }
 
 /* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
-const char *figure_name(enum quantity quantity, int statistic)
+const char *table_statistic_name(enum quantity quantity, int statistic)
 {
     return quantities[quantity].statistics[statistic];
 }
 
 /* ---- rows ---- */
 
-static struct table_figure statistic_from_time(struct result_time time, struct result_bounds bounds)
+static struct table_statistic statistic_from_time(struct result_time time,
+                                                  struct result_bounds bounds)
 {
     bounds.known &= !time.at_least;
-    return (struct table_figure){time.known, time.at_least, time.ms, bounds};
+    return (struct table_statistic){time.known, time.at_least, time.ms, bounds};
 }
 
-static void set_p50_and_p99(struct table_figure statistics[TABLE_FIGURES],
+static void set_p50_and_p99(struct table_statistic statistics[TABLE_STATISTICS],
                             const struct result_times *times)
 {
-    statistics[FIGURE_TYPICAL] = statistic_from_time(times->p50, times->p50_bounds);
-    statistics[FIGURE_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
+    statistics[STATISTIC_TYPICAL] = statistic_from_time(times->p50, times->p50_bounds);
+    statistics[STATISTIC_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
 /* Sets the p50 and p99 of the convergence time. */
-static void set_convergence(struct table_figure statistics[TABLE_FIGURES],
+static void set_convergence(struct table_statistic statistics[TABLE_STATISTICS],
                             const struct results *results, bool has_failover)
 {
     const struct leader_results *leaders = results_leaders_for_convergence(results);
@@ -90,10 +91,10 @@ struct table_row *table_add(struct results_table *table, const struct results *r
     if (!results->runs)
         return row;
     struct result_count churn = results->topics ? results->partitions.changes : results->terms;
-    row->figures[QUANTITY_CHURN][FIGURE_TYPICAL] =
-        (struct table_figure){.known = true,
-                              .value = (double)churn.total / (double)results->runs,
-                              .bounds = result_count_bounds(churn, results->runs)};
+    row->figures[QUANTITY_CHURN][STATISTIC_TYPICAL] =
+        (struct table_statistic){.known = true,
+                                 .value = (double)churn.total / (double)results->runs,
+                                 .bounds = result_count_bounds(churn, results->runs)};
     set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover != NULL);
     row->unconverged = results_leaders_for_convergence(results)->unconverged;
     set_p50_and_p99(row->figures[QUANTITY_WAIT], &results->waits);
@@ -139,7 +140,7 @@ static int decimal_places(double number, bool is_time)
 }
 
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
-struct short_text figure_text(struct table_figure statistic, bool is_time)
+struct short_text table_format_statistic(struct table_statistic statistic, bool is_time)
 {
     struct short_text text = {"-"};
     if (statistic.known)
@@ -152,9 +153,9 @@ struct short_text figure_text(struct table_figure statistic, bool is_time)
 
 /* Adds a table cell with the statistic's value and its confidence interval. The interval has the
  * same unit as the value, and is rounded outwards. */
-void figure_cell(struct table_figure statistic, bool is_time, struct doc *doc)
+void table_add_statistic_cell(struct table_statistic statistic, bool is_time, struct doc *doc)
 {
-    struct short_text text = figure_text(statistic, is_time);
+    struct short_text text = table_format_statistic(statistic, is_time);
     doc_cell(doc, text.text);
     if (!statistic.known || !statistic.bounds.known)
         return;
@@ -280,8 +281,8 @@ static void print_row(const struct results_table *table, const struct layout *la
         doc_add_text_below_cell(doc, text_of(&row->change));
     for (size_t i = 0; i < countof(shown); i++)
         if (layout->statistics[i])
-            figure_cell(row->figures[shown[i].quantity][shown[i].statistic],
-                        shown[i].quantity != QUANTITY_CHURN, doc);
+            table_add_statistic_cell(row->figures[shown[i].quantity][shown[i].statistic],
+                                     shown[i].quantity != QUANTITY_CHURN, doc);
     struct text *details = layout->details ? doc_cell(doc, text_of(&row->details)) : NULL;
     if (details && row->unconverged)
         text_add(details, "%s%s did not converge", details->count ? "; " : "",
@@ -306,7 +307,7 @@ void table_print(const struct results_table *table, size_t first, size_t end, st
 
 /* Says which columns and symbols appear in the table, so that the legend explains only those. */
 struct marks {
-    bool has[QUANTITIES][TABLE_FIGURES];
+    bool has[QUANTITIES][TABLE_STATISTICS];
     bool interval, lower_bound, lacks_tail;
     size_t of_partitions; /* number of rows about partitions */
 };
@@ -320,15 +321,15 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
         const struct table_row *row = &table->rows[at];
         marks.of_partitions += row->of_partitions;
         for (size_t i = 0; i < countof(shown); i++) {
-            const struct table_figure *both = row->figures[shown[i].quantity];
-            struct table_figure one = both[shown[i].statistic];
+            const struct table_statistic *both = row->figures[shown[i].quantity];
+            struct table_statistic one = both[shown[i].statistic];
             bool has_interval = one.known && one.bounds.known && !doc_is_narrow(doc);
             if (!layout.statistics[i])
                 continue;
             marks.has[shown[i].quantity][shown[i].statistic] = true;
             marks.interval |= has_interval;
             marks.lower_bound |= one.at_least || (has_interval && isinf(one.bounds.high));
-            marks.lacks_tail |= !one.known && both[FIGURE_TYPICAL].known;
+            marks.lacks_tail |= !one.known && both[STATISTIC_TYPICAL].known;
         }
     }
     return marks;
@@ -345,13 +346,13 @@ void table_legend(const struct results_table *table, struct doc *doc)
 {
     struct marks marks = find_what_legend_must_explain(table, doc);
     struct text *text = doc_paragraph(doc, "\n", 0);
-    if (marks.has[QUANTITY_FAILOVER][FIGURE_TAIL])
+    if (marks.has[QUANTITY_FAILOVER][STATISTIC_TAIL])
         text_add(text, "Times are medians, except for the failover p99.");
-    else if (marks.has[QUANTITY_FAILOVER][FIGURE_TYPICAL] ||
-             marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] ||
-             marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
+    else if (marks.has[QUANTITY_FAILOVER][STATISTIC_TYPICAL] ||
+             marks.has[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL] ||
+             marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL])
         text_add(text, "Times are medians.");
-    if (marks.has[QUANTITY_CONVERGENCE][FIGURE_TYPICAL] && doc->format != DOC_TEXT)
+    if (marks.has[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL] && doc->format != DOC_TEXT)
         text_add(begin_sentence(text), "Convergence includes leadership transfers, but not outages "
                                        "that ended without an election.");
     if (marks.lacks_tail)
@@ -362,13 +363,13 @@ void table_legend(const struct results_table *table, struct doc *doc)
     if (marks.lower_bound)
         text_add(begin_sentence(text),
                  "\">=\" marks a lower bound, because some runs ended before they recovered.");
-    if (marks.has[QUANTITY_CHURN][FIGURE_TYPICAL])
+    if (marks.has[QUANTITY_CHURN][STATISTIC_TYPICAL])
         text_add(begin_sentence(text), "Churn is the number of %s per run%s.",
                  marks.of_partitions == table->count ? "partition leader changes" : "terms",
                  marks.of_partitions && marks.of_partitions < table->count
                      ? " (with topics, partition leader changes)"
                      : "");
-    if (marks.has[QUANTITY_WAIT][FIGURE_TYPICAL])
+    if (marks.has[QUANTITY_WAIT][STATISTIC_TYPICAL])
         text_add(begin_sentence(text), "Wait is the longest client wait in a run.");
 }
 
@@ -380,20 +381,21 @@ static void write_statistic_headers(enum quantity quantity, int statistic, struc
     struct text name = {0};
     for (size_t i = 0; i < countof(suffixes); i++) {
         text_clear(&name);
-        text_add(&name, "%s.%s%s%s", quantity_key(quantity), figure_name(quantity, statistic),
-                 quantity == QUANTITY_CHURN ? "" : "_ms", suffixes[i]);
-        csv_text(csv, text_of(&name));
+        text_add(&name, "%s.%s%s%s", quantity_key(quantity),
+                 table_statistic_name(quantity, statistic), quantity == QUANTITY_CHURN ? "" : "_ms",
+                 suffixes[i]);
+        csv_write_text(csv, text_of(&name));
     }
     text_close(&name);
 }
 
-static void write_statistic_cells(const struct table_figure *statistic, struct csv *csv)
+static void write_statistic_cells(const struct table_statistic *statistic, struct csv *csv)
 {
     bool bounded = statistic->known && statistic->bounds.known;
-    csv_number(csv, statistic->known ? statistic->value : (double)NAN);
-    csv_number(csv, bounded ? statistic->bounds.low : (double)NAN);
-    csv_number(csv, bounded ? statistic->bounds.high : (double)NAN);
-    csv_count(csv, statistic->at_least);
+    csv_write_number(csv, statistic->known ? statistic->value : (double)NAN);
+    csv_write_number(csv, bounded ? statistic->bounds.low : (double)NAN);
+    csv_write_number(csv, bounded ? statistic->bounds.high : (double)NAN);
+    csv_write_count(csv, statistic->at_least);
 }
 
 /* Writes one CSV row, or the header if `row` is NULL. */
@@ -401,28 +403,28 @@ static void write_row(const struct results_table *table, const struct table_row 
                       struct csv *csv)
 {
     for (uint32_t i = 0; i < table->key_count; i++)
-        csv_text(csv, row ? text_of(&row->keys[i]) : table->keys[i]);
-    csv_text(csv, row ? text_of(&row->verdict) : "verdict");
-    csv_text(csv, row ? light_name(row->light) : "light");
-    csv_text(csv, row ? text_of(&row->change) : "change");
-    csv_text(csv, !row ? "failover.cause" : row->cause ? row->cause : "");
+        csv_write_text(csv, row ? text_of(&row->keys[i]) : table->keys[i]);
+    csv_write_text(csv, row ? text_of(&row->verdict) : "verdict");
+    csv_write_text(csv, row ? light_name(row->light) : "light");
+    csv_write_text(csv, row ? text_of(&row->change) : "change");
+    csv_write_text(csv, !row ? "failover.cause" : row->cause ? row->cause : "");
     if (row)
-        csv_count(csv, row->runs);
+        csv_write_count(csv, row->runs);
     else
-        csv_text(csv, "runs");
+        csv_write_text(csv, "runs");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
-        for (int statistic = 0; statistic < TABLE_FIGURES && figure_name(quantity, statistic);
-             statistic++)
+        for (int statistic = 0;
+             statistic < TABLE_STATISTICS && table_statistic_name(quantity, statistic); statistic++)
             if (row)
                 write_statistic_cells(&row->figures[quantity][statistic], csv);
             else
                 write_statistic_headers(quantity, statistic, csv);
-    csv_text(csv, row ? text_of(&row->details) : "details");
+    csv_write_text(csv, row ? text_of(&row->details) : "details");
     csv_end_row(csv);
 }
 
 /* Writes the table as CSV, with a header line. */
-void table_csv(const struct results_table *table, FILE *out)
+void table_write_csv(const struct results_table *table, FILE *out)
 {
     struct csv csv = {.out = out};
     write_row(table, NULL, &csv);

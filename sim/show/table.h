@@ -9,7 +9,7 @@
 enum { TABLE_KEYS_MAX = 4 };
 
 /* A statistic with its interval; times are in ms. */
-struct table_figure {
+struct table_statistic {
     bool known;
     bool at_least; /* the value is a lower bound */
     double value;
@@ -17,8 +17,8 @@ struct table_figure {
 };
 
 /* A time has two statistics, p50 and p99. A count has only one, its mean per run, which uses
- * FIGURE_TYPICAL. */
-enum { FIGURE_TYPICAL, FIGURE_TAIL, TABLE_FIGURES };
+ * STATISTIC_TYPICAL. */
+enum { STATISTIC_TYPICAL, STATISTIC_TAIL, TABLE_STATISTICS };
 
 enum quantity {
     QUANTITY_CONVERGENCE,
@@ -33,11 +33,11 @@ const char *quantity_key(enum quantity quantity);
 /* Returns the quantity's name for display, such as "term churn". */
 const char *quantity_title(enum quantity quantity);
 /* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
-const char *figure_name(enum quantity quantity, int statistic);
+const char *table_statistic_name(enum quantity quantity, int statistic);
 /* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
-struct short_text figure_text(struct table_figure statistic, bool is_time);
+struct short_text table_format_statistic(struct table_statistic statistic, bool is_time);
 /* Adds a table cell with the statistic's value, and its confidence interval below it. */
-void figure_cell(struct table_figure statistic, bool is_time, struct doc *doc);
+void table_add_statistic_cell(struct table_statistic statistic, bool is_time, struct doc *doc);
 
 /* One table row, which owns its texts. A column is omitted if its text is empty in all rows. */
 struct table_row {
@@ -52,7 +52,7 @@ struct table_row {
     const char *cause;  /* the cause of the failovers; NULL if there were none */
     bool of_producers;  /* the waits are of producers only */
     bool of_partitions; /* failovers and churn refer to partition leaders */
-    struct table_figure figures[QUANTITIES][TABLE_FIGURES]; /* p50, p99 or mean */
+    struct table_statistic figures[QUANTITIES][TABLE_STATISTICS]; /* p50, p99 or mean */
 };
 
 struct results_table {
@@ -79,7 +79,7 @@ const char *table_key_title(const struct results_table *table, uint32_t key);
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc);
 /* Prints the legend, which explains only the columns and symbols that appear in this table. */
 void table_legend(const struct results_table *table, struct doc *doc);
-void table_csv(const struct results_table *table, FILE *out);
+void table_write_csv(const struct results_table *table, FILE *out);
 void table_close(struct results_table *table);
 
 #endif

@@ -82,8 +82,8 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     return tally;
 }
 
-/* Asks results_finish to also write percentile curves to `curves`. Curves without samples are left
- * unchanged. */
+/* Asks results_tally_finish to also write percentile curves to `curves`. Curves without samples are
+ * left unchanged. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves)
 {
     tally->curves = curves;
@@ -180,7 +180,7 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
 }
 
 static void add_failover(struct results_tally *tally, struct leaders *leaders,
-                         const struct tallied_episode *outage, bool open)
+                         const struct tallied_outage *outage, bool open)
 {
     uint64_t end_ns = max_u64(tally->run.simulated_ns, outage->begin_ns);
     must(outage->cause < RESULT_CAUSES_MAX);
@@ -189,7 +189,7 @@ static void add_failover(struct results_tally *tally, struct leaders *leaders,
 }
 
 /* Adds one Raft outage or startup election of the current run to the tally. */
-void results_add_episode(struct results_tally *tally, const struct tallied_episode *outage)
+void results_add_raft_outage(struct results_tally *tally, const struct tallied_outage *outage)
 {
     struct results *results = &tally->results;
     bool cold = outage->cause == CAUSE_START;
@@ -211,7 +211,7 @@ void results_add_episode(struct results_tally *tally, const struct tallied_episo
 }
 
 /* Adds one partition outage of the current run to the tally. */
-void results_add_partition(struct results_tally *tally, const struct tallied_episode *outage)
+void results_add_partition_outage(struct results_tally *tally, const struct tallied_outage *outage)
 {
     if (outage->cause == PARTITION_LOST_START || outage->outcome == PARTITION_KEPT)
         return;
@@ -300,22 +300,23 @@ void results_add_run(struct results_tally *tally, const struct run *run)
     bool unended;
     results_begin_run(tally, &metrics);
     for (uint32_t left = measures_completed_episodes(run->measures, &one); left; left--, one++)
-        results_add_episode(tally, &(struct tallied_episode){
-                                       one->begin_ns, one->cause, one->outcome,
-                                       number_or_nan(episode_value(&outage, one, &unended)),
-                                       number_or_nan(episode_value(&convergence, one, &unended)),
-                                       number_or_nan(episode_value(&first_term, one, &unended)),
-                                       number_or_nan(episode_value(&announce, one, &unended))});
+        results_add_raft_outage(
+            tally,
+            &(struct tallied_outage){one->begin_ns, one->cause, one->outcome,
+                                     number_or_nan(episode_value(&outage, one, &unended)),
+                                     number_or_nan(episode_value(&convergence, one, &unended)),
+                                     number_or_nan(episode_value(&first_term, one, &unended)),
+                                     number_or_nan(episode_value(&announce, one, &unended))});
     for (uint32_t left = measures_completed_partitions(run->measures, &partition); left;
          left--, partition++)
-        results_add_partition(
-            tally, &(struct tallied_episode){.begin_ns = partition->begin_ns,
-                                             .cause = partition->cause,
-                                             .outcome = partition->outcome,
-                                             .outage_ms = number_or_nan(partition_value(
-                                                 &partition_failover, partition, &unended)),
-                                             .convergence_ms = number_or_nan(partition_value(
-                                                 &partition_convergence, partition, &unended))});
+        results_add_partition_outage(
+            tally, &(struct tallied_outage){.begin_ns = partition->begin_ns,
+                                            .cause = partition->cause,
+                                            .outcome = partition->outcome,
+                                            .outage_ms = number_or_nan(partition_value(
+                                                &partition_failover, partition, &unended)),
+                                            .convergence_ms = number_or_nan(partition_value(
+                                                &partition_convergence, partition, &unended))});
     results_end_run(tally);
 }
 
@@ -331,11 +332,11 @@ struct results results_of_run(const struct run *run)
 {
     struct results_tally *tally = results_tally_new(run->scenario);
     results_add_run(tally, run);
-    struct results results = results_finish(tally);
+    struct results results = results_tally_finish(tally);
     results.rates.given &=
         cluster_knows(run->cluster, KNOWS_EVENTS); /* real runs have no simulated rate */
-    set_crash_label(&results.raft, endings_name(leader_endings(run)));
-    set_crash_label(&results.partitions, broker_endings_name(run));
+    set_crash_label(&results.raft, process_end_label(ways_leader_processes_ended(run)));
+    set_crash_label(&results.partitions, broker_process_end_label(run));
     return results;
 }
 
@@ -361,20 +362,20 @@ static uint64_t effective_sample_size(const struct results_tally *tally, const s
     size_t runs = spool_count(&times->sizes) / 2;
     if (runs == sorted.all)
         return runs;
-    struct dependence dependence = dependence_open(sorted, runs);
+    struct size_estimator size_estimator = effective_size_begin(sorted, runs);
     double *sizes = allocate(2 * runs, sizeof *sizes);
     double *ended = allocate(sorted.count, sizeof *ended);
     spool_read(&times->sizes, &tally->file, sizes);
     spool_read(&times->ended, &tally->file, ended);
     for (size_t run = 0, at = 0; run < runs; run++) {
         for (size_t left = (size_t)sizes[2 * run]; left; left--)
-            dependence_add(&dependence, run, ended[at++]);
+            effective_size_add_value(&size_estimator, run, ended[at++]);
         for (size_t left = (size_t)sizes[2 * run + 1]; left; left--)
-            dependence_add(&dependence, run, INFINITY);
+            effective_size_add_value(&size_estimator, run, INFINITY);
     }
     free(sizes);
     free(ended);
-    return dependence_finish(&dependence);
+    return effective_size_finish(&size_estimator);
 }
 
 static double value_at_rank(struct sorted_values sorted, uint64_t rank)
@@ -490,14 +491,15 @@ static struct change_rates leader_change_rates(const struct results_tally *tally
 }
 
 /* Returns the results of all added runs, and frees the tally. */
-struct results results_finish(struct results_tally *tally)
+struct results results_tally_finish(struct results_tally *tally)
 {
     struct results results = tally->results;
     summarise_leader_results(tally, &tally->raft, &results.raft);
     summarise_leader_results(tally, &tally->partitions, &results.partitions);
-    set_crash_label(&results.raft, endings_name(possible_leader_endings(tally->scenario, false)));
+    set_crash_label(&results.raft,
+                    process_end_label(ways_leader_process_can_end(tally->scenario, false)));
     set_crash_label(&results.partitions,
-                    endings_name(possible_leader_endings(tally->scenario, true)));
+                    process_end_label(ways_leader_process_can_end(tally->scenario, true)));
     results.cold_starts = summarise_times(tally, &tally->cold_starts,
                                           tally->curves ? tally->curves->cold_start : NULL);
     results.only_cold_starts = !results.raft.convergence.count && results.cold_starts.count;

@@ -10,7 +10,7 @@
 
 struct results_tally;
 
-/* Returns an empty tally. The scenario must stay valid until results_finish. */
+/* Returns an empty tally. The scenario must stay valid until results_tally_finish. */
 struct results_tally *results_tally_new(const struct scenario *scenario);
 /* Adds a finished run; call run_complete first. */
 void results_add_run(struct results_tally *tally, const struct run *run);
@@ -22,11 +22,11 @@ struct result_curves {
     double failover[2][RESULT_CAUSES_MAX][CURVE_POINTS];
     double cold_start[CURVE_POINTS];
 };
-/* Asks results_finish to also write percentile curves to `curves`. Curves without samples are
+/* Asks results_tally_finish to also write percentile curves to `curves`. Curves without samples are
  * left unchanged. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves);
 /* Returns the results of all added runs, and frees the tally. */
-struct results results_finish(struct results_tally *tally);
+struct results results_tally_finish(struct results_tally *tally);
 /* Returns the results of one finished run. */
 struct results results_of_run(const struct run *run);
 
@@ -65,7 +65,7 @@ struct tallied_run {
 };
 
 /* The metrics of one outage of the Raft leader or of a partition. */
-struct tallied_episode {
+struct tallied_outage {
     uint64_t begin_ns;
     uint32_t cause, outcome; /* for a partition: enum partition_cause, enum partition_outcome */
     double outage_ms;        /* the metric failover.outage_ms, or partition.failover_ms */
@@ -74,8 +74,8 @@ struct tallied_episode {
 };
 
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run);
-void results_add_episode(struct results_tally *tally, const struct tallied_episode *outage);
-void results_add_partition(struct results_tally *tally, const struct tallied_episode *outage);
+void results_add_raft_outage(struct results_tally *tally, const struct tallied_outage *outage);
+void results_add_partition_outage(struct results_tally *tally, const struct tallied_outage *outage);
 void results_end_run(struct results_tally *tally);
 
 #endif

@@ -146,7 +146,7 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         if (style->versions &&
-            preset_has_row(style->versions_of, scenario->preset, INHERITS_BEHAVIOUR) &&
+            preset_has_row(style->affected_presets, scenario->preset, INHERITS_BEHAVIOUR) &&
             can_stall_connections(scenario))
             text_add(text,
                      "%s can take much longer to reconnect. To simulate that, use %s "
@@ -156,16 +156,17 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
 }
 
 /* Appends warnings on how the simulated protocol differs from the real system. */
-void protocol_caveat(const struct scenario *scenario, struct text *text)
+void warn_of_protocol_differences(const struct scenario *scenario, struct text *text)
 {
-    system_caveat(scenario, text);
+    warn_of_real_system_differences(scenario, text);
     if (scenario->kraft_lacks)
         text_add(text, "%sThis scenario runs on the standard Raft core because KRaft has no %s.",
                  text->count ? " " : "", scenario->kraft_lacks);
 }
 
 /* Appends a warning if the scenario's network transport may give unrealistic results. */
-void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text)
+void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
+                                      struct text *text)
 {
     if (scenario->needs_tcp || !scenario->preset || strcmp(scenario->preset, "paper") == 0)
         return;
@@ -181,7 +182,7 @@ void transport_caveat(const struct scenario *scenario, const char *flag, struct 
 
 /* If the scenario stops each run as soon as its failover is over, appends a warning that later
  * events were not measured. */
-void until_caveat(const struct scenario *scenario, struct text *text)
+void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text)
 {
     if (scenario->until_failover)
         text_add(text,

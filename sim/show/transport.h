@@ -14,12 +14,13 @@ uint64_t least_bandwidth(const struct scenario *scenario);
  * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
  * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
  * flag for changing a setting, such as "--set". */
-void transport_caveat(const struct scenario *scenario, const char *flag, struct text *text);
+void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
+                                      struct text *text);
 /* Adds warnings on how the simulation differs from the real system. For example, warns if a
  * scenario with a KRaft preset has to run on the standard Raft core. */
-void protocol_caveat(const struct scenario *scenario, struct text *text);
+void warn_of_protocol_differences(const struct scenario *scenario, struct text *text);
 /* If the scenario stops each run as soon as its failover is over, appends a warning that later
  * events were not measured. */
-void until_caveat(const struct scenario *scenario, struct text *text);
+void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text);
 
 #endif

@@ -75,13 +75,13 @@ void library_take_last_output(struct last_output *output)
 
 /* Stub that does nothing. The native version first tries a run in a forked process, in case a
  * user's library crashes. A browser loads no such library. */
-void guard_rehearse(void (*run)(void *context), void *context)
+void guard_try_run_in_fork(void (*run)(void *context), void *context)
 {
     (void)run, (void)context;
 }
 
 /* Stub that does nothing. The native version checks whether a user's library damaged the
  * process. */
-void guard_check_after_run(void)
+void guard_exit_if_state_changed(void)
 {
 }

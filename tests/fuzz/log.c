@@ -28,14 +28,14 @@ static void diagnose_in_all_formats(struct logs *logs)
     FILE *nowhere = fopen("/dev/null", "w");
     must(nowhere != NULL);
     logs_order(logs);
-    incident_open(&incident, logs);
-    diagnose_advise(&incident, 1);
+    incident_reconstruct_from_logs(&incident, logs);
+    prepare_outage_advice(&incident, 1);
     struct diagnosis diagnosis = {.incident = &incident, .columns = 80, .out = nowhere};
-    diagnose_page(&diagnosis);
+    print_diagnosis_text(&diagnosis);
     diagnosis.verbose = true;
-    diagnose_page(&diagnosis);
-    diagnose_json(&diagnosis);
-    must(diagnose_picture(&incident, "raftsim", "/dev/null", &(struct error){""}));
+    print_diagnosis_text(&diagnosis);
+    print_diagnosis_json(&diagnosis);
+    must(write_diagnosis_html(&incident, "raftsim", "/dev/null", &(struct error){""}));
     incident_close(&incident);
     fclose(nowhere);
 }
@@ -57,7 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct log_reader *reader = log_reader_new(&logs);
     bool read = log_reader_read(reader, inputs[0].path, &error) &&
                 (middle == size || log_reader_read(reader, inputs[1].path, &error));
-    read = log_reader_end(reader, &error) && read;
+    read = log_reader_finish(reader, &error) && read;
     if (read)
         diagnose_in_all_formats(&logs);
     else

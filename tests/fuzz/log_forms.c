@@ -27,12 +27,12 @@ static void split_file_into_lines(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};
     struct error why = {""};
-    uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {context, tracks.today, check_and_timestamp_line,
-                                        &tracks, unread_new(), fates};
+    uint64_t line_counts[FATE_COUNT] = {0};
+    const struct splitting splitting = {context, tracks.today,        check_and_timestamp_line,
+                                        &tracks, warning_table_new(), line_counts};
     if (!split_stream(stream, &splitting, &why))
         must(*why.text && !strchr(why.text, '\n'));
-    unread_take_groups(splitting.unread, &(size_t){0});
+    warning_table_take_groups(splitting.unrecognised, &(size_t){0});
     tracks_close(&tracks);
 }
 
@@ -44,7 +44,7 @@ static void check_skipped_file(void *context, const char *name, const char *why)
 }
 
 /* Files are split into lines in blocks of SPLIT_BLOCK bytes. Some inputs are padded so that they
- * cross the end of the first block. This tests lines that span two blocks, and the filter (`sieve`)
+ * cross the end of the first block. This tests lines that span two blocks, and the filter (`prefilter`)
  * that skips irrelevant lines in later blocks. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -54,13 +54,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (noise)
         file[noise - 1] = '\n';
     memcpy(file + noise, data, size);
-    static struct sieve *sieve;
-    sieve = sieve ? sieve : sieve_new();
+    static struct prefilter *prefilter;
+    prefilter = prefilter ? prefilter : prefilter_new();
     struct log_bytes rest = {file, noise + size};
     struct log_stream stream = stream_of_bytes("input", &rest);
     struct error error = {""};
     if (!container_walk_stream(
-            &stream, &(struct container_visitor){split_file_into_lines, check_skipped_file, sieve},
+            &stream,
+            &(struct container_visitor){split_file_into_lines, check_skipped_file, prefilter},
             &error))
         must(*error.text);
     free(file);

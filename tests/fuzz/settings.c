@@ -34,7 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                             .program = row < programs.count ? &programs.rows[row] : NULL,
                             .wanted = wanted,
                             .wanted_count = countof(wanted)};
-    if (!lookup_run(&lookup, text, &error))
+    if (!lookup_find_settings(&lookup, text, &error))
         check_error_is_one_line(&error);
     lookup_close(&lookup);
 

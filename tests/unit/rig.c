@@ -77,7 +77,7 @@ void rig_begin(struct rig *rig, uint64_t seed, const uint8_t *kinds)
 
 void rig_run_to(struct rig *rig, uint64_t at_ms)
 {
-    cluster_alarm(&rig->world->state, at_ms * NS_PER_MS);
+    cluster_schedule_wakeup(&rig->world->state, at_ms * NS_PER_MS);
     while (rig->end == RUN_GOES_ON && rig->world->state.now_ns < at_ms * NS_PER_MS)
         rig->end = world_step(rig->world);
 }

@@ -312,7 +312,7 @@ static void assert_metrics_exist(const char *list, const char *harm)
 TEST_EACH(a_harm_refers_to_known_metrics_and_implies_only_less_serious_harms, 0, HARM_COUNT)
 {
     const struct harm *harm = harm_at((enum harm_id)_i);
-    const struct admissions *by = &harm->admitted_by;
+    const struct implicit_expectations *by = &harm->expected_through;
     const char *const lists[] = {harm->counts_in, by->zero, by->null, by->low, by->high};
     struct metric_ref ref;
     ck_assert(metric_resolve(harm->metric, &ref, NULL) && ref.metric->worse != WORSE_NEITHER);

@@ -359,38 +359,38 @@ static const struct {
     struct criterion_change moves[3]; /* the rest are SAME */
     struct ranked wanted;
 } rankings[] = {
-    {"nothing changes", {{.rating = RATING_SAME}}, {RATING_SAME, NO_MOVE, NO_MOVE}},
-    {"the least criterion alone decides", {[2] = LOSS(100)}, {RATING_WORSE, 2, NO_MOVE}},
-    {"the first change decides", {GAIN(100), GAIN(9000)}, {RATING_BETTER, 0, NO_MOVE}},
+    {"nothing changes", {{.rating = RATING_SAME}}, {RATING_SAME, NO_METRIC_INDEX, NO_METRIC_INDEX}},
+    {"the least criterion alone decides", {[2] = LOSS(100)}, {RATING_WORSE, 2, NO_METRIC_INDEX}},
+    {"the first change decides", {GAIN(100), GAIN(9000)}, {RATING_BETTER, 0, NO_METRIC_INDEX}},
     {"a small loss is the price", {GAIN(23000), LOSS(26)}, {RATING_BETTER, 0, 1}},
     {"a loss of like size is mixed", {GAIN(400), LOSS(20), LOSS(100)}, {RATING_MIXED, 0, 2}},
     {"so is a much larger loss", {GAIN(100), LOSS(20000)}, {RATING_MIXED, 0, 1}},
     {"a mixed criterion has a loss",
      {GAIN(400), {RATING_MIXED, 300, 200, false}},
      {RATING_MIXED, 0, 1}},
-    {"doubt alone is no pass", {[1] = DOUBT(50)}, {RATING_UNSURE, 1, NO_MOVE}},
+    {"doubt alone is no pass", {[1] = DOUBT(50)}, {RATING_UNSURE, 1, NO_METRIC_INDEX}},
     {"a gain is undecided beside what seems a larger loss",
      {DOUBT(300), GAIN(200)},
-     {RATING_UNSURE, 0, NO_MOVE}},
-    {"but not a smaller one", {DOUBT(100), GAIN(200)}, {RATING_BETTER, 1, NO_MOVE}},
+     {RATING_UNSURE, 0, NO_METRIC_INDEX}},
+    {"but not a smaller one", {DOUBT(100), GAIN(200)}, {RATING_BETTER, 1, NO_METRIC_INDEX}},
     {"and a loss beside what seems a larger gain",
      {{RATING_UNSURE, .gain_ms = 300}, LOSS(200)},
-     {RATING_UNSURE, 0, NO_MOVE}},
-    {"doubt does not excuse a loss", {DOUBT(300), LOSS(200)}, {RATING_WORSE, 1, NO_MOVE}},
+     {RATING_UNSURE, 0, NO_METRIC_INDEX}},
+    {"doubt does not excuse a loss", {DOUBT(300), LOSS(200)}, {RATING_WORSE, 1, NO_METRIC_INDEX}},
     {"no gain makes up for a named metric",
      {GAIN(9000), {RATING_WORSE, .loss_ms = 1, .named = true}},
-     {RATING_WORSE, 1, NO_MOVE}},
+     {RATING_WORSE, 1, NO_METRIC_INDEX}},
     {"nor does its gain soften a loss",
      {{RATING_BETTER, .gain_ms = 2, .named = true}, LOSS(2400)},
-     {RATING_WORSE, 1, NO_MOVE}},
+     {RATING_WORSE, 1, NO_METRIC_INDEX}},
     {"unsafe runs have no better times",
      {GAIN(9000), {.rating = RATING_UNSAFE}},
-     {RATING_UNSAFE, 1, NO_MOVE}},
+     {RATING_UNSAFE, 1, NO_METRIC_INDEX}},
 };
 
 TEST_EACH(the_first_criterion_that_changed_decides, 0, countof(rankings))
 {
-    struct ranked got = ranking_decide(rankings[_i].moves, 3);
+    struct ranked got = combine_metric_ratings(rankings[_i].moves, 3);
     const struct ranked *wanted = &rankings[_i].wanted;
     ck_assert_msg(got.rating == wanted->rating && got.deciding == wanted->deciding &&
                       got.against == wanted->against,
@@ -417,8 +417,8 @@ static const struct {
 
 TEST_EACH(advice_adds_a_harm_that_is_new_or_clearly_more_frequent, 0, countof(additions))
 {
-    ck_assert_msg(harm_is_added(&additions[_i].change, additions[_i].id, additions[_i].seeds) ==
-                      additions[_i].added,
+    ck_assert_msg(is_harm_made_worse(&additions[_i].change, additions[_i].id,
+                                     additions[_i].seeds) == additions[_i].added,
                   "%s", additions[_i].name);
 }
 

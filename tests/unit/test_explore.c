@@ -94,9 +94,9 @@ TEST(what_raft_relies_on_is_broken_only_when_asked_for)
 {
     struct text honest = texts_of(&(struct swarm){.file = "swarm"}, 500);
     struct text hosts = texts_of(&anything, 1000);
-    for (size_t i = 0; i < swarm_hazard_count(); i++) {
-        const struct hazard *hazard = swarm_hazard_at(i);
-        cJSON *value = swarm_hazard_value(hazard);
+    for (size_t i = 0; i < unsafe_option_count(); i++) {
+        const struct hazard *hazard = unsafe_option_at(i);
+        cJSON *value = unsafe_option_value(hazard);
         char *text = json_text(value);
         ck_assert_msg(!has_pair(&honest, hazard->option, text), "%s is drawn, but %s",
                       hazard->option, hazard->why);
@@ -128,7 +128,7 @@ TEST(every_option_and_key_of_a_client_is_drawn_with_each_choice_and_so_is_every_
     const struct field *tables[] = {snapshot_fields, client_fields, propose_fields, read_fields};
     struct text all = texts_of(&(struct swarm){.file = "swarm"}, 3000);
     for (size_t i = 0; i < option_count(); i++)
-        if (!swarm_hazard_find(option_at(i)->name))
+        if (!unsafe_option_find(option_at(i)->name))
             assert_drawn(&all, option_at(i));
     for (size_t i = 0; i < countof(tables); i++)
         for (const struct field *field = tables[i]; field->name; field++)

@@ -399,7 +399,7 @@ TEST(an_option_that_kafka_does_not_support_is_refused_with_its_key)
         const char *key = NULL;
         parse_scenario(&scenario, rows[i].json_keys);
         struct node_options options = first_node_options(&scenario);
-        bool accepted = kafka_can_run(rows[i].server, &scenario, &options, &key, &error);
+        bool accepted = kafka_supports_settings(rows[i].server, &scenario, &options, &key, &error);
         ck_assert_msg(strcmp(accepted ? "" : key, rows[i].key) == 0, "%s: %s", rows[i].json_keys,
                       accepted ? "accepted" : error.text);
         scenario_close(&scenario);

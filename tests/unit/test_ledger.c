@@ -37,7 +37,7 @@ TEST(a_ledger_returns_its_entries_and_hashes_in_any_order_and_after_reuse)
             uint64_t index = chance_between(chance_draw(seed + 9, n), 1, COUNT);
             assert_quietly(
                 entries_equal(ledger_entry(&ledger, index), pseudo_random_entry(seed, index)));
-            assert_quietly(ledger_chain(&ledger, index) == chains[index]);
+            assert_quietly(ledger_hash_up_to(&ledger, index) == chains[index]);
         }
     }
     ledger_close(&ledger);

@@ -9,20 +9,21 @@
 #include "tests/unit/unit.h"
 
 /* Returns `count` samples that are evenly spaced over [from, from + width). */
-static struct figure_samples evenly_spaced_samples(size_t count, double from, double width)
+static struct metric_sample_list evenly_spaced_samples(size_t count, double from, double width)
 {
-    struct figure_samples samples = {0};
+    struct metric_sample_list samples = {0};
     for (size_t i = 0; i < count; i++)
-        figure_samples_add(&samples, from + width * ((double)i + 0.5) / (double)count, 0);
+        metric_sample_list_add(&samples, from + width * ((double)i + 0.5) / (double)count, 0);
     return samples;
 }
 
-static struct distance compare_and_free_samples(struct figure_samples a, struct figure_samples b,
-                                                double slack)
+static struct distance compare_and_free_samples(struct metric_sample_list a,
+                                                struct metric_sample_list b, double slack)
 {
-    struct distance distance = figure_distance(&a, &b, (struct figure_tolerance){.slack = slack});
-    figure_samples_close(&a);
-    figure_samples_close(&b);
+    struct distance distance =
+        compare_real_with_simulated(&a, &b, (struct live_metric_tolerance){.slack = slack});
+    metric_sample_list_close(&a);
+    metric_sample_list_close(&b);
     return distance;
 }
 
@@ -59,16 +60,16 @@ TEST(a_shift_within_the_tolerance_is_not_a_difference)
 
 TEST(outages_that_never_ended_are_longer_than_any_other)
 {
-    struct figure_samples real = evenly_spaced_samples(100, 0, 1000);
+    struct metric_sample_list real = evenly_spaced_samples(100, 0, 1000);
     for (size_t i = 60; i < real.count; i++)
         real.items[i] = INFINITY;
-    ck_assert(isinf(figure_quantile(&real, 90).value));
+    ck_assert(isinf(quantile_with_confidence(&real, 90).value));
     ck_assert(compare_and_free_samples(real, evenly_spaced_samples(1000, 0, 1000), 20).differs);
 }
 
 /* Returns the samples with the last `count` of them set to `value`. */
-static struct figure_samples with_last_replaced(struct figure_samples samples, size_t count,
-                                                double value)
+static struct metric_sample_list with_last_replaced(struct metric_sample_list samples, size_t count,
+                                                    double value)
 {
     for (size_t i = samples.count - count; i < samples.count; i++)
         samples.items[i] = value;
@@ -148,18 +149,18 @@ TEST_EACH(the_verdict_names_the_phase_that_is_farthest_off, 0, countof(verdicts)
         {"failover.vote_ms", 2, 2, verdicts[_i].vote_later},
         {"failover.outage_ms", 1002, 902, verdicts[_i].detect_later + verdicts[_i].vote_later}};
     for (size_t i = 0; i < countof(rows); i++) {
-        size_t at = figure_index_by_name(rows[i].name);
+        size_t at = live_metric_index_by_name(rows[i].name);
         study.real[at] =
             evenly_spaced_samples(verdicts[_i].runs, rows[i].from + rows[i].later, rows[i].width);
         study.simulated[at] = evenly_spaced_samples(1000, rows[i].from, rows[i].width);
     }
     /* Add 100 client waits. They must not count towards the number of failovers that a verdict
      * needs, so 19 runs are still too few. */
-    size_t waits = figure_index_by_name("client.outage_ms");
+    size_t waits = live_metric_index_by_name("client.outage_ms");
     study.real[waits] = evenly_spaced_samples(100, 1000, 900);
     study.simulated[waits] = evenly_spaced_samples(1000, 1000, 900);
     live_study_judge(&study);
-    live_study_reason(&study, &reason);
+    live_study_describe_verdict(&study, &reason);
     ck_assert_int_eq(study.agreement, verdicts[_i].agreement);
     ck_assert_msg(strstr(text_of(&reason), verdicts[_i].reason), "%s", text_of(&reason));
     text_close(&reason);
@@ -176,12 +177,13 @@ TEST(a_run_gives_one_sample_per_failover_and_none_for_the_cold_start)
                        "{'at': '2s', 'do': 'crash', 'node': 'leader', 'for': '2s'},"
                        "{'at': '6s', 'do': 'crash', 'node': 'all'}]");
     stage_run(&stage);
-    figures_pack(stage.run, NULL, &packed);
-    figures_unpack(&packed, study.real);
-    const struct figure_samples *elected = &study.real[figure_index_by_name("failover.elected_ms")];
+    live_metrics_serialise_samples(stage.run, NULL, &packed);
+    live_metrics_deserialise_samples(&packed, study.real);
+    const struct metric_sample_list *elected =
+        &study.real[live_metric_index_by_name("failover.elected_ms")];
     ck_assert_uint_eq(elected->count, 2);
     ck_assert(isfinite(elected->items[0]) && isinf(elected->items[1]));
-    ck_assert_double_eq(study.real[figure_index_by_name("elections")].items[0], 1);
+    ck_assert_double_eq(study.real[live_metric_index_by_name("elections")].items[0], 1);
     free(packed.data);
     live_study_close(&study);
     stage_close(&stage);
@@ -197,9 +199,10 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
                "'topics': [{'name': 't', 'partitions': 30}], 'elector': {'rules': 'kraft'},"
                "'timeline': [{'at': '7s', 'do': 'crash', 'node': 'follower'}]");
     stage_run(&stage);
-    figures_pack(stage.run, NULL, &packed);
-    figures_unpack(&packed, study.real);
-    const struct figure_samples *total = &study.real[figure_index_by_name("partition.total_ms")];
+    live_metrics_serialise_samples(stage.run, NULL, &packed);
+    live_metrics_deserialise_samples(&packed, study.real);
+    const struct metric_sample_list *total =
+        &study.real[live_metric_index_by_name("partition.total_ms")];
     ck_assert_uint_eq(total->count, 1);
     ck_assert_double_eq(total->items[0], run_metric(stage.run, "partition.total_ms"));
     free(packed.data);
@@ -217,11 +220,11 @@ static struct text compare_scaled_failovers(size_t runs, double factor, bool exp
     stage_open(&stage, "'duration': '1s', 'cluster': {'nodes': 3, 'raft': {'preset': 'etcd-3.6'}}");
     struct server server = {.system = &system_etcd};
     struct live_study study = {.plan.server = &server, .scenario = &stage.scenario, .done = runs};
-    size_t at = figure_index_by_name("failover.outage_ms");
+    size_t at = live_metric_index_by_name("failover.outage_ms");
     study.real[at] = evenly_spaced_samples(runs, 1000 * factor, 20 * factor);
     study.simulated[at] = evenly_spaced_samples(1000, 1000, 20);
     live_study_judge(&study);
-    live_study_reason(&study, &reason);
+    live_study_describe_verdict(&study, &reason);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
     ck_assert_int_eq(study.slight, expect_slight);
     live_study_close(&study);
@@ -254,14 +257,14 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
 /* ---- simulated runs in place of real ones ---- */
 
 static void add_samples_from_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
-                                  struct figure_samples *samples)
+                                  struct metric_sample_list *samples)
 {
     for (uint64_t seed = first_seed; seed < first_seed + count; seed++) {
         struct bytes packed = {0};
         run_execute(stage->run, &stage->scenario, seed,
                     &(struct run_options){.stops_at_duration = true});
-        figures_pack(stage->run, NULL, &packed);
-        figures_unpack(&packed, samples);
+        live_metrics_serialise_samples(stage->run, NULL, &packed);
+        live_metrics_deserialise_samples(&packed, samples);
         free(packed.data);
     }
 }
@@ -288,7 +291,7 @@ static uint32_t count_differing_batches(const char *simulated, const char *real,
         stage_open(&stages[i], plans[i]);
     add_samples_from_runs(&stages[0], 1, 1000, study.simulated);
     for (uint64_t first = 1001; first < 1001 + BATCHES * study.done; first += study.done) {
-        for (size_t i = 0; i < FIGURES; i++)
+        for (size_t i = 0; i < LIVE_METRICS; i++)
             study.real[i].count = 0;
         add_samples_from_runs(&stages[2], first, rare_runs, study.real);
         add_samples_from_runs(&stages[1], first + rare_runs, study.done - rare_runs, study.real);
@@ -341,7 +344,7 @@ TEST(a_membership_change_that_the_real_server_never_makes_is_a_difference)
     add_samples_from_runs(&stages[1], 1, 20, study.real);
     live_study_judge(&study);
     ck_assert_int_eq(study.agreement, AGREEMENT_DIFFERS);
-    ck_assert_uint_eq(study.culprit, figure_index_by_name("changed_members"));
+    ck_assert_uint_eq(study.culprit, live_metric_index_by_name("changed_members"));
     live_study_close(&study);
     stage_close(&stages[0]);
     stage_close(&stages[1]);
@@ -356,7 +359,7 @@ TEST(failovers_that_never_finish_are_kept_but_prove_no_agreement)
     add_samples_from_runs(&stage, 1, 20, study.simulated);
     add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
-    ck_assert_uint_eq(study.real[figure_index_by_name("failover.convergence_ms")].count, 20);
+    ck_assert_uint_eq(study.real[live_metric_index_by_name("failover.convergence_ms")].count, 20);
     ck_assert_int_eq(study.agreement, AGREEMENT_TOO_FEW);
     live_study_close(&study);
     stage_close(&stage);
@@ -372,7 +375,7 @@ TEST(the_wait_for_the_first_leader_does_not_hide_a_shorter_one)
             "0s") "'timeline': [{'at': '20s', 'do': 'pause', 'node': 'leader', 'for': '700ms'}]");
     add_samples_from_runs(&stage, 1, 1, study.real);
     ck_assert_double_gt(run_metric(stage.run, "client.outage_ms"), 4000);
-    ck_assert_double_eq_tol(study.real[figure_index_by_name("client.outage_ms")].items[0], 700,
+    ck_assert_double_eq_tol(study.real[live_metric_index_by_name("client.outage_ms")].items[0], 700,
                             250);
     live_study_close(&study);
     stage_close(&stage);
@@ -400,11 +403,13 @@ TEST_EACH(outages_are_not_compared_if_the_server_would_not_show_their_beginning,
     add_samples_from_runs(&stage, 1, 20, study.simulated);
     add_samples_from_runs(&stage, 1, 20, study.real);
     live_study_judge(&study);
-    ck_assert_int_eq(live_study_has_figure(&study, figure_index_by_name("outage.total_ms")),
-                     rows[_i].compared);
-    ck_assert_int_eq(live_study_has_figure(&study, figure_index_by_name("elected_after_fault_ms")),
-                     !rows[_i].compared);
-    ck_assert(live_study_has_figure(&study, figure_index_by_name("elections")));
+    ck_assert_int_eq(
+        live_study_can_compare_metric(&study, live_metric_index_by_name("outage.total_ms")),
+        rows[_i].compared);
+    ck_assert_int_eq(
+        live_study_can_compare_metric(&study, live_metric_index_by_name("elected_after_fault_ms")),
+        !rows[_i].compared);
+    ck_assert(live_study_can_compare_metric(&study, live_metric_index_by_name("elections")));
     live_study_close(&study);
     stage_close(&stage);
 }

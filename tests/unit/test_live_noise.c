@@ -38,23 +38,23 @@ static const struct {
 
 TEST_EACH(a_difference_that_noise_can_explain_is_inconclusive, 0, countof(waits))
 {
-    struct figure_samples real = {0}, simulated = {0};
+    struct metric_sample_list real = {0}, simulated = {0};
     while (real.count < 20)
-        figure_samples_add(&real, waits[_i].real_ms, waits[_i].late_ms);
+        metric_sample_list_add(&real, waits[_i].real_ms, waits[_i].late_ms);
     while (simulated.count < 1000)
-        figure_samples_add(&simulated, 10, 0);
-    struct distance distance = figure_distance(
+        metric_sample_list_add(&simulated, 10, 0);
+    struct distance distance = compare_real_with_simulated(
         &real, &simulated,
-        (struct figure_tolerance){.slack = 100, .calm_noise_ms = waits[_i].calm_noise_ms});
+        (struct live_metric_tolerance){.slack = 100, .calm_noise_ms = waits[_i].calm_noise_ms});
     ck_assert_int_eq(distance.differs, waits[_i].differs);
     ck_assert_int_eq(distance.noisy, waits[_i].noisy);
-    figure_samples_close(&real);
-    figure_samples_close(&simulated);
+    metric_sample_list_close(&real);
+    metric_sample_list_close(&simulated);
 }
 
 /* ---- samples recorded from real runs (see tests/live/README.md) ---- */
 
-static void read_samples(const char *path, struct figure_samples *real)
+static void read_samples(const char *path, struct metric_sample_list *real)
 {
     char *text = file_text(path);
     cJSON *root = cJSON_Parse(text);
@@ -63,23 +63,23 @@ static void read_samples(const char *path, struct figure_samples *real)
         const cJSON *late = json_member(metric, "late_ms")->child;
         for (const cJSON *one = json_member(metric, "samples")->child; one;
              one = one->next, late = late->next)
-            figure_samples_add(&real[figure_index_by_name(metric->string)], one->valuedouble,
-                               late->valuedouble);
+            metric_sample_list_add(&real[live_metric_index_by_name(metric->string)],
+                                   one->valuedouble, late->valuedouble);
     }
     cJSON_Delete(root);
     free(text);
 }
 
 static void collect_simulated_samples(const struct scenario *scenario,
-                                      struct figure_samples *simulated)
+                                      struct metric_sample_list *simulated)
 {
     struct run *run = run_new();
     struct bytes packed = {0};
     for (uint64_t seed = 1; seed <= 1000; seed++) {
         run_execute(run, scenario, seed, &(struct run_options){.stops_at_duration = true});
-        figures_pack(run, NULL, &packed);
+        live_metrics_serialise_samples(run, NULL, &packed);
     }
-    figures_unpack(&packed, simulated);
+    live_metrics_deserialise_samples(&packed, simulated);
     free(packed.data);
     run_free(run);
 }
@@ -113,7 +113,8 @@ TEST_EACH(machine_stalls_neither_cause_a_false_alarm_nor_hide_a_longer_timeout, 
     read_samples(recordings[_i].samples, study.real);
     collect_simulated_samples(&scenario, study.simulated);
     live_study_judge(&study);
-    ck_assert_str_eq(agreement_name(study.agreement), agreement_name(recordings[_i].agreement));
+    ck_assert_str_eq(live_verdict_name(study.agreement),
+                     live_verdict_name(recordings[_i].agreement));
     live_study_close(&study);
     scenario_close(&scenario);
 }
@@ -122,22 +123,22 @@ TEST_EACH(machine_stalls_neither_cause_a_false_alarm_nor_hide_a_longer_timeout, 
 
 TEST(runs_that_were_disturbed_together_halve_the_parallelism_only_once)
 {
-    struct live_pace pace = live_pace_open(16, 2);
+    struct concurrency_limit pace = concurrency_limit_initial(16, 2);
     pace.begun = pace.limit;
     for (uint32_t number = 0; number < 8; number++)
-        live_pace_update(&pace, number, 8 - number, true);
+        concurrency_limit_update(&pace, number, 8 - number, true);
     ck_assert_uint_eq(pace.limit, 4);
-    live_pace_update(&pace, pace.begun++, 4, false);
+    concurrency_limit_update(&pace, pace.begun++, 4, false);
     ck_assert_uint_eq(pace.limit, 5);
-    live_pace_update(&pace, pace.begun++, 1, true);
+    concurrency_limit_update(&pace, pace.begun++, 1, true);
     ck_assert_uint_eq(pace.limit, 1);
 }
 
 TEST(steal_time_counts_as_load)
 {
-    struct live_pace pace = live_pace_open(16, 2);
+    struct concurrency_limit pace = concurrency_limit_initial(16, 2);
     struct system_load load = {.ticks = 100, .idle_ticks = 70, .free_bytes = UINT64_MAX};
-    ck_assert(live_pace_allows_run(&pace, 1, (struct system_load){0}, load));
+    ck_assert(concurrency_limit_allows_run(&pace, 1, (struct system_load){0}, load));
     load.steal_ticks = 15;
-    ck_assert(!live_pace_allows_run(&pace, 1, (struct system_load){0}, load));
+    ck_assert(!concurrency_limit_allows_run(&pace, 1, (struct system_load){0}, load));
 }

@@ -30,7 +30,7 @@ static void read_example_log(struct logs *logs)
     close(file);
     struct log_reader *reader = log_reader_new(logs);
     bool is_read = log_reader_read(reader, path, &error);
-    is_read = log_reader_end(reader, &error) && is_read;
+    is_read = log_reader_finish(reader, &error) && is_read;
     remove(path);
     ck_assert_msg(is_read, "%s", error.text);
 }
@@ -47,10 +47,10 @@ static char *diagnose_as_format(const struct log_format *format)
     logs.format = format;
     logs.program = format->programs;
     logs_order(&logs);
-    incident_open(&incident, &logs);
+    incident_reconstruct_from_logs(&incident, &logs);
     FILE *out = open_memstream(&diagnosis_text, &size);
     ck_assert_ptr_nonnull(out);
-    diagnose_page(&(struct diagnosis){.incident = &incident, .columns = 1000, .out = out});
+    print_diagnosis_text(&(struct diagnosis){.incident = &incident, .columns = 1000, .out = out});
     fclose(out);
     incident_close(&incident);
     logs_close(&logs);

@@ -169,17 +169,17 @@ static bool append_unless_comment(void *context, struct log_entry *entry)
 static void assert_splits_into(const char *file, const char *wanted)
 {
     struct text output = {0};
-    struct sieve *sieve = sieve_new();
+    struct prefilter *prefilter = prefilter_new();
     struct log_bytes rest = {file, strlen(file)};
     struct log_stream stream = stream_of_bytes("a", &rest);
-    uint64_t fates[FATE_COUNT] = {0};
-    const struct splitting splitting = {sieve,   today,        append_unless_comment,
-                                        &output, unread_new(), fates};
+    uint64_t line_counts[FATE_COUNT] = {0};
+    const struct splitting splitting = {
+        prefilter, today, append_unless_comment, &output, warning_table_new(), line_counts};
     ck_assert(split_stream(&stream, &splitting, &(struct error){""}));
-    unread_take_groups(splitting.unread, &(size_t){0});
+    warning_table_take_groups(splitting.unrecognised, &(size_t){0});
     ck_assert_str_eq(text_of(&output), wanted);
     text_close(&output);
-    sieve_free(sieve);
+    prefilter_free(prefilter);
 }
 
 TEST(records_are_found_in_any_layout_with_their_line_numbers)
@@ -222,7 +222,7 @@ TEST(a_large_file_yields_known_lines_and_the_last_of_each_origin)
 
 TEST(every_known_log_message_passes_the_filter_at_any_offset)
 {
-    struct sieve *sieve = sieve_new();
+    struct prefilter *prefilter = prefilter_new();
     struct text line = {0};
     for (size_t i = 0; i < log_format_count(); i++)
         for (const struct log_text *text = log_format_at(i)->texts; text->text; text++)
@@ -231,11 +231,12 @@ TEST(every_known_log_message_passes_the_filter_at_any_offset)
                 text_add(&line, "%*s", place, "");
                 for (const char *at = text->text; *at; at++)
                     text_add(&line, "%s%c", *at == '"' && place >= 4 ? "\\" : "", *at);
-                assert_quietly(sieve_next_candidate(sieve, line.data, line.data + line.count));
+                assert_quietly(
+                    prefilter_next_candidate(prefilter, line.data, line.data + line.count));
             }
-    ck_assert(!sieve_next_candidate(sieve, LINE, &LINE[sizeof LINE - 1]));
+    ck_assert(!prefilter_next_candidate(prefilter, LINE, &LINE[sizeof LINE - 1]));
     text_close(&line);
-    sieve_free(sieve);
+    prefilter_free(prefilter);
 }
 
 /* ---- normalising the line that the server itself wrote ---- */
@@ -317,7 +318,7 @@ static void assert_lines_assigned_to(const char *lines, const char *wanted)
                                       .kind = lines[i] == 'N' ? FACT_NAME : FACT_SYNC_SLOW,
                                       .line = i,
                                       .text = copy_text("")};
-    logs_assign_writers(&logs);
+    logs_assign_lines_to_members(&logs);
     for (size_t i = 0; i < logs.count; i++)
         got[logs.facts[i].line] = (char)('0' + logs.facts[i].node);
     ck_assert_str_eq(got, wanted);
@@ -334,7 +335,7 @@ TEST(a_line_whose_member_is_ambiguous_is_dropped)
 
 TEST(rotated_log_files_share_a_base_name)
 {
-    ck_assert_uint_eq(log_stem_size("a.b/m1.previous.log.2.gz"), strlen("a.b/m1"));
-    ck_assert_uint_eq(log_stem_size("10.0.0.1.log-20261217"), strlen("10.0.0.1"));
-    ck_assert_uint_eq(log_stem_size("etcd.m1"), strlen("etcd.m1"));
+    ck_assert_uint_eq(log_path_stem_length("a.b/m1.previous.log.2.gz"), strlen("a.b/m1"));
+    ck_assert_uint_eq(log_path_stem_length("10.0.0.1.log-20261217"), strlen("10.0.0.1"));
+    ck_assert_uint_eq(log_path_stem_length("etcd.m1"), strlen("etcd.m1"));
 }

@@ -88,7 +88,7 @@ static void tear_down(void)
 
 static void open_mesh_as(struct end *end, uint32_t id)
 {
-    const struct mesh_plan plan = {.self = keys_identity(keys, id, DISCONNECT_NONE),
+    const struct mesh_plan plan = {.self = keys_build_identity(keys, id, DISCONNECT_NONE),
                                    .limits = limits,
                                    .addresses = addresses,
                                    .node_count = NODES,
@@ -159,7 +159,7 @@ TEST(messages_of_any_size_arrive_in_order_and_name_their_sender)
  * `why`. Then checks that node 1 can connect with its own identity. */
 static void expect_identity_refused(const struct identity *shown, enum disconnect why)
 {
-    const struct identity own = keys_identity(keys, 1, DISCONNECT_NONE);
+    const struct identity own = keys_build_identity(keys, 1, DISCONNECT_NONE);
     open_sender_and_receiver();
     mesh_dial_as(sender->mesh, 2, shown);
     send_text("refused");
@@ -172,13 +172,13 @@ static void expect_identity_refused(const struct identity *shown, enum disconnec
 
 TEST_EACH(a_dialer_learns_why_it_is_refused, DISCONNECT_CERTIFICATE, DISCONNECT_VERSION + 1)
 {
-    const struct identity shown = keys_identity(keys, 1, (enum disconnect)_i);
+    const struct identity shown = keys_build_identity(keys, 1, (enum disconnect)_i);
     expect_identity_refused(&shown, (enum disconnect)_i);
 }
 
 TEST(a_node_cannot_send_with_the_certificate_of_another)
 {
-    struct identity shown = keys_identity(keys, 3, DISCONNECT_NONE);
+    struct identity shown = keys_build_identity(keys, 3, DISCONNECT_NONE);
     shown.id = 1;
     expect_identity_refused(&shown, DISCONNECT_CERTIFICATE);
 }

@@ -59,11 +59,11 @@ static uint64_t effective_sample_size(size_t block)
     double values[VALUES];
     for (size_t i = 0; i < VALUES; i++)
         values[i] = (double)i;
-    struct dependence dependence =
-        dependence_open((struct sorted_values){values, VALUES, VALUES}, RUNS);
+    struct size_estimator size_estimator =
+        effective_size_begin((struct sorted_values){values, VALUES, VALUES}, RUNS);
     for (size_t i = 0; i < VALUES; i++)
-        dependence_add(&dependence, i / block % RUNS, values[i]);
-    return dependence_finish(&dependence);
+        effective_size_add_value(&size_estimator, i / block % RUNS, values[i]);
+    return effective_size_finish(&size_estimator);
 }
 
 TEST(the_effective_sample_size_shrinks_when_runs_differ_more)

@@ -27,7 +27,7 @@ TEST(a_fault_that_begins_after_the_heal_raises_no_alarm)
     ck_assert_uint_eq(run->cluster->deed_count, 3);
     ck_assert_uint_gt(actions[2].began_ns, actions[1].began_ns);
     ck_assert(harms_have(run->account.harms, HARM_no_leader));
-    ck_assert_uint_eq(schedule_unexcused_harms(run), 0);
+    ck_assert_uint_eq(harms_not_explained_by_faults(run), 0);
     run_free(run);
     scenario_close(&scenario);
 }
@@ -42,7 +42,7 @@ TEST(a_follower_whose_hung_disk_blocks_its_snapshot_raises_no_alarm)
     run_execute(run, &scenario, 1, &(struct run_options){0});
     ck_assert(harms_have(run->account.harms, HARM_followers_behind));
     ck_assert(!node_runs(run->cluster, run->account.signs[HARM_followers_behind].subject));
-    ck_assert_uint_eq(schedule_unexcused_harms(run), 0);
+    ck_assert_uint_eq(harms_not_explained_by_faults(run), 0);
     run_free(run);
     scenario_close(&scenario);
 }
@@ -96,9 +96,9 @@ static void assert_matches_omit_expectation(bool (*matches)(const cJSON *, const
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         struct scenario cluster;
         struct error error;
-        if (storm_tests_partitions(&options, seed))
+        if (random_scenario_has_topics(&options, seed))
             continue;
-        cJSON *scenario_json = storm_generate(&options, seed, false, &error);
+        cJSON *scenario_json = random_scenario_generate(&options, seed, false, &error);
         const cJSON *expect = json_member(scenario_json, "expect");
         swarm_read("swarm", scenario_json, &cluster);
         if (cJSON_GetArraySize(expect) > 1 && matches(scenario_json, &cluster)) {
@@ -168,9 +168,9 @@ TEST_EACH(a_random_scenario_has_latencies_that_suit_the_timeouts_that_a_flag_set
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct scenario cluster;
         struct error error;
-        if (storm_tests_partitions(&options, seed))
+        if (random_scenario_has_topics(&options, seed))
             continue;
-        cJSON *scenario_json = storm_generate(&options, seed, false, &error);
+        cJSON *scenario_json = random_scenario_generate(&options, seed, false, &error);
         swarm_read("swarm", scenario_json, &cluster);
         ck_assert_uint_lt(swarm_timeout_ns(&cluster),
                           short_timeouts[_i].timeout_below_ms * NS_PER_MS);

@@ -87,7 +87,7 @@ TEST(a_run_continues_after_any_number_of_broken_rules)
     }
     ck_assert(!stream->stopped);
     for (uint32_t i = 0; i < RULES; i++)
-        assert_quietly(stream_find_break(stream, rules[i])->at_ns == i);
+        assert_quietly(stream_find_violation(stream, rules[i])->at_ns == i);
     stream_free(stream);
     free(stream);
     free(scenario.continue_after.items);

@@ -19,7 +19,7 @@ _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
 void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline)
 {
-    struct usual_episodes usual = typical_failover_metrics_find(plan, seed);
+    struct typical_failover_metrics usual = typical_failover_metrics_find(plan, seed);
     const char *total = text_of(&usual.raft);
     if (usual.partitions.count)
         baseline->gated[baseline->gated_count++] = copy_text(text_of(&usual.partitions));
@@ -54,7 +54,7 @@ const char *baseline_extra_metric(const struct baseline *baseline)
 void baseline_criteria(const struct baseline *baseline, struct runs *runs,
                        struct criteria *criteria)
 {
-    struct usual_episodes usual = {0};
+    struct typical_failover_metrics usual = {0};
     for (uint32_t i = 0; i < baseline->gated_count && !usual.raft.count; i++) {
         const char *name = baseline->gated[i];
         enum metric_kind kind = runs->metrics[runs_ask(runs, name)].ref.metric->kind;
@@ -67,7 +67,7 @@ void baseline_criteria(const struct baseline *baseline, struct runs *runs,
     if (extra)
         criteria_add_named(criteria, runs, extra);
     if (usual.raft.count)
-        criteria_add_table(criteria, runs, &usual);
+        criteria_add_defaults_for_cause(criteria, runs, &usual);
     typical_failover_metrics_close(&usual);
 }
 

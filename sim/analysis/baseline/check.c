@@ -366,7 +366,7 @@ static void adjust_for_objectives(struct baseline_check *check)
     struct text setting = {0};
     struct scenario saved = {0};
     struct error ignored;
-    objectives_setting(check->given, &setting);
+    add_objectives_as_setting(check->given, &setting);
     const char *argument = text_of(&setting);
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
                      &ignored)) {
@@ -381,7 +381,7 @@ static void adjust_for_objectives(struct baseline_check *check)
 static void compare_runs_with_baseline(struct baseline_check *check, uint32_t before)
 {
     criteria_choose_printed(&check->criteria, check->runs);
-    check->change = change_judge(check->runs, &check->criteria, before, NOW, check->tolerance);
+    check->change = judge_change(check->runs, &check->criteria, before, NOW, check->tolerance);
     check->pairs = check->runs->done;
     for (uint32_t i = 0; i < check->change.count; i++) {
         const struct comparison *c = &check->change.comparisons[i];
@@ -464,7 +464,7 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
  * setting since. If the check is still undecided and more seeds could help, seeds are added. */
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
-    if (exercised_elsewhere(check->runs, NOW, &check->change.unexercised)) {
+    if (is_any_setting_tested_elsewhere(check->runs, NOW, &check->change.unexercised)) {
         change_close(&check->change);
         baseline_check_judge(check, check->tolerance);
     }

@@ -106,7 +106,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
                 : "    Changes since the version of raftsim that saved the baseline:\n");
     if (change->reason > REASON_TRADED_HARMS)
         text_add(doc_paragraph(doc, "    reason", LABEL), "%s.", text_of(&change->reason_words));
-    unexercised_text(&change->unexercised, doc_paragraph(doc, "    unsure", LABEL));
+    describe_untested_settings(&change->unexercised, doc_paragraph(doc, "    unsure", LABEL));
     for (size_t i = 0; i < countof(order); i++)
         write_changes(check, order[i], doc);
     if (!change->reason && (!change->avoided || change->harms.verdict != RATING_BETTER))
@@ -114,7 +114,7 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     if (check->verdict == VERDICT_PASS && change->of_criteria == RATING_SAME)
         compare_unjudged_tail(change->deciding, doc_paragraph(doc, "    note", LABEL));
     if (change->rating != RATING_WORSE)
-        harms_symptom_gone_text(&change->harms, doc_paragraph(doc, "    note", LABEL));
+        describe_vanished_symptom(&change->harms, doc_paragraph(doc, "    note", LABEL));
     write_missing_data_note(check, doc);
 }
 

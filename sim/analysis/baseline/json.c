@@ -11,7 +11,8 @@
 /* Adds the traffic light, the harms and the failed checks to a JSON object. */
 void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
 {
-    cJSON_AddStringToObject(object, "light", light_name(light_of(passed, harms_remain(harms))));
+    cJSON_AddStringToObject(object, "light",
+                            light_name(light_of(passed, has_harm_after_change(harms))));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = harms->harms[0] | harms->harms[1]; left;)
         cJSON_AddItemToArray(
@@ -119,7 +120,7 @@ cJSON *baseline_check_to_json(const struct baseline_check *check)
     if (passed && (change_has_caveat(change) || objectives_amber_reason(&check->objectives)))
         cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
                                                cJSON_CreateString(light_name(LIGHT_AMBER)));
-    unexercised_add_json(object, &change->unexercised, NULL);
+    add_untested_settings_json(object, &change->unexercised, NULL);
     cJSON *lacks = cJSON_AddArrayToObject(object, "lacks");
     for (uint32_t row = 0; row < HARM_ROWS; row++)
         if (check->runs->sides[SAVED_VALUES].lacks >> row & 1)

@@ -22,7 +22,7 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     if (!text) {
         bool read = scenario_read(variant, file, changes, error);
         return expectations_check(variant, error) && read &&
-               (overrides_until(changes) || objectives_check_measured(variant, error));
+               (overrides_until(changes) || objectives_check_measurable(variant, error));
     }
     struct json json;
     *variant = (struct scenario){0};

@@ -298,7 +298,7 @@ static void add_sources_of_fault(struct delays *delays, const struct scenario *c
     }
     if (sources < delays->source_count && by_chance)
         delays->missed_cause = "a long delay applies to only a random share of messages";
-    if (item_does(fault, EFFECT(FLAPS_LINKS)))
+    if (fault_has_effect(fault, EFFECT(FLAPS_LINKS)))
         delays->obstacle = "sampling does not cover flapping links";
     if (fault->chaos && fault->action->ends_by && !fault->for_given)
         delays->obstacle = "some chaos faults never end";
@@ -325,7 +325,7 @@ static bool loses_packets(const struct scenario *crash_free)
         if (crash_free->classes[i].loss)
             return true;
     for (uint32_t i = 0; i < crash_free->item_count; i++)
-        if (item_does(&crash_free->items[i], EFFECT(LOSES_PACKETS)))
+        if (fault_has_effect(&crash_free->items[i], EFFECT(LOSES_PACKETS)))
             return true;
     return false;
 }
@@ -392,7 +392,8 @@ uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scen
         return length_ns;
     if (action->on_step && delays->has_slow_processing)
         return length_ns + delays->margins.slack_ns / 2;
-    if (loss_is_heavy(fault) || item_does(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
+    if (loss_is_heavy(fault) ||
+        fault_has_effect(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return crash_free->tcp ? 2 * length_ns + RESEND_NS : length_ns;
     /* The silence from these faults is unknown, so assume the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))

@@ -8,7 +8,7 @@
 
 /* Returns true if the fault has any of the given effects. Total packet loss and network partitions
  * count only as CUTS_LINKS. */
-bool item_does(const struct item *fault, uint64_t effects)
+bool fault_has_effect(const struct item *fault, uint64_t effects)
 {
     const struct action *action = fault->action;
     const struct link_effect link =
@@ -42,7 +42,7 @@ static uint64_t message_delay_with_fault(const struct item *fault, uint64_t draw
 uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item *fault)
 {
     enum { DRAWS = 400 };
-    bool delays = item_does(fault, EFFECT(DELAYS) | EFFECT(REORDERS));
+    bool delays = fault_has_effect(fault, EFFECT(DELAYS) | EFFECT(REORDERS));
     uint64_t step_ns = distribution_median(&scenario->step_time), most_ns = 0;
     for (enum raft_message_kind kind = 0; kind < (delays ? RAFT_MSG_KINDS : 1); kind++) {
         double added[DRAWS];
@@ -94,7 +94,7 @@ bool fault_never_ends(const struct scenario *scenario, const struct item *fault)
     if (fault->chaos || (fault->for_given && !outlasts_run))
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (item_does(&scenario->items[i], EFFECT(HEALS)))
+        if (fault_has_effect(&scenario->items[i], EFFECT(HEALS)))
             return !is_healed_by_end_of_run(scenario, fault);
     return true;
 }

@@ -7,7 +7,7 @@
 
 /* Returns true if the fault has any of the given effects. A partition or 100 % packet loss
  * counts only as CUTS_LINKS. */
-bool item_does(const struct item *fault, uint64_t effects);
+bool fault_has_effect(const struct item *fault, uint64_t effects);
 /* Returns the p99 of the delay that the fault adds to a message, or to a node's processing of one
  * input. */
 uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item *fault);

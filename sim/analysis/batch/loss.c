@@ -255,7 +255,8 @@ static double fault_loss_probability(const struct item *fault)
 
 bool loss_is_heavy(const struct item *fault)
 {
-    return item_does(fault, EFFECT(LOSES_PACKETS)) && fault_loss_probability(fault) >= HEAVY_LOSS;
+    return fault_has_effect(fault, EFFECT(LOSES_PACKETS)) &&
+           fault_loss_probability(fault) >= HEAVY_LOSS;
 }
 
 /* Returns the probability that faults drop a packet. Permanent and recurring loss is treated as
@@ -269,7 +270,7 @@ static double sustained_fault_loss(const struct scenario *scenario,
         const struct item *fault = &scenario->items[i];
         bool is_short = (double)distribution_high(&fault->length) <
                         (double)timer_least_ns(timers, timers->election_min);
-        if (item_does(fault, EFFECT(LOSES_PACKETS)) &&
+        if (fault_has_effect(fault, EFFECT(LOSES_PACKETS)) &&
             (fault->chaos ? !(loss_is_heavy(fault) && is_short)
                           : is_permanent_degradation(scenario, fault)))
             arrives *= pow(1 - fault_loss_probability(fault), fault_max_overlaps(fault));

@@ -45,13 +45,13 @@ bool is_permanent_degradation(const struct scenario *scenario, const struct item
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
                      EFFECT(LOSES_PACKETS) | EFFECT(REORDERS) | EFFECT(FLAPS_LINKS);
-    return item_does(fault, slows) && fault_never_ends(scenario, fault);
+    return fault_has_effect(fault, slows) && fault_never_ends(scenario, fault);
 }
 
 static bool is_recurring_slowdown(const struct item *fault)
 {
     return fault->chaos && fault->action->traits & ACTION_BACKGROUND &&
-           !item_does(fault, EFFECT(CUTS_LINKS));
+           !fault_has_effect(fault, EFFECT(CUTS_LINKS));
 }
 
 /* A link cut that nearly always lasts longer than this is a real outage. An election during such a
@@ -64,9 +64,9 @@ bool is_everyday_fault(const struct scenario *scenario, const struct item *fault
 {
     if (!fault->chaos)
         return is_permanent_degradation(scenario, fault);
-    if (item_does(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
+    if (fault_has_effect(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return distribution_share_above(&fault->length, SHORT_CUT_NS) < UINT64_MAX / 100 * 99;
-    return is_recurring_slowdown(fault) || item_does(fault, EFFECT(FLAPS_LINKS));
+    return is_recurring_slowdown(fault) || fault_has_effect(fault, EFFECT(FLAPS_LINKS));
 }
 
 /* The estimate of how often a healthy leader is replaced leaves out some faults that can depose
@@ -77,10 +77,10 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
                        EFFECT(SILENCES_BROKER);
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *fault = &scenario->items[i];
-        if (fault->chaos && item_does(fault, deposes) && !is_everyday_fault(scenario, fault))
+        if (fault->chaos && fault_has_effect(fault, deposes) && !is_everyday_fault(scenario, fault))
             return fault;
-        if (item_does(fault, EFFECTS_ON_SOME_LINKS) && fault_never_ends(scenario, fault) &&
-            (!item_does(fault, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
+        if (fault_has_effect(fault, EFFECTS_ON_SOME_LINKS) && fault_never_ends(scenario, fault) &&
+            (!fault_has_effect(fault, EFFECT(CUTS_LINKS)) || ends_partly_connected(scenario)))
             return fault;
     }
     return NULL;
@@ -106,7 +106,7 @@ uint32_t fault_max_overlaps(const struct item *fault)
 
 static const char *fault_kind_name(const struct item *fault)
 {
-    return item_does(fault, EFFECT(CUTS_LINKS)) ? "cut" : fault->action->name;
+    return fault_has_effect(fault, EFFECT(CUTS_LINKS)) ? "cut" : fault->action->name;
 }
 
 static bool have_same_kind_and_timing(const struct item *a, const struct item *b)

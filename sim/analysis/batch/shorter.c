@@ -299,8 +299,9 @@ static bool may_add_needless_elections(const struct scenario *before, const stru
 /* Returns whether the change significantly raises or lowers the rate of needless elections. Looks
  * for a fall only if `seeks_fall` is true. Unless it returns NEEDLESS_STEADY, stores the estimates
  * for `before` and `after` in `rates`. */
-enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
-                                     bool seeks_fall, struct needless rates[2])
+enum needless_trend compare_needless_elections(const struct scenario *before,
+                                               const struct scenario *after, bool seeks_fall,
+                                               struct needless rates[2])
 {
     bool rise = may_add_needless_elections(before, after),
          fall = seeks_fall && may_add_needless_elections(after, before);
@@ -361,8 +362,8 @@ static bool copy_scenario_with_timers(struct scenario *variant, const struct sce
 
 /* Builds `variant`, a copy of `scenario` with the Raft timers of the first voter in `source`.
  * Returns false if the copy is invalid. */
-bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
-                            const struct scenario *source)
+bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenario *scenario,
+                                  const struct scenario *source)
 {
     return copy_scenario_with_timers(variant, scenario, first_voter_timers(source));
 }
@@ -389,7 +390,7 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
 }
 
 /* Returns true if the scenario has significantly more needless elections than it allows. */
-bool needless_exceeds_limit(const struct scenario *scenario, struct text *why)
+bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate_needless_elections(scenario, false);
     return found.bounds.low > needless_limit(scenario) &&
@@ -482,8 +483,8 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
 
 /* Returns true if the change shortens a timeout, and either a cheap check rejects the shorter
  * timeout or it may depose healthy leaders too often. */
-bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
-                          struct text *why)
+bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct scenario *after,
+                                  struct text *why)
 {
     if (!shortens_timeouts(before, after))
         return false;
@@ -501,6 +502,6 @@ bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *
 bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
                        struct text *why)
 {
-    return shorter_is_ruled_out(before, after, why) ||
+    return shorter_timeout_is_ruled_out(before, after, why) ||
            (shortens_timeouts(before, after) && long_run_shows_new_harm(before, after, why));
 }

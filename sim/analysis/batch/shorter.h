@@ -25,8 +25,8 @@ bool shorter_is_vetoed(const struct scenario *before, const struct scenario *aft
 
 /* Returns true if `after` shortens a timeout, and either the cheap checks below reject the timeout
  * or it may cause too many needless elections. Does no long run to look for new harms. */
-bool shorter_is_ruled_out(const struct scenario *before, const struct scenario *after,
-                          struct text *why);
+bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct scenario *after,
+                                  struct text *why);
 /* Returns true if `after` shortens a timeout and one of three cheap checks rejects it: the
  * scenario's delays were not measured, the timeout is below the system's recommended minimum, or a
  * fault delays heartbeats for longer than the timeout tolerates. */
@@ -53,7 +53,7 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
  * many needless elections. Appends the reason to `why`. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
 /* Returns true if the rate of needless elections is significantly above needless_limit. */
-bool needless_exceeds_limit(const struct scenario *scenario, struct text *why);
+bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why);
 /* How a change affects the rate of needless elections, relative to the allowed rate
  * (needless_limit). A rate based on unmeasured delays never counts as too high. */
 enum needless_trend {
@@ -66,12 +66,13 @@ enum needless_trend {
 };
 /* Compares the rates of needless elections before and after a change. Looks for a fall only if
  * `seeks_fall` is true. Unless it returns NEEDLESS_STEADY, stores both estimates in `rates`. */
-enum needless_trend needless_compare(const struct scenario *before, const struct scenario *after,
-                                     bool seeks_fall, struct needless rates[2]);
+enum needless_trend compare_needless_elections(const struct scenario *before,
+                                               const struct scenario *after, bool seeks_fall,
+                                               struct needless rates[2]);
 /* Builds `variant`, a copy of `scenario` with the Raft timers of `source`. The caller closes
  * `variant` even if this fails. */
-bool variant_with_timers_of(struct scenario *variant, const struct scenario *scenario,
-                            const struct scenario *source);
+bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenario *scenario,
+                                  const struct scenario *source);
 /* Returns true if the election timeouts are known to be long enough for the scenario's delays. */
 bool timeouts_suffice(const struct scenario *scenario);
 /* Returns true if the change makes the election timeouts far longer than necessary. */

@@ -36,12 +36,13 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
         compare_sides(c, runs, chosen->metric, sides, allowed);
         changes[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};
     }
-    struct ranked ranked = ranking_decide(changes, (int)criteria->count);
+    struct ranked ranked = combine_metric_ratings(changes, (int)criteria->count);
     verdict->of_criteria = ranked.rating;
-    verdict->deciding = ranked.deciding == NO_MOVE
+    verdict->deciding = ranked.deciding == NO_METRIC_INDEX
                             ? &verdict->comparisons[first_printed_criterion(criteria)]
                             : &verdict->comparisons[ranked.deciding];
-    verdict->against = ranked.against == NO_MOVE ? NULL : &verdict->comparisons[ranked.against];
+    verdict->against =
+        ranked.against == NO_METRIC_INDEX ? NULL : &verdict->comparisons[ranked.against];
 }
 
 /* Returns the bit set of the harms that B (the changed scenario) has significantly less of than A
@@ -144,7 +145,7 @@ static void adjust_for_acks(struct change_verdict *verdict)
     text_clear(&verdict->reason_words);
     text_add(&verdict->reason_words, "acknowledgements are %s in %s",
              weaker ? "weaker" : "stronger",
-             runs_subject(harms->acks.against[weaker], harms->seeds).text);
+             format_runs_out_of_total(harms->acks.against[weaker], harms->seeds).text);
     if (harms->ack_risk[weaker] > harms->ack_risk[!weaker])
         text_add(&verdict->reason_words, ": records are %s %s", weaker ? "now" : "no longer",
                  words[harms->ack_risk[weaker]]);
@@ -186,7 +187,7 @@ struct change_verdict judge_change_under_fault(const struct runs *runs,
 }
 
 /* Decides whether scenario `after` is better or worse than `before`, from their finished runs. */
-struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
+struct change_verdict judge_change(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
     struct change_verdict verdict =
@@ -199,8 +200,8 @@ struct change_verdict change_judge(const struct runs *runs, const struct criteri
 }
 
 /* Runs the original scenario, plans[0], and the changed one, plans[1], and compares them. */
-struct change_trial *change_try(const struct scenario *const plans[2], uint64_t first_seed,
-                                uint64_t seeds, uint32_t jobs, double tolerance)
+struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,
+                                      uint64_t seeds, uint32_t jobs, double tolerance)
 {
     struct change_trial *trial = allocate(1, sizeof *trial);
     struct runs *runs = &trial->runs;
@@ -218,9 +219,9 @@ struct change_trial *change_try(const struct scenario *const plans[2], uint64_t 
 }
 
 /* Compares two parameter combinations of a study by their harms and metrics only. */
-struct change_verdict change_judge_combinations(const struct runs *runs,
-                                                const struct criteria *criteria, uint32_t before,
-                                                uint32_t after, double tolerance)
+struct change_verdict judge_study_combinations(const struct runs *runs,
+                                               const struct criteria *criteria, uint32_t before,
+                                               uint32_t after, double tolerance)
 {
     struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
     compare_all_metrics(&verdict, criteria, tolerance);
@@ -282,7 +283,7 @@ uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 
 bool change_has_caveat(const struct change_verdict *verdict)
 {
-    return verdict->veto.count || harms_remain(&verdict->harms) || verdict->against ||
+    return verdict->veto.count || has_harm_after_change(&verdict->harms) || verdict->against ||
            (verdict->rating == RATING_BETTER &&
             gate_verdict_for(verdict->of_criteria) != VERDICT_PASS);
 }

@@ -54,9 +54,9 @@ struct change_verdict {
 
 /* Compares the finished runs of scenario `after` with those of `before`, which may be values
  * saved in a baseline. `tolerance` is a fraction. */
-struct change_verdict change_judge(const struct runs *runs, const struct criteria *criteria,
+struct change_verdict judge_change(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance);
-/* Like change_judge, but does not look for changed settings that no run tested. `compare --preset`
+/* Like judge_change, but does not look for changed settings that no run tested. `compare --preset`
  * calls this function once per standard fault, and looks for those settings across all faults. */
 struct change_verdict judge_change_under_fault(const struct runs *runs,
                                                const struct criteria *criteria, uint32_t before,
@@ -68,7 +68,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
 /* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
  * another scenario, as --set does, gives it the same objectives. `scenario` must have
  * objectives. */
-void objectives_setting(const struct scenario *scenario, struct text *setting);
+void add_objectives_as_setting(const struct scenario *scenario, struct text *setting);
 /* Returns the result of a CI gate for this change. The result is VERDICT_EXPECTATION if the change
  * is worse, VERDICT_UNDECIDED if it is mixed or inconclusive, and otherwise VERDICT_PASS. A warning
  * about a risky shorter timeout does not by itself fail the gate. */
@@ -94,16 +94,16 @@ struct change_trial {
     struct runs runs;
     struct change_verdict verdict;
 };
-struct change_trial *change_try(const struct scenario *const plans[2], uint64_t first_seed,
-                                uint64_t seeds, uint32_t jobs, double tolerance);
+struct change_trial *run_change_trial(const struct scenario *const plans[2], uint64_t first_seed,
+                                      uint64_t seeds, uint32_t jobs, double tolerance);
 void change_trial_free(struct change_trial *trial);
 
 /* Compares two combinations of parameter values in a --matrix study by their harms and metrics. It
  * does not check whether a shorter timeout is risky, or look for changed settings that no run
  * tested. */
-struct change_verdict change_judge_combinations(const struct runs *runs,
-                                                const struct criteria *criteria, uint32_t before,
-                                                uint32_t after, double tolerance);
+struct change_verdict judge_study_combinations(const struct runs *runs,
+                                               const struct criteria *criteria, uint32_t before,
+                                               uint32_t after, double tolerance);
 
 /* ---- veto.c: timeouts that are so short that healthy leaders are replaced ---- */
 
@@ -118,7 +118,7 @@ void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *b
                         const struct scenario *after);
 /* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
  * timeout is too risky to recommend. */
-const char *veto_headline(const struct change_verdict *verdict);
+const char *risky_timeout_headline(const struct change_verdict *verdict);
 /* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
  * VERDICT_PASS in two cases, and `otherwise` in all others:
  * - The changed scenario is faster because its timeout is too short. That earns only a warning.

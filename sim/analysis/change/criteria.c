@@ -20,7 +20,8 @@ _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit"
 
 /* Does a few runs to find the most common cause of leader loss, and returns the names of the
  * metrics that measure such failovers. */
-struct usual_episodes typical_failover_metrics_find(const struct scenario *scenario, uint64_t seed)
+struct typical_failover_metrics typical_failover_metrics_find(const struct scenario *scenario,
+                                                              uint64_t seed)
 {
     enum { TRIES = 8 };
     uint64_t losses[CAUSE_COUNT] = {0};
@@ -40,7 +41,7 @@ struct usual_episodes typical_failover_metrics_find(const struct scenario *scena
     }
     run_free(run);
 
-    struct usual_episodes usual = {0};
+    struct typical_failover_metrics usual = {0};
     enum cause most = CAUSE_START;
     for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
         if (cause != CAUSE_START && losses[cause] > losses[most])
@@ -55,7 +56,7 @@ struct usual_episodes typical_failover_metrics_find(const struct scenario *scena
     return usual;
 }
 
-void typical_failover_metrics_close(struct usual_episodes *usual)
+void typical_failover_metrics_close(struct typical_failover_metrics *usual)
 {
     text_close(&usual->raft);
     text_close(&usual->partitions);
@@ -75,7 +76,7 @@ void criteria_add_named(struct criteria *criteria, struct runs *runs, const char
     add_criterion(criteria, NULL, compare_ask(runs, metric));
 }
 
-static bool is_cold_start(const struct usual_episodes *usual)
+static bool is_cold_start(const struct typical_failover_metrics *usual)
 {
     return strcmp(text_of(&usual->raft), COLD_START) == 0;
 }
@@ -145,16 +146,16 @@ static bool is_criterion_comparable(const struct criterion *row, const struct ru
 /* Appends the criterion's metric name, narrowed to the most common cause of failover:
  * "partition.convergence_ms" may become "partition[crash].convergence_ms". Appends nothing if the
  * criterion does not apply. */
-static void add_metric_name(const struct criterion *row, const struct usual_episodes *usual,
-                            struct text *name)
+static void add_metric_name(const struct criterion *row,
+                            const struct typical_failover_metrics *usual, struct text *name)
 {
-    if (row->episodes == EPISODES_NONE) {
+    if (row->episodes == OUTAGES_NONE) {
         text_add(name, "%s", row->metric);
         return;
     }
     bool of_partitions = row->episodes == OUTAGES_OF_PARTITIONS;
     if (of_partitions ? !usual->partitions.count
-                      : is_cold_start(usual) != (row->episodes == EPISODES_OF_START))
+                      : is_cold_start(usual) != (row->episodes == OUTAGES_OF_START))
         return;
     const char *total = text_of(of_partitions ? &usual->partitions : &usual->raft);
     text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
@@ -163,7 +164,7 @@ static void add_metric_name(const struct criterion *row, const struct usual_epis
 /* Adds the criterion's metric to those that the runs will measure. Stores the metric's index in
  * runs->metrics in `*metric`. Returns false if the criterion does not apply. */
 static bool request_metric(const struct criterion *row, struct runs *runs,
-                           const struct usual_episodes *usual, uint32_t *metric)
+                           const struct typical_failover_metrics *usual, uint32_t *metric)
 {
     struct text name = {0};
     add_metric_name(row, usual, &name);
@@ -175,8 +176,8 @@ static bool request_metric(const struct criterion *row, struct runs *runs,
 }
 
 /* Adds every default metric (criteria.def) that applies to the compared scenarios. */
-void criteria_add_table(struct criteria *criteria, struct runs *runs,
-                        const struct usual_episodes *usual)
+void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *runs,
+                                     const struct typical_failover_metrics *usual)
 {
     const struct criterion *end = table + countof(table);
     uint32_t metric = 0;
@@ -194,8 +195,9 @@ void criteria_add_table(struct criteria *criteria, struct runs *runs,
  * leader loss. */
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 {
-    struct usual_episodes usual = typical_failover_metrics_find(runs->sides[0].plan, runs->first);
-    criteria_add_table(criteria, runs, &usual);
+    struct typical_failover_metrics usual =
+        typical_failover_metrics_find(runs->sides[0].plan, runs->first);
+    criteria_add_defaults_for_cause(criteria, runs, &usual);
     typical_failover_metrics_close(&usual);
 }
 
@@ -210,9 +212,9 @@ void criteria_choose_printed(struct criteria *criteria, struct runs *runs)
         const struct criterion *row = chosen->row;
         if (!row)
             chosen->listed = 1;
-        else if (row->episodes == EPISODES_OF_START)
+        else if (row->episodes == OUTAGES_OF_START)
             chosen->listed = any ? 0 : row->listed;
-        else if (row->episodes != EPISODES_NONE || runs_largest(runs, row->metric) > row->usual_ms)
+        else if (row->episodes != OUTAGES_NONE || runs_largest(runs, row->metric) > row->usual_ms)
             chosen->listed = row->listed;
         any = any || (row && chosen->listed);
         if (chosen->listed)
@@ -235,7 +237,7 @@ static double shortest_timeout_ms(const struct runs *runs)
 static double cold_start_threshold_ms(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
-    must(start->row->episodes == EPISODES_OF_START);
+    must(start->row->episodes == OUTAGES_OF_START);
     return start->listed ? shortest_timeout_ms(runs) / 10 : (double)INFINITY;
 }
 
@@ -246,8 +248,8 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
     for (uint32_t i = 0; i < criteria->count; i++) {
         const struct criterion *row = criteria->items[i].row;
         uint32_t metric = criteria->items[i].metric;
-        if (!row || !row->listed || row->episodes == EPISODES_NONE ||
-            row->episodes == EPISODES_OF_START)
+        if (!row || !row->listed || row->episodes == OUTAGES_NONE ||
+            row->episodes == OUTAGES_OF_START)
             continue;
         for (uint64_t seed = runs->first; seed <= runs->last; seed++)
             for (uint32_t at = 0; at < runs_rows(runs, side, metric, seed); at++)
@@ -291,7 +293,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
     if (is_sum_over_partitions(row->metric))
         tolerance.least_ms *= data_partition_count(scenario);
-    tolerance.of_cold_start = row->episodes == EPISODES_OF_START;
+    tolerance.of_cold_start = row->episodes == OUTAGES_OF_START;
     tolerance.without_churn = !row->with_churn;
     if (tolerance.of_cold_start)
         tolerance.least_ms = fmax(row->least_ms, cold_start_threshold_ms(criteria, runs));
@@ -301,7 +303,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
 /* Returns the smallest change that matters in a metric of criteria.def. That is the fraction
  * `share` (at least 1 %) of the metric's typical value `usual_ms`, or the metric's fixed minimum if
  * that is larger. */
-double criterion_min_change_ms(const char *metric, double usual_ms, double share)
+double smallest_relevant_change_ms(const char *metric, double usual_ms, double share)
 {
     size_t at = 0;
     while (at < countof(table) && strcmp(table[at].metric, metric) != 0)

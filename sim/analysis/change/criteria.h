@@ -12,7 +12,7 @@ enum { CRITERIA_MAX = 12, CRITERIA_LISTED_MAX = 5 };
 
 /* The outages that a metric is measured over: none in particular (it has one value per run),
  * partition failovers, Raft failovers, or the first election after startup. */
-enum episode_set { EPISODES_NONE, OUTAGES_OF_PARTITIONS, OUTAGES_OF_FAILOVER, EPISODES_OF_START };
+enum outage_set { OUTAGES_NONE, OUTAGES_OF_PARTITIONS, OUTAGES_OF_FAILOVER, OUTAGES_OF_START };
 
 /* One metric by which a change is judged; a row of criteria.def. */
 struct criterion {
@@ -25,7 +25,7 @@ struct criterion {
     bool counts_consumers;
     bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
     bool needs_same_partitions; /* the metric depends on each partition's write rate */
-    enum episode_set episodes;  /* restricts the metric to the outages with the most common cause */
+    enum outage_set episodes;   /* restricts the metric to the outages with the most common cause */
     /* True if a rise in term churn is judged together with this metric. */
     bool with_churn;
     /* The position of this metric's table in the output of `compare`, counting from 1. For a metric
@@ -47,22 +47,23 @@ struct criteria {
 
 /* The names of the metrics that measure a scenario's typical failover. Each name includes the most
  * common cause of leader loss, such as "crash", which is found by running a few seeds. */
-struct usual_episodes {
+struct typical_failover_metrics {
     struct text raft;       /* such as "failover[crash].total_ms" or "startup.total_ms" */
     struct text partitions; /* such as "partition[crash].total_ms"; empty if no leader changed */
 };
-struct usual_episodes typical_failover_metrics_find(const struct scenario *scenario, uint64_t seed);
-void typical_failover_metrics_close(struct usual_episodes *usual);
+struct typical_failover_metrics typical_failover_metrics_find(const struct scenario *scenario,
+                                                              uint64_t seed);
+void typical_failover_metrics_close(struct typical_failover_metrics *usual);
 
 /* Adds one metric that the user named. Call this and the next two functions after adding all
  * scenarios and before the runs. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric);
 /* Adds all default metrics (criteria.def) that apply. The failover metrics count only the cause of
  * leader loss that `usual` names, such as crashes. */
-void criteria_add_table(struct criteria *criteria, struct runs *runs,
-                        const struct usual_episodes *usual);
-/* Like criteria_add_table, but finds the most common cause of leader loss itself, by running a few
- * seeds of the first scenario. */
+void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *runs,
+                                     const struct typical_failover_metrics *usual);
+/* Like criteria_add_defaults_for_cause, but finds the most common cause of leader loss itself, by
+ * running a few seeds of the first scenario. */
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs);
 /* Decides which metrics `compare` prints a table for. Also passes those metrics to
  * runs_note_compared, which the search for untested settings (exercise.c) relies on. Call it after
@@ -84,6 +85,6 @@ bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
 /* Returns the smallest change that matters in a metric of criteria.def whose usual value is
  * `usual_ms`. */
-double criterion_min_change_ms(const char *metric, double usual_ms, double share);
+double smallest_relevant_change_ms(const char *metric, double usual_ms, double share);
 
 #endif

@@ -98,8 +98,8 @@ static bool is_setting_known_tested(const struct paths *exercised, const struct 
 
 /* Returns true if another scenario of the test suite has tested one of the `unexercised` settings,
  * which these runs left untested. The scenarios share their tested settings in runs->exercised. */
-bool exercised_elsewhere(const struct runs *runs, uint32_t after,
-                         const struct differences *unexercised)
+bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
+                                     const struct differences *unexercised)
 {
     for (size_t i = 0; i < unexercised->count && !interrupt_signal(); i++)
         if (is_setting_known_tested(runs->exercised, runs->sides[after].plan,
@@ -299,7 +299,7 @@ void describe_settings_no_fault_tests(const struct differences *unexercised, str
 }
 
 /* Appends sentences that name the untested settings and the fault needed to test each. */
-void unexercised_text(const struct differences *unexercised, struct text *text)
+void describe_untested_settings(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
     for (size_t i = 0; i < unexercised->count; i++) {
@@ -320,7 +320,8 @@ void unexercised_text(const struct differences *unexercised, struct text *text)
 
 /* Adds each untested setting, with the fault needed to test it, to the object's list "not_judged".
  * `side` is the label of the changed scenario, such as "B", or NULL. */
-void unexercised_add_json(cJSON *object, const struct differences *unexercised, const char *side)
+void add_untested_settings_json(cJSON *object, const struct differences *unexercised,
+                                const char *side)
 {
     cJSON *list = json_member(object, "not_judged");
     if (!list)

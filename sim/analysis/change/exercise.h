@@ -20,17 +20,17 @@ void add_unsimulated_settings(struct differences *found, const struct cluster_sh
 /* Returns true if another scenario of the test suite has tested one of the `unexercised` settings.
  * The scenarios share their tested settings in runs->exercised. `after` is the index of the changed
  * scenario in `runs`. */
-bool exercised_elsewhere(const struct runs *runs, uint32_t after,
-                         const struct differences *unexercised);
+bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
+                                     const struct differences *unexercised);
 /* Appends sentences that name the untested settings and the fault needed to test each. */
-void unexercised_text(const struct differences *unexercised, struct text *text);
+void describe_untested_settings(const struct differences *unexercised, struct text *text);
 /* Appends a sentence that names the settings that none of the standard faults tested. It suggests
  * no fault to add, because the user has no scenario file. */
 void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text);
 /* Adds each untested setting, with the fault needed to test it, to the JSON object's list
  * "not_judged". Creates the list if necessary. `side` is the label of the changed scenario, such as
  * "B", or NULL to omit the label. */
-void unexercised_add_json(struct cJSON *object, const struct differences *unexercised,
-                          const char *side);
+void add_untested_settings_json(struct cJSON *object, const struct differences *unexercised,
+                                const char *side);
 
 #endif

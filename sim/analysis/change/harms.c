@@ -305,7 +305,7 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
 
 /* Returns true if the change makes this harm worse by more than a small allowance for chance. The
  * increase need not be statistically significant. Broken safety gets no allowance. */
-bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds)
+bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint64_t seeds)
 {
     enum { MANY_RUNS = 10 };
     uint64_t before = change->runs[0];
@@ -320,7 +320,7 @@ uint32_t harms_added(const struct harm_comparison *comparison)
 {
     uint32_t added = 0;
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        added |= (uint32_t)harm_is_added(&comparison->rows[id], id, comparison->seeds) << id;
+        added |= (uint32_t)is_harm_made_worse(&comparison->rows[id], id, comparison->seeds) << id;
     return added;
 }
 
@@ -337,7 +337,7 @@ const char *harm_row_title(uint32_t row)
 }
 
 /* Returns true if any run of the changed scenario has a harm or fails a check. */
-bool harms_remain(const struct harm_comparison *comparison)
+bool has_harm_after_change(const struct harm_comparison *comparison)
 {
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
 }
@@ -392,13 +392,14 @@ static void add_failed_checks(const struct harm_comparison *comparison, struct t
 
 /* Appends a sentence if the changed scenario fails a check only because the problem that the check
  * expects is gone. */
-void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text)
+void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text)
 {
     if (!comparison->gone)
         return;
     text_add(text, "%sThe symptom that the scenario checks for", text->count ? " " : "");
     add_check_names(comparison, comparison->gone & -comparison->gone, text);
-    text_add(text, " is gone in %s.", runs_subject(comparison->gone_runs, comparison->seeds).text);
+    text_add(text, " is gone in %s.",
+             format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
 }
 
 /* Appends a clause that compares one harm in both scenarios, such as "16 of 200 runs lost
@@ -414,10 +415,12 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
     if (change->rating == RATING_BETTER && change->runs[0] &&
         !change->runs[1]) { /* avoids the double negative "no run ended without a leader" */
         text_add(text, "%s %s %s, and none did after the change",
-                 runs_subject(change->runs[0], comparison->seeds).text, before, predicate);
+                 format_runs_out_of_total(change->runs[0], comparison->seeds).text, before,
+                 predicate);
         return;
     }
-    text_add(text, "%s %s", runs_subject(change->runs[1], comparison->seeds).text, predicate);
+    text_add(text, "%s %s", format_runs_out_of_total(change->runs[1], comparison->seeds).text,
+             predicate);
     if (row == ROW_MISSED)
         add_failed_checks(comparison, text);
     else if (change->runs[1] && !change->unexpected)

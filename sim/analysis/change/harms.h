@@ -54,8 +54,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
 /* Returns true if the change makes this harm worse, and so should not be recommended. For a new
  * harm, one run is usually enough, because there may be too few runs for significance. If the
  * original scenario has the harm too, a slight increase is put down to chance. */
-bool harm_is_added(const struct harm_change *change, enum harm_id id, uint64_t seeds);
-/* Returns the bit set of the harms for which harm_is_added is true. */
+bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint64_t seeds);
+/* Returns the bit set of the harms for which is_harm_made_worse is true. */
 uint32_t harms_added(const struct harm_comparison *comparison);
 
 /* Returns the identifier of the harm at this index in harm_comparison.rows, such as "data-lost".
@@ -65,7 +65,7 @@ const char *harm_row_name(uint32_t row);
  * lost". The title of the last index, ROW_MISSED, is "checks failed". */
 const char *harm_row_title(uint32_t row);
 /* Returns true if any run of the changed scenario has a harm or fails a check. */
-bool harms_remain(const struct harm_comparison *comparison);
+bool has_harm_after_change(const struct harm_comparison *comparison);
 /* Returns the index in `rows` of the harm ranked `place` by seriousness; 0 is the most
  * serious. */
 uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint32_t place);
@@ -79,7 +79,7 @@ void harm_change_text(const struct harm_comparison *comparison, uint32_t row, co
                       struct text *text);
 /* Appends a sentence if the changed scenario fails a check only because the problem that the check
  * expects is gone. */
-void harms_symptom_gone_text(const struct harm_comparison *comparison, struct text *text);
+void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text);
 /* Returns the comparison of one harm as JSON. The caller owns the result. */
 struct cJSON *harm_change_to_json(const struct harm_comparison *comparison, uint32_t row);
 

@@ -96,7 +96,7 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
 
 /* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
  * another scenario, as --set does, gives it the same objectives. */
-void objectives_setting(const struct scenario *scenario, struct text *setting)
+void add_objectives_as_setting(const struct scenario *scenario, struct text *setting)
 {
     struct json json;
     struct error ignored;

@@ -8,8 +8,8 @@ static bool has_changed(const struct criterion_change *change)
            change->rating == RATING_MIXED;
 }
 
-/* Returns the index of the metric that decides the verdict, or NO_MOVE if there is none. The first
- * rule that matches picks the metric:
+/* Returns the index of the metric that decides the verdict, or NO_METRIC_INDEX if there is none.
+ * The first rule that matches picks the metric:
  * 1. The first metric that shows broken safety, or that was given with --metric and got worse.
  * 2. The first metric that changed, skipping improved metrics that were given with --metric. The
  *    size of their change cannot be compared with that of other metrics.
@@ -17,7 +17,7 @@ static bool has_changed(const struct criterion_change *change)
  * 4. The metric with the worst rating. */
 static int find_deciding_metric(const struct criterion_change *changes, int count)
 {
-    int found = NO_MOVE;
+    int found = NO_METRIC_INDEX;
     for (int i = 0; i < count; i++)
         if (changes[i].rating == RATING_UNSAFE ||
             (changes[i].named && changes[i].rating == RATING_WORSE))
@@ -28,7 +28,7 @@ static int find_deciding_metric(const struct criterion_change *changes, int coun
     for (int i = 0; i < count; i++) {
         if (has_changed(&changes[i]))
             return i;
-        enum rating worst = found == NO_MOVE ? RATING_SAME : changes[found].rating;
+        enum rating worst = found == NO_METRIC_INDEX ? RATING_SAME : changes[found].rating;
         if (rating_rank(changes[i].rating) < rating_rank(worst))
             found = i;
     }
@@ -41,29 +41,29 @@ static double change_size_ms(const struct criterion_change *change, enum rating 
 }
 
 /* Returns the index of the metric that changed most in this direction (BETTER or WORSE), or
- * NO_MOVE. Skips gains in metrics that were given with --metric, because their unit need not be
- * ms. */
+ * NO_METRIC_INDEX. Skips gains in metrics that were given with --metric, because their unit need
+ * not be ms. */
 static int index_of_largest_change(const struct criterion_change *changes, int count,
                                    enum rating direction)
 {
-    int found = NO_MOVE;
+    int found = NO_METRIC_INDEX;
     for (int i = 0; i < count; i++)
         if ((changes[i].rating == direction || changes[i].rating == RATING_MIXED) &&
             !(changes[i].named && direction == RATING_BETTER) &&
-            (found == NO_MOVE ||
+            (found == NO_METRIC_INDEX ||
              change_size_ms(&changes[i], direction) > change_size_ms(&changes[found], direction)))
             found = i;
     return found;
 }
 
 /* Combines the verdicts of several metrics, ordered by importance, into one verdict. */
-struct ranked ranking_decide(const struct criterion_change *changes, int count)
+struct ranked combine_metric_ratings(const struct criterion_change *changes, int count)
 {
     int at = find_deciding_metric(changes, count);
-    if (at == NO_MOVE)
-        return (struct ranked){RATING_SAME, NO_MOVE, NO_MOVE};
+    if (at == NO_METRIC_INDEX)
+        return (struct ranked){RATING_SAME, NO_METRIC_INDEX, NO_METRIC_INDEX};
     const struct criterion_change *deciding = &changes[at];
-    struct ranked ranked = {deciding->rating, at, NO_MOVE};
+    struct ranked ranked = {deciding->rating, at, NO_METRIC_INDEX};
     bool better = deciding->rating == RATING_BETTER;
     if (!better && (deciding->rating != RATING_WORSE || deciding->named))
         return ranked;
@@ -71,13 +71,13 @@ struct ranked ranking_decide(const struct criterion_change *changes, int count)
     enum rating opposite = better ? RATING_WORSE : RATING_BETTER;
     double size = deciding->named ? 0 : change_size_ms(deciding, deciding->rating);
     ranked.against = index_of_largest_change(changes, count, opposite);
-    if (ranked.against != NO_MOVE &&
+    if (ranked.against != NO_METRIC_INDEX &&
         (changes[ranked.against].named ||
          change_size_ms(&changes[ranked.against], opposite) >= MIXED_SIZE_RATIO * size))
         ranked.rating = RATING_MIXED;
     for (int i = 0; ranked.rating != RATING_MIXED && i < count; i++)
         if (changes[i].rating == RATING_UNSURE &&
             (changes[i].named ? better : change_size_ms(&changes[i], opposite) > size))
-            return (struct ranked){RATING_UNSURE, i, NO_MOVE};
+            return (struct ranked){RATING_UNSURE, i, NO_METRIC_INDEX};
     return ranked;
 }

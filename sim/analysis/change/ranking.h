@@ -15,13 +15,14 @@ struct criterion_change {
     bool named;
 };
 
-enum { NO_MOVE = -1 };
+enum { NO_METRIC_INDEX = -1 };
 
 struct ranked {
     enum rating rating;
-    int deciding; /* index of the metric that decided `rating`, or NO_MOVE if all are SAME */
+    int deciding; /* index of the metric that decided `rating`, or NO_METRIC_INDEX if all are SAME
+                   */
     /* Index of the metric that changed most in the opposite direction to the deciding metric, or
-     * NO_MOVE. */
+     * NO_METRIC_INDEX. */
     int against;
 };
 
@@ -29,6 +30,6 @@ struct ranked {
  * decides. Another metric that changed the other way is reported in `against`. If its change is at
  * least a quarter of the deciding change, the verdict is MIXED. The verdict is UNSURE if an
  * inconclusive metric's estimated change is both opposite to the deciding change and larger. */
-struct ranked ranking_decide(const struct criterion_change *changes, int count);
+struct ranked combine_metric_ratings(const struct criterion_change *changes, int count);
 
 #endif

@@ -71,11 +71,11 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
         return false;
     const struct runs *runs = verdict->harms.runs;
     struct scenario retimed;
-    bool slower = !variant_with_timers_of(&retimed, before, after);
+    bool slower = !copy_scenario_with_timers_of(&retimed, before, after);
     if (!slower) {
         const struct scenario *const plans[2] = {&retimed, after};
-        struct change_trial *rest = change_try(plans, runs->first, runs->done, runs->jobs,
-                                               verdict->deciding->tolerance.share);
+        struct change_trial *rest = run_change_trial(plans, runs->first, runs->done, runs->jobs,
+                                                     verdict->deciding->tolerance.share);
         slower = change_gate(&rest->verdict) != VERDICT_PASS;
         change_trial_free(rest);
     }
@@ -94,7 +94,7 @@ static void weigh_needless_elections(struct change_verdict *verdict, const struc
     struct needless rates[2];
     bool may_gain =
         verdict->rating != RATING_BETTER && !has_cost_beyond_longer_timeout(verdict, before, after);
-    enum needless_trend trend = needless_compare(before, after, may_gain, rates);
+    enum needless_trend trend = compare_needless_elections(before, after, may_gain, rates);
     if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
         set_needless_election_verdict(verdict,
                                       trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
@@ -131,7 +131,7 @@ void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *b
 /* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
  * timeout is risky. The words are milder if the only doubt is that the scenario's delays were
  * assumed rather than measured. */
-const char *veto_headline(const struct change_verdict *verdict)
+const char *risky_timeout_headline(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
     bool only_untested = !verdict->too_short.count && harms->verdict != RATING_BETTER &&

@@ -354,7 +354,7 @@ static const char *headline_of(const struct change_verdict *verdict)
         return verdict->rating == RATING_UNSURE ? "CANNOT TELL" : words[verdict->rating];
     if (verdict->of_criteria == RATING_BETTER && verdict->veto.count &&
         (verdict->rating == RATING_BETTER || verdict->too_short.count))
-        return veto_headline(verdict);
+        return risky_timeout_headline(verdict);
     if (verdict->rating == RATING_UNSURE && !verdict->deciding->seeds_needed)
         return "CANNOT TELL";
     return verdict->rating == RATING_SAME && is_identical(verdict->deciding)

@@ -54,20 +54,20 @@ static void write_header(const struct compare_report *report, const uint32_t *or
     static const char *const names[] = {"side", "scenario", "settings", "seed", "verdict", "harms"};
     struct text name = {0};
     for (size_t i = 0; i < countof(names); i++)
-        csv_text(csv, names[i]);
+        csv_write_text(csv, names[i]);
     for (uint32_t i = 0; i < runs->metric_count; i++) {
         const struct asked_metric *metric = &runs->metrics[order[i]];
         text_clear(&name);
         text_add(&name, "%s.count", metric->name);
         if (needs_count_column(metric))
-            csv_text(csv, text_of(&name));
+            csv_write_text(csv, text_of(&name));
         text_clear(&name);
         text_add(&name, "%s%s", metric->name, is_per_outage_metric(metric) ? ".max" : "");
-        csv_text(csv, text_of(&name));
+        csv_write_text(csv, text_of(&name));
     }
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
-            csv_text(csv, report->axes[i].path);
+            csv_write_text(csv, report->axes[i].path);
     csv_end_row(csv);
     text_close(&name);
 }
@@ -82,8 +82,8 @@ static void write_metrics(const struct runs *runs, const uint32_t *order, uint32
         for (uint32_t row = 0; row < rows; row++)
             largest = fmax(largest, runs_value(runs, side, metric, seed, row));
         if (needs_count_column(&runs->metrics[metric]))
-            csv_count(csv, rows);
-        csv_number(csv, largest);
+            csv_write_count(csv, rows);
+        csv_write_number(csv, largest);
     }
 }
 
@@ -93,26 +93,26 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     const struct variant *variant = &report->variants[side];
     const struct run_facts *facts = &report->runs->sides[side].facts[seed - report->runs->first];
     struct text words = {0};
-    csv_text(csv, side_id(report, side).text);
-    csv_text(csv, variant->scenario.given_name);
+    csv_write_text(csv, side_id(report, side).text);
+    csv_write_text(csv, variant->scenario.given_name);
     for (uint32_t i = 0; i < variant->settings.count; i++)
         text_add(&words, "%s%s", i ? " " : "", variant->items[i]);
-    csv_text(csv, text_of(&words));
-    csv_count(csv, seed);
-    csv_text(csv, verdict_name((enum verdict)facts->verdict));
+    csv_write_text(csv, text_of(&words));
+    csv_write_count(csv, seed);
+    csv_write_text(csv, verdict_name((enum verdict)facts->verdict));
     text_clear(&words);
     harms_write(facts->account.harms, facts->account.outweighed, &words);
-    csv_text(csv, text_of(&words));
+    csv_write_text(csv, text_of(&words));
     write_metrics(report->runs, order, side, seed, csv);
     for (uint32_t i = 0; i < report->axis_count; i++)
         if (!report->axes[i].of_files)
-            csv_text(csv, variant->values[i] ? variant->values[i] : "");
+            csv_write_text(csv, variant->values[i] ? variant->values[i] : "");
     csv_end_row(csv);
     text_close(&words);
 }
 
 /* Writes the comparison as CSV, with one row per run. */
-void compare_csv(const struct compare_report *report, FILE *out)
+void print_comparison_csv(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct csv csv = {.out = out};

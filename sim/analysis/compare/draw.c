@@ -22,11 +22,11 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
         samples.items[samples.count] = sample->items[samples.count].value;
         samples.count++;
     }
-    struct dependence dependence =
-        dependence_open((struct sorted_values){samples.items, samples.count, samples.all}, runs);
+    struct size_estimator size_estimator = effective_size_begin(
+        (struct sorted_values){samples.items, samples.count, samples.all}, runs);
     for (size_t i = 0; i < sample->count; i++)
-        dependence_add(&dependence, sample->items[i].cluster, sample->items[i].value);
-    samples.independent = dependence_finish(&dependence);
+        effective_size_add_value(&size_estimator, sample->items[i].cluster, sample->items[i].value);
+    samples.independent = effective_size_finish(&size_estimator);
     return samples;
 }
 
@@ -40,14 +40,15 @@ const struct comparison *comparison_to_chart(const struct compare_report *report
 
 /* Appends a legend label such as "B: ...", followed by what distinguishes that scenario: its own
  * settings, its file, or "unchanged". */
-void add_side_name(const struct compare_report *report, uint32_t side, struct text *text)
+void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
+                               struct text *text)
 {
     const struct variant *variant = &report->variants[side];
     struct text words = {0};
     for (uint32_t i = report->both; i < variant->settings.count; i++)
         text_add(&words, "%s%s", words.count ? ", " : "",
-                 is_deployed_config_setting(variant->items[i]) ? strchr(variant->items[i], '=') + 1
-                                                               : variant->items[i]);
+                 is_config_file_setting(variant->items[i]) ? strchr(variant->items[i], '=') + 1
+                                                           : variant->items[i]);
     if (!words.count)
         text_add(&words, "%s",
                  side && strcmp(variant->file, report->variants[0].file) != 0 ? variant->file
@@ -66,7 +67,7 @@ static void add_tail_curves(const struct compare_report *report, struct diagram 
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         struct text name = {0};
-        add_side_name(report, side, &name);
+        add_scenario_legend_label(report, side, &name);
         if (samples.count) {
             axis_fit(&diagram->x, &samples, 1);
             diagram_add_tail(diagram, &samples, side ? VERMILION : BLUE, text_of(&name));
@@ -107,7 +108,7 @@ static void add_percentile_curves(const struct compare_report *report, struct di
     for (uint32_t side = 0; side < 2; side++) {
         struct drawn_samples samples = samples_to_draw(&c->samples[side]);
         struct text name = {0};
-        add_side_name(report, side, &name);
+        add_scenario_legend_label(report, side, &name);
         axis_fit(&diagram->x, &samples, 1);
         if (samples.count)
             series_percentiles(diagram_add(diagram, SERIES_LINE, (enum colour)side, text_of(&name)),
@@ -167,8 +168,8 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
 
 /* Draws the distribution and the tail of the main metric under both scenarios. Also draws a bar
  * chart if the verdict rests on an amount, such as the number of runs that lost data. */
-enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
-                        struct error *error)
+enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
+                                  const char *name, struct error *error)
 {
     struct diagram curves = open_diagram(report, "distribution");
     struct diagram quantiles = open_diagram(report, "tail");

@@ -16,7 +16,7 @@ enum { SECOND_TRY_FACTOR = 4 };
 /* Sets up `report` to compare two clusters under one fault. Generates both scenarios, and marks the
  * report as one part of a CI gate over all standard faults. */
 static bool set_up_fault_report(struct compare_report *report, const struct compared_fault *fault,
-                                const struct starter *const clusters[2], struct error *error)
+                                const struct cluster_spec *const clusters[2], struct error *error)
 {
     bool ok = true;
     report->judged = report->is_gate = report->is_part = true;
@@ -28,7 +28,7 @@ static bool set_up_fault_report(struct compare_report *report, const struct comp
         struct text text = {0};
         variant->file = "-"; /* printed commands pipe the scenario in from `raftsim new` */
         variant->settings.items = variant->items;
-        ok = starter_write(&text, clusters[side], &fault->row, STARTER_TO_TEST, error) &&
+        ok = write_fault_scenario(&text, clusters[side], &fault->row, SCENARIO_TO_TEST, error) &&
              variant_read(&variant->scenario, fault->row.name, text_of(&text), NULL, error);
         text_close(&text);
     }
@@ -41,14 +41,15 @@ static bool build_pair_with_same_topology(struct compare_report *report,
                                           const struct fault_comparison *all,
                                           const struct compared_fault *fault, struct error *error)
 {
-    struct starter reshaped = *all->clusters[1];
+    struct cluster_spec reshaped = *all->clusters[1];
     reshaped.setup = all->clusters[0]->setup;
     reshaped.topic = all->clusters[0]->topic;
     reshaped.elector = all->clusters[0]->elector;
-    struct starter b = *all->clusters[1];
+    struct cluster_spec b = *all->clusters[1];
     reshaped.other = &b;
     b.other = &reshaped;
-    return set_up_fault_report(report, fault, (const struct starter *[]){&reshaped, &b}, error);
+    return set_up_fault_report(report, fault, (const struct cluster_spec *[]){&reshaped, &b},
+                               error);
 }
 
 static bool find_changed_settings(struct fault_comparison *all, struct error *error)
@@ -59,24 +60,24 @@ static bool find_changed_settings(struct fault_comparison *all, struct error *er
     if (ok)
         describe_scenario_changes(&report.variants[0].scenario, &report.variants[1].scenario,
                                   &(struct settings){0}, &all->edits);
-    sides_close(&report);
+    close_compared_scenarios(&report);
     return ok;
 }
 
-static const char *why_not_applicable(const struct starter *cluster, const char *name)
+static const char *why_not_applicable(const struct cluster_spec *cluster, const char *name)
 {
-    struct starter_row rows[STARTER_ROWS_MAX];
-    for (size_t i = 0, count = starter_list_faults(cluster, rows); i < count; i++)
+    struct cluster_fault rows[CLUSTER_FAULTS_MAX];
+    for (size_t i = 0, count = list_standard_faults(cluster, rows); i < count; i++)
         if (strcmp(rows[i].name, name) == 0 && !rows[i].why_not)
             return NULL;
     return "does not apply to A";
 }
 
 /* Generates the scenarios of both clusters for every standard fault. */
-bool fault_comparison_read(struct fault_comparison *all, struct error *error)
+bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
 {
-    struct starter_row rows[STARTER_ROWS_MAX];
-    all->count = starter_list_faults(all->clusters[1], rows);
+    struct cluster_fault rows[CLUSTER_FAULTS_MAX];
+    all->count = list_standard_faults(all->clusters[1], rows);
     for (size_t i = 0; i < all->count; i++) {
         struct compared_fault *fault = &all->faults[i];
         fault->row = rows[i];
@@ -95,7 +96,7 @@ bool fault_comparison_read(struct fault_comparison *all, struct error *error)
 
 /* Appends a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
  * fault hits only one node or zone, so no comparison would show that. */
-static void add_fault_tolerance_warning(const struct starter *a, const struct starter *b,
+static void add_fault_tolerance_warning(const struct cluster_spec *a, const struct cluster_spec *b,
                                         struct text *text)
 {
     const struct {
@@ -119,7 +120,7 @@ static void add_fault_tolerance_warning(const struct starter *a, const struct st
 /* Returns true if cluster `b` has more nodes, brokers, zones or replicas than `a`, or a higher min
  * ISR, and no fewer of any. Going from one voter to two does not count, because the quorum then
  * needs both. A higher min ISR counts only if it stays below the number of replicas. */
-static bool has_more_redundancy(const struct starter *a, const struct starter *b)
+static bool has_more_redundancy(const struct cluster_spec *a, const struct cluster_spec *b)
 {
     const uint64_t counts[][2] = {{a->nodes, b->nodes},
                                   {a->brokers, b->brokers},
@@ -141,7 +142,7 @@ static bool has_more_redundancy(const struct starter *a, const struct starter *b
 
 static uint64_t default_seed_count(const struct fault_comparison *all)
 {
-    return starter_seeds_per_fault(all->clusters[0]);
+    return default_seeds_per_fault(all->clusters[0]);
 }
 
 /* Returns true if the comparison is inconclusive only because times vary widely: it ran at least
@@ -189,7 +190,7 @@ static void confirm_with_more_seeds(const struct fault_comparison *all,
     if (change->harms.verdict != RATING_UNSURE && !*report->variants[1].missed.name)
         request.first = request.last + 1;
     request.last = request.first + count - 1;
-    sides_compare(report, &request);
+    run_and_judge_scenarios(report, &request);
 }
 
 /* Returns true if the changed cluster's worse results could be the normal cost of more replicas.
@@ -220,12 +221,12 @@ static bool passes_rerun_at_equal_size(const struct fault_comparison *all,
     bool passes = build_pair_with_same_topology(&report, all, fault, &ignored);
     const struct variant *a = &report.variants[0], *b = &report.variants[1];
     if (passes && a->scenario.digest != b->scenario.digest) {
-        sides_compare(&report, request);
+        run_and_judge_scenarios(&report, request);
         confirm_with_more_seeds(all, &report, *request);
         passes =
             change_gate(&b->change) == VERDICT_PASS || is_unsure_from_variance(all, &b->change);
     }
-    sides_close(&report);
+    close_compared_scenarios(&report);
     return passes;
 }
 
@@ -237,7 +238,7 @@ static void compare_under_fault(const struct fault_comparison *all, struct compa
         request.first = 1;
         request.last = objectives_default_runs(&b->scenario, default_seed_count(all));
     }
-    sides_compare(&fault->report, &request);
+    run_and_judge_scenarios(&fault->report, &request);
     if (change_gate(&b->change) != VERDICT_PASS &&
         has_more_redundancy(all->clusters[0], all->clusters[1]) &&
         may_be_replication_cost(&b->change) && passes_rerun_at_equal_size(all, fault, &request))
@@ -309,7 +310,7 @@ static void accept_small_cost_of_fix(struct fault_comparison *all)
             report->variants[1].change.reason || report->variants[1].change.undecided)
             continue;
         struct change_verdict lenient =
-            change_judge_combinations(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
+            judge_study_combinations(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
         if (change_gate(&lenient) == VERDICT_PASS || is_unsure_from_variance(all, &lenient)) {
             fault->excuse = EXCUSE_FIX;
             fault->rating = RATING_SAME;
@@ -334,7 +335,7 @@ static bool has_more_serious_result(const struct compared_fault *one,
 
 static void combine_verdicts(struct fault_comparison *all)
 {
-    struct objective_answers *answers[STARTER_ROWS_MAX];
+    struct objective_answers *answers[CLUSTER_FAULTS_MAX];
     size_t count = 0;
     for (size_t i = 0; i < all->count; i++)
         if (all->faults[i].report.runs)
@@ -365,8 +366,8 @@ static void combine_verdicts(struct fault_comparison *all)
 void fault_comparison_run(struct fault_comparison *all)
 {
     if (all->seeds_given)
-        objectives_note_runs(&all->faults[0].report.variants[1].scenario,
-                             all->request.last - all->request.first + 1);
+        objectives_warn_of_too_few_runs(&all->faults[0].report.variants[1].scenario,
+                                        all->request.last - all->request.first + 1);
     all->gate = VERDICT_PASS;
     for (size_t i = 0; i < all->count && !interrupt_signal(); i++) {
         struct compared_fault *fault = &all->faults[i];
@@ -384,7 +385,7 @@ void fault_comparison_run(struct fault_comparison *all)
 void fault_comparison_close(struct fault_comparison *all)
 {
     for (size_t i = 0; i < all->count; i++)
-        sides_close(&all->faults[i].report);
+        close_compared_scenarios(&all->faults[i].report);
     text_close(&all->edits);
     differences_close(&all->unexercised);
     text_close(&all->lost_reserve);

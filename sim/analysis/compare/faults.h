@@ -19,7 +19,7 @@ enum fault_excuse {
 };
 
 struct compared_fault {
-    struct starter_row row;
+    struct cluster_fault row;
     struct compare_report report; /* `runs` is NULL if the fault was not run */
     enum fault_excuse excuse;
     enum rating rating;
@@ -29,13 +29,13 @@ struct compared_fault {
 struct fault_comparison {
     /* The caller sets this first group of fields. */
     const char *program, *files[2];
-    const struct starter *clusters[2];
+    const struct cluster_spec *clusters[2];
     /* The cluster size and replicas that each file describes. */
     const struct cluster_shape *shapes[2];
     struct comparison_request request;
     bool seeds_given, tolerance_given, verbose;
 
-    struct compared_fault faults[STARTER_ROWS_MAX];
+    struct compared_fault faults[CLUSTER_FAULTS_MAX];
     size_t count;
     struct text edits; /* a line for each changed setting other than cluster size and replicas */
     struct differences unexercised; /* changes that no fault tested */
@@ -50,7 +50,7 @@ struct fault_comparison {
 
 /* Generates and parses the scenarios of both clusters for every fault. Call fault_comparison_close
  * even on failure. */
-bool fault_comparison_read(struct fault_comparison *all, struct error *error);
+bool fault_comparison_prepare(struct fault_comparison *all, struct error *error);
 void fault_comparison_run(struct fault_comparison *all);
 void fault_comparison_close(struct fault_comparison *all);
 

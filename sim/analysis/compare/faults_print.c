@@ -71,7 +71,7 @@ static uint64_t seed_to_explain(const struct compared_fault *fault)
 static void add_explain_command(const struct fault_comparison *all,
                                 const struct compared_fault *fault, struct text *text)
 {
-    starter_add_command(text, all->program, all->clusters[1], &fault->row);
+    append_raftsim_new_command(text, all->program, all->clusters[1], &fault->row);
     text_add(text, " | ");
     add_seed_command(&fault->report, 1, seed_to_explain(fault), text);
     if (!all->clusters[1]->objectives) /* The objectives that `new` suggests could hide the harm. */
@@ -158,13 +158,13 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
  * "NAME: OLD → NEW". */
 static void list_cluster_differences(const struct fault_comparison *all, struct text *lines)
 {
-    struct starter_fact a[STARTER_PROPERTIES], b[STARTER_PROPERTIES];
-    starter_list_properties(all->clusters[0], a);
-    for (size_t i = 0, count = starter_list_properties(all->clusters[1], b); i < count; i++)
-        if (b[i].property != STARTER_TIMERS && strcmp(a[i].value, b[i].value) != 0)
+    struct spec_value a[SPEC_PROPERTIES], b[SPEC_PROPERTIES];
+    list_spec_properties(all->clusters[0], a);
+    for (size_t i = 0, count = list_spec_properties(all->clusters[1], b); i < count; i++)
+        if (b[i].property != SPEC_TIMERS && strcmp(a[i].value, b[i].value) != 0)
             text_add(lines, "%s: %s%s → %s%s\n", b[i].name, a[i].value,
-                     a[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "", b[i].value,
-                     b[i].origin.kind == STARTER_ASSUMED ? " (assumed)" : "");
+                     a[i].origin.kind == SPEC_ASSUMED ? " (assumed)" : "", b[i].value,
+                     b[i].origin.kind == SPEC_ASSUMED ? " (assumed)" : "");
     if (all->clusters[0]->combined != all->clusters[1]->combined)
         text_add(lines, "controllers: %s\n",
                  all->clusters[1]->combined ? "dedicated → combined" : "combined → dedicated");
@@ -182,7 +182,7 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     text_escape(text, all->files[1]);
     text_add(text, ".%s", lines.count ? "" : " No setting that raftsim simulates has changed.");
     if (doc->format == DOC_MARKDOWN)
-        comment_list(doc, "Changed from A to B", &lines);
+        pr_comment_add_list(doc, "Changed from A to B", &lines);
     text = doc_paragraph(doc, "Changed", 9);
     for (const char *line = text_of(&lines); *line; line = strchr(line, '\n') + 1)
         text_add(text, "%s%.*s", text->count ? "; " : "", (int)strcspn(line, "\n"), line);
@@ -191,13 +191,11 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
 
 static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
 {
-    struct starter_fact properties[STARTER_PROPERTIES];
+    struct spec_value properties[SPEC_PROPERTIES];
     struct text *text = doc_paragraph(doc, "Assumed", 9);
     const char *start = doc->format == DOC_TEXT ? "" : "Assumed: ";
-    for (size_t i = 0, count = starter_list_properties(all->clusters[1], properties); i < count;
-         i++)
-        if (properties[i].origin.kind == STARTER_ASSUMED &&
-            properties[i].property != STARTER_TIMERS)
+    for (size_t i = 0, count = list_spec_properties(all->clusters[1], properties); i < count; i++)
+        if (properties[i].origin.kind == SPEC_ASSUMED && properties[i].property != SPEC_TIMERS)
             text_add(text, "%s%s: %s", text->count ? "; " : start, properties[i].name,
                      properties[i].value);
 }
@@ -246,7 +244,7 @@ static void print_legend(const struct fault_comparison *all, struct doc *doc)
             text_add(doc_paragraph(doc, "", 0), "%s: %s.", meanings[i][0], meanings[i][1]);
     struct text *text = doc_paragraph(doc, "", 0);
     for (size_t i = 0; i < all->count; i++) {
-        const struct starter_row *row = &all->faults[i].row;
+        const struct cluster_fault *row = &all->faults[i].row;
         if (!row->why_not)
             continue;
         text_add(text, "%s%s", text->count ? ", " : "Not tested: ", row->title);
@@ -278,7 +276,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     struct text headline = {0};
     add_headline(all, &headline);
     if (doc->format == DOC_MARKDOWN) {
-        comment_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
+        pr_comment_add_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
     } else {
         text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
         doc_paint(doc, light_paint(overall_traffic_light(all)));
@@ -295,9 +293,9 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     if (all->leading && all->gate != VERDICT_PASS)
         add_explain_command(all, all->leading, doc_command(doc, "To see why:", 12));
     if (doc->format == DOC_MARKDOWN) {
-        comment_fold(doc, "Details");
+        pr_comment_begin_collapsed(doc, "Details");
         print_details(all, doc);
-        comment_fold_end(doc);
+        pr_comment_end_collapsed(doc);
     } else if (all->verbose) {
         print_details(all, doc);
     }
@@ -342,7 +340,7 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
         cJSON_AddItemToArray(changes, cJSON_CreateString(line));
     }
     text_close(&text);
-    unexercised_add_json(object, &all->unexercised, NULL);
+    add_untested_settings_json(object, &all->unexercised, NULL);
     tree_add_text(object, "lost_reserve", all->lost_reserve.data);
     cJSON *faults = cJSON_AddArrayToObject(object, "faults");
     for (size_t i = 0; i < all->count; i++)

@@ -165,7 +165,7 @@ const char *chart_metric_name(const struct comparison *c)
 /* Returns true if the report should begin with any objective or check that the changed scenario
  * misses. Returns false if a run broke safety, or if the comparison with the original scenario has
  * a more serious verdict, which then comes first. */
-bool compare_missed_limit_comes_first(const struct compare_report *report)
+bool is_missed_objective_reported_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
     return !compare_is_unsafe(report->runs) &&
@@ -178,7 +178,7 @@ struct result_summary summarise_main_result(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;
     const struct objective_answer *answer = first_unmet_objective(&report->variants[1].objectives);
-    if (answer && compare_missed_limit_comes_first(report))
+    if (answer && is_missed_objective_reported_first(report))
         return summarise_objective(report, answer);
     const struct objective_answers *answers = &report->variants[1].objectives;
     for (uint32_t i = 0; change->reason == REASON_OBJECTIVE && i < answers->count; i++) {

@@ -35,6 +35,6 @@ void result_summary_capitalise_title(struct result_summary *summary);
 const char *chart_metric_name(const struct comparison *c);
 /* Returns true if the report should begin with any objective or check that the changed scenario
  * misses, ahead of the comparison with the original scenario. */
-bool compare_missed_limit_comes_first(const struct compare_report *report);
+bool is_missed_objective_reported_first(const struct compare_report *report);
 
 #endif

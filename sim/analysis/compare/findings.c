@@ -23,7 +23,7 @@ enum verdict scenario_gate_verdict(const struct variant *variant)
 }
 
 /* Returns the traffic light (green, amber or red) for the whole comparison. */
-enum light compare_light(const struct compare_report *report)
+enum light comparison_traffic_light(const struct compare_report *report)
 {
     bool passed = true;
     bool harmed = false;
@@ -68,7 +68,7 @@ static int finding_sort_key(const struct compare_report *report,
     if (finding->kind == FOUND_UNEXERCISED)
         return 2 * rating_rank(RATING_UNSURE);
     bool only_checks = change->rating == RATING_BETTER && !harms->harms[1];
-    if (harms->verdict == RATING_SAME && (only_checks || !harms_remain(harms)))
+    if (harms->verdict == RATING_SAME && (only_checks || !has_harm_after_change(harms)))
         return 2 * rating_rank(RATING_SAME) + 1;
     return 2 * rating_rank(rating_worst(harms->verdict, RATING_BETTER)) - 1;
 }
@@ -90,7 +90,7 @@ struct compare_findings findings_in_order(const struct compare_report *report)
     struct compare_findings findings = {allocate(most, sizeof *findings.items), 0};
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         const struct variant *variant = &report->variants[side];
-        if (harms_remain(&variant->change.harms) || variant->change.harms.harms[0] ||
+        if (has_harm_after_change(&variant->change.harms) || variant->change.harms.harms[0] ||
             variant->change.harms.rows[ROW_MISSED].runs[0])
             insert_sorted(report, &findings, (struct compare_finding){FOUND_HARMS, side, NULL});
         if (variant->change.unexercised.count)
@@ -119,12 +119,12 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
 }
 
 /* Judges each changed scenario against the original, and selects the metrics to print. */
-void compare_judge(struct compare_report *report, double tolerance)
+void judge_compared_scenarios(struct compare_report *report, double tolerance)
 {
     const struct criteria *criteria = &report->criteria;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         struct variant *variant = &report->variants[side];
-        variant->change = (report->is_part ? judge_change_under_fault : change_judge)(
+        variant->change = (report->is_part ? judge_change_under_fault : judge_change)(
             report->runs, criteria, 0, side, tolerance);
         change_weigh_objectives(&variant->change, &report->variants[0].objectives,
                                 &variant->objectives);
@@ -142,7 +142,7 @@ void compare_judge(struct compare_report *report, double tolerance)
 
 /* Appends a sentence about an objective or check that a changed scenario misses or leaves
  * undecided. */
-void missed_limit_sentence(const struct variant *variant, struct text *text)
+void describe_unmet_objective_or_check(const struct variant *variant, struct text *text)
 {
     const struct objective_answer *undecided =
         objectives_find(&variant->objectives, OBJECTIVE_UNDECIDED);
@@ -159,7 +159,7 @@ void missed_limit_sentence(const struct variant *variant, struct text *text)
 }
 
 /* Appends the warning that this scenario's shorter timeout may depose healthy leaders. */
-void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text)
+void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text)
 {
     text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
              report->axis_count ? "Setting " : "", side_name(report, side).text,
@@ -193,7 +193,7 @@ static void add_failed_checks(const struct compare_report *report, uint32_t side
     uint64_t b = report->variants[side].change.harms.rows[ROW_MISSED].runs[1];
     if (a || b)
         text_add(text, " %s%s failed a check, compared with %s under A.", b ? "But " : "",
-                 b ? runs_subject(b, report->runs->done).text : "No run",
+                 b ? format_runs_out_of_total(b, report->runs->done).text : "No run",
                  a ? short_count(a).text : "none");
 }
 
@@ -260,8 +260,8 @@ static void add_outweighed_regression(const struct change_verdict *change, struc
 }
 
 /* Appends the sentences that report one finding, such as "B IS WORSE: ...". */
-void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
-                      struct text *text)
+void describe_comparison_finding(const struct compare_report *report,
+                                 const struct compare_finding *finding, struct text *text)
 {
     const struct variant *variant = &report->variants[finding->side];
     if (finding->kind == FOUND_METRIC) {
@@ -270,18 +270,18 @@ void finding_sentence(const struct compare_report *report, const struct compare_
             add_failed_checks(report, finding->side, text);
         if (finding->comparison == variant->change.deciding &&
             variant->change.rating != RATING_WORSE)
-            harms_symptom_gone_text(&variant->change.harms, text);
+            describe_vanished_symptom(&variant->change.harms, text);
     } else if (finding->kind == FOUND_HARMS) {
         describe_harms(variant, text);
         add_outweighed_regression(&variant->change, text);
     } else {
         text_add(text, "NOT JUDGED: ");
-        unexercised_text(&variant->change.unexercised, text);
+        describe_untested_settings(&variant->change.unexercised, text);
     }
 }
 
 /* Adds a table of how many runs have each harm, in the original scenario and in scenario `side`. */
-void compare_harms_table(const struct compare_report *report, uint32_t side, struct doc *doc)
+void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"runs with harm", .at = 2, .heading = true},
                                                 {"A", .at = 51, .narrow = 44, .right = true},

@@ -211,7 +211,7 @@ static void add_vetoes(cJSON *object, const struct compare_report *report)
             continue;
         struct text sentence = {0};
         cJSON *one = cJSON_CreateObject();
-        veto_sentence(report, side, &sentence);
+        describe_risky_timeout(report, side, &sentence);
         cJSON_AddStringToObject(one, "b", side_id(report, side).text);
         cJSON_AddStringToObject(one, "sentence", text_of(&sentence));
         cJSON_AddItemToArray(list, one);
@@ -239,7 +239,7 @@ static void add_criteria(cJSON *list, const struct compare_report *report, uint3
 static void add_verdict(cJSON *object, const struct compare_report *report)
 {
     cJSON_AddStringToObject(object, "verdict", rating_name(compare_verdict(report)));
-    cJSON_AddStringToObject(object, "light", light_name(compare_light(report)));
+    cJSON_AddStringToObject(object, "light", light_name(comparison_traffic_light(report)));
     add_vetoes(object, report);
     cJSON *criteria = cJSON_AddArrayToObject(object, "criteria");
     for (uint32_t side = 1; side < report->runs->side_count; side++)
@@ -252,8 +252,8 @@ static void add_verdict(cJSON *object, const struct compare_report *report)
         add_harm_row(harms, report, harms_pop_most_serious(&left, outweighed));
     add_harm_row(cJSON_AddArrayToObject(object, "missed"), report, ROW_MISSED);
     for (uint32_t side = 1; side < report->runs->side_count; side++)
-        unexercised_add_json(object, &report->variants[side].change.unexercised,
-                             side_id(report, side).text);
+        add_untested_settings_json(object, &report->variants[side].change.unexercised,
+                                   side_id(report, side).text);
 }
 
 /* "results": {"A": ..., "B": ...}, each as `sweep` has it. */

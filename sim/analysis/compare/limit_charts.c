@@ -49,7 +49,7 @@ static void add_configuration_bar(struct diagram *diagram, const struct objectiv
     text_close(&words);
 }
 
-static struct diagram build_objective_chart(const struct judged_settings *configurations,
+static struct diagram build_objective_chart(const struct charted_configurations *configurations,
                                             const struct objective_answer *wanted)
 {
     enum { LANE_PIXELS = 46 };
@@ -78,8 +78,8 @@ static struct diagram build_objective_chart(const struct judged_settings *config
 
 /* Draws one bar chart per objective, with the objective's limit as a vertical line, and adds the
  * charts to the web page. Returns false if drawing failed. */
-bool limit_charts_draw(const struct judged_settings *configurations, const char *folder,
-                       const char *name, struct doc *page, struct error *error)
+bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
+                           const char *name, struct doc *page, struct error *error)
 {
     if (!configurations->count || !configurations->answers[configurations->count - 1]->count)
         return true;
@@ -101,8 +101,8 @@ bool limit_charts_draw(const struct judged_settings *configurations, const char 
     return drawn;
 }
 
-/* Registers the names of all files that limit_charts_draw may write into the output folder. */
-void limit_charts_declare_files(struct out_folder *folder, const char *name)
+/* Registers the names of all files that draw_objective_charts may write into the output folder. */
+void declare_objective_chart_files(struct out_folder *folder, const char *name)
 {
     for (uint32_t i = 1; i <= OBJECTIVES_MAX; i++)
         draw_file_names(&folder->declared, FILE_NAME, name, i);

@@ -10,7 +10,7 @@
 /* The configurations to plot, such as the scenarios of `compare` or the candidate timeouts of
  * `tune`. Each gets one bar per chart. The last configuration's objectives determine which charts
  * are drawn. */
-struct judged_settings {
+struct charted_configurations {
     struct short_text names[SIDES_MAX];
     const struct objective_answers *answers[SIDES_MAX];
     uint32_t count;
@@ -22,9 +22,9 @@ const struct objective_answer *find_matching_objective(const struct objective_an
                                                        const struct objective_answer *wanted);
 /* Draws NAME-objective-1.svg and so on, and adds them to the page. Returns false if drawing
  * failed. */
-bool limit_charts_draw(const struct judged_settings *configurations, const char *folder,
-                       const char *name, struct doc *page, struct error *error);
-void limit_charts_declare_files(struct out_folder *folder, const char *name);
+bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
+                           const char *name, struct doc *page, struct error *error);
+void declare_objective_chart_files(struct out_folder *folder, const char *name);
 /* Adds a labelled horizontal bar just below the y position `top`, and widens the x axis to fit
  * it. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,

@@ -18,7 +18,7 @@ static void add_scenario_bullet(const struct compare_report *report, uint32_t si
     text_add(text, "- **%s**: ", side_name(report, side).text);
     markdown_escape_inline(text, variant->file);
     for (uint32_t i = 0; i < variant->settings.count; i++)
-        if (!is_deployed_config_setting(variant->items[i])) {
+        if (!is_config_file_setting(variant->items[i])) {
             text_add(text, " ");
             markdown_escape_inline(text, variant->items[i]);
         }
@@ -60,7 +60,7 @@ static void add_finding(const struct compare_report *report, const struct compar
                         bool is_headline, struct doc *doc)
 {
     struct text words = {0};
-    finding_sentence(report, finding, &words);
+    describe_comparison_finding(report, finding, &words);
     if (!is_headline)
         add_bold_line(text_of(&words), doc);
     text_clear(&words);
@@ -68,7 +68,7 @@ static void add_finding(const struct compare_report *report, const struct compar
         (finding->comparison->verdict != RATING_SAME || compare_has_changed(finding->comparison)))
         add_comparison(report, finding->comparison, doc);
     if (finding->kind == FOUND_HARMS)
-        compare_harms_table(report, finding->side, doc);
+        add_harm_comparison_table(report, finding->side, doc);
     if (finding->kind == FOUND_HARMS && add_harm_command(report, finding->side, &words)) {
         doc_print(doc, "\nAn example run: ");
         text_add(doc_command(doc, "", 0), "%s", text_of(&words));
@@ -91,12 +91,12 @@ static void add_changes_and_objectives(const struct compare_report *report, stru
     describe_scenario_changes(&a->scenario, &b->scenario, &b->settings, &lines);
     if (!lines.count)
         doc_print(doc, "\nNo setting that raftsim simulates has changed.\n");
-    comment_list(doc, "Changed from A to B", &lines);
+    pr_comment_add_list(doc, "Changed from A to B", &lines);
     for (uint32_t i = 0; i < b->objectives.count; i++) {
         const struct objective_answer *answer = &b->objectives.items[i];
-        comment_objective(answer, find_matching_objective(&a->objectives, answer), &lines);
+        pr_comment_add_objective(answer, find_matching_objective(&a->objectives, answer), &lines);
     }
-    comment_list(doc, "Objectives under B", &lines);
+    pr_comment_add_list(doc, "Objectives under B", &lines);
     text_close(&lines);
 }
 
@@ -151,7 +151,7 @@ static void add_warnings(const struct compare_report *report, const char *headli
         text_add(doc_paragraph(doc, "", 0), "B fails %s (%s).", b->missed.name, b->missed.value);
     for (uint32_t i = 1; i < findings.count; i++)
         if (findings.items[i].kind == FOUND_UNEXERCISED)
-            finding_sentence(report, &findings.items[i], doc_paragraph(doc, "", 0));
+            describe_comparison_finding(report, &findings.items[i], doc_paragraph(doc, "", 0));
     if (b->scenario.deployed)
         text_add(doc_paragraph(doc, "", 0), "B uses settings from %s.", b->scenario.deployed);
     compare_warnings(report, doc_paragraph(doc, "", 0));
@@ -159,7 +159,7 @@ static void add_warnings(const struct compare_report *report, const char *headli
 }
 
 /* Prints the whole comparison as Markdown, with the details in a collapsed section. */
-void compare_markdown(const struct compare_report *report, FILE *out)
+void print_comparison_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;
     struct doc doc = {.format = DOC_MARKDOWN};
@@ -177,7 +177,7 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     add_summary_table(report, &doc);
     add_warnings(report, text_of(&headline), &doc);
     text_close(&headline);
-    comment_fold(&doc, "Details");
+    pr_comment_begin_collapsed(&doc, "Details");
     compare_print_results(report, &doc);
     doc_print(&doc, "\n");
     for (uint32_t side = 0; side < runs->side_count; side++)
@@ -188,6 +188,6 @@ void compare_markdown(const struct compare_report *report, FILE *out)
     add_findings(report, &doc);
     compare_caveat(report, doc_paragraph(&doc, "", 0));
     compare_limits(report, &doc);
-    comment_fold_end(&doc);
+    pr_comment_end_collapsed(&doc);
     doc_write(&doc, out);
 }

@@ -32,7 +32,7 @@ static void add_side(struct text *text, const struct compare_report *report, uin
         settings_words(&variant->scenario, text);
     }
     for (uint32_t i = side ? report->both : 0; i < variant->settings.count; i++) {
-        if (is_deployed_config_setting(variant->items[i]))
+        if (is_config_file_setting(variant->items[i]))
             continue;
         text_add(text, "%s", i || other_file || side == 0 ? " " : "");
         text_shell(text, variant->items[i]);
@@ -47,7 +47,7 @@ static void add_unstarted(const struct compare_report *report, struct text *text
     uint32_t count = 0;
     for (uint32_t i = 0; i < report->runs->side_count; i++) {
         struct text why = {0};
-        start_caveat(&report->variants[i].scenario, &why);
+        warn_if_system_would_not_start(&report->variants[i].scenario, &why);
         if (why.count && !count++)
             text_add(text, "Under %s, %s", side_name(report, i).text, text_of(&why));
         else if (why.count)
@@ -95,7 +95,7 @@ static void add_left_out(const struct compare_report *report, bool with_presets,
             text_add(&sentence, "Using settings from %s.", report->variants[i].scenario.deployed);
         add_once(&sentence, text);
         if (with_presets)
-            model_caveat(&report->variants[i].scenario, &sentence);
+            warn_of_unsimulated_behaviour(&report->variants[i].scenario, &sentence);
         add_once(&sentence, text);
     }
     text_close(&sentence);
@@ -112,13 +112,13 @@ void compare_caveat(const struct compare_report *report, struct text *text)
     struct text transport = {0};
     add_unstarted(report, text);
     add_left_out(report, true, text);
-    until_caveat(&report->variants[0].scenario, text);
+    warn_if_runs_stop_after_failover(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
             return;
     for (uint32_t i = 0; i < report->runs->side_count && !transport.count; i++)
-        transport_caveat(&report->variants[i].scenario, report->judged ? "--both" : "--set",
-                         &transport);
+        warn_if_transport_is_unrealistic(&report->variants[i].scenario,
+                                         report->judged ? "--both" : "--set", &transport);
     text_add(text, "%s%s", text->count && transport.count ? " " : "", text_of(&transport));
     text_close(&transport);
 }
@@ -507,14 +507,14 @@ static enum paint paint_of(const struct compare_report *report,
     if (finding->kind == FOUND_UNEXERCISED || harms->verdict == RATING_WORSE ||
         harms->verdict == RATING_UNSURE)
         return PAINT_BAD;
-    return harms_remain(harms) ? PAINT_WARN : PAINT_NONE;
+    return has_harm_after_change(harms) ? PAINT_WARN : PAINT_NONE;
 }
 
 static void print_harms(const struct compare_report *report, const struct compare_finding *finding,
                         struct doc *doc)
 {
     doc_print(doc, "\n");
-    compare_harms_table(report, finding->side, doc);
+    add_harm_comparison_table(report, finding->side, doc);
     add_harm_command(report, finding->side, doc_command(doc, "  under B", 11));
 }
 
@@ -532,12 +532,12 @@ void compare_headline(const struct compare_report *report, struct text *text)
     struct compare_findings findings = findings_in_order(report);
     must(findings.count > 0);
     size_t start = text->count;
-    if (compare_missed_limit_comes_first(report))
-        missed_limit_sentence(&report->variants[1], text);
+    if (is_missed_objective_reported_first(report))
+        describe_unmet_objective_or_check(&report->variants[1], text);
     bool follows = text->count > start;
     text_add(text, "%s", follows ? " " : "");
     start = text->count;
-    finding_sentence(report, findings.items, text);
+    describe_comparison_finding(report, findings.items, text);
     /* A headline has only one verdict in capitals. */
     for (char *at = text->data + start + 1; follows && (isupper((unsigned char)*at) || *at == ' ');
          at++)
@@ -546,7 +546,7 @@ void compare_headline(const struct compare_report *report, struct text *text)
     bool states_rate = change->reason == REASON_NEEDLESS && change->rating == RATING_WORSE;
     if (change->veto.count && !states_rate) {
         text_add(text, " ");
-        veto_sentence(report, 1, text);
+        describe_risky_timeout(report, 1, text);
     }
     free(findings.items);
 }
@@ -557,7 +557,7 @@ void compare_details(const struct compare_report *report, struct doc *doc)
     for (uint32_t i = 0, metrics = 0; i < findings.count; i++) {
         const struct compare_finding *finding = &findings.items[i];
         if (i > 0) {
-            finding_sentence(report, finding, doc_paragraph(doc, "\n", 0));
+            describe_comparison_finding(report, finding, doc_paragraph(doc, "\n", 0));
             doc_paint(doc, paint_of(report, finding));
         }
         if (finding->kind == FOUND_METRIC)
@@ -614,7 +614,7 @@ static bool print_other_findings(const struct compare_report *report, struct doc
         const struct compare_finding *finding = &findings.items[i];
         if (finding->comparison && is_only_named(&report->variants[1].change, finding->comparison))
             continue;
-        finding_sentence(report, finding, doc_paragraph(doc, gap, 0));
+        describe_comparison_finding(report, finding, doc_paragraph(doc, gap, 0));
         gap = "";
         doc_paint(doc, paint_of(report, finding));
     }
@@ -634,7 +634,7 @@ static void print_brief_details(const struct compare_report *report, struct doc 
         harm_rows += change->harms.rows[row].runs[0] || change->harms.rows[row].runs[1];
     if (harm_rows > 1) {
         doc_print(doc, "\n");
-        compare_harms_table(report, 1, doc);
+        add_harm_comparison_table(report, 1, doc);
     }
     for (uint32_t i = 0; i < report->metric_count; i++) {
         const struct comparison *c = report_comparison(report, 1, i);
@@ -656,7 +656,7 @@ void compare_page(const struct compare_report *report, FILE *out)
     doc.colour = report->colour;
     compare_print_failures(report, &doc);
     compare_headline(report, doc_paragraph(&doc, "", 0));
-    doc_paint(&doc, light_paint(compare_light(report)));
+    doc_paint(&doc, light_paint(comparison_traffic_light(report)));
     compare_objectives(report, &doc);
     compare_notes(report, &doc);
     compare_print_results(report, &doc);

@@ -68,14 +68,15 @@ static struct amount read_range_part(const char *text, size_t size, struct range
 {
     char part[40], one[sizeof range->suffix + 1];
     snprintf(part, sizeof part, "%.*s", (int)size, text);
-    uint64_t (*bits)(const char *) = size_bits(part) ? size_bits : bandwidth_bits;
+    uint64_t (*bits)(const char *) =
+        parse_size_in_bits(part) ? parse_size_in_bits : parse_bandwidth_in_bits;
     if (!bits(part))
         return amount_read(text, size);
     if (!*range->suffix)
         snprintf(range->suffix, sizeof range->suffix, "%.15s",
                  part + strspn(part, "0123456789.eE+- "));
     snprintf(one, sizeof one, "1%s", range->suffix);
-    return (struct amount){bits == size_bits ? AMOUNT_SIZE : AMOUNT_BANDWIDTH,
+    return (struct amount){bits == parse_size_in_bits ? AMOUNT_SIZE : AMOUNT_BANDWIDTH,
                            (double)bits(part) / (double)max_u64(bits(one), 1)};
 }
 

@@ -89,7 +89,7 @@ bool parameter_is_boolean(const char *value)
 
 /* Returns true if the label of a value, such as "5 nodes" or "pre-vote on", already shows which
  * parameter it belongs to. */
-bool parameter_labels_include_name(const struct parameter *parameter)
+bool is_parameter_named_in_labels(const struct parameter *parameter)
 {
     return parameter->of_files || is_node_count(parameter) ||
            parameter_is_boolean(parameter_value(parameter, 0));
@@ -107,7 +107,7 @@ static bool is_interval(const char *list)
 }
 
 /* Appends a value in readable form, without its parameter's name, such as "on" or "150ms-155ms". */
-void parameter_plain_value(const char *value, struct text *text)
+void parameter_plain_value_text(const char *value, struct text *text)
 {
     size_t start = text->count;
     bool quoted = false, interval = false;
@@ -128,10 +128,10 @@ void parameter_plain_value(const char *value, struct text *text)
 }
 
 /* Appends a value as a label for a sentence or a legend, such as "pre-vote on" or "5 nodes". */
-void parameter_label(const struct parameter *parameter, const char *value, struct text *text)
+void parameter_label_text(const struct parameter *parameter, const char *value, struct text *text)
 {
     struct text plain = {0};
-    parameter_plain_value(value, &plain);
+    parameter_plain_value_text(value, &plain);
     if (parameter_is_boolean(value))
         text_add(text, "%s ", text_of(&parameter->title));
     text_escape(text, text_of(&plain));

@@ -21,7 +21,7 @@ struct variant {
     const char *items[CHANGES_MAX];
     const char *values[AXES_MAX]; /* of a matrix: where it stands on each axis */
     struct scenario scenario;
-    struct change_verdict change; /* against A, after compare_judge */
+    struct change_verdict change; /* against A, after judge_compared_scenarios */
     struct objective_answers objectives;
     struct missed_limit missed; /* its first missed objective, or else check of sweep.expect */
 };
@@ -61,18 +61,19 @@ struct sides_request {
     const struct settings *deployed;       /* one setting for B, or one for A and one for B */
     const struct settings *matrix;
 };
-/* Reads the parameters, and counts the sides. Set `judged` first; sides_close in any case. */
-bool sides_plan(struct compare_report *report, const struct sides_request *request,
-                struct error *error);
+/* Reads the parameters, and counts the sides. Set `judged` first; close_compared_scenarios in any
+ * case. */
+bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                             struct error *error);
 /* Reads their scenarios. */
-bool sides_read(struct compare_report *report, const struct sides_request *request,
-                struct error *error);
-/* Returns the scenario whose errors made sides_read fail, or NULL. */
+bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                                 struct error *error);
+/* Returns the scenario whose errors made read_all_compared_scenarios fail, or NULL. */
 const struct scenario *first_invalid_scenario(const struct compare_report *report);
 /* Sets `runs`, in which the caller may ask for metrics. */
-struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last);
+struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last);
 /* Runs the seeds, and judges each side by its own objectives and checks. */
-void sides_execute(struct compare_report *report, uint32_t jobs);
+void run_compared_scenarios(struct compare_report *report, uint32_t jobs);
 struct comparison_request {
     uint64_t first, last;    /* seeds */
     struct settings metrics; /* these replace the table of criteria */
@@ -81,25 +82,26 @@ struct comparison_request {
     bool for_csv;
 };
 /* Runs the seeds and judges the sides, replacing any earlier results. */
-void sides_compare(struct compare_report *report, const struct comparison_request *request);
+void run_and_judge_scenarios(struct compare_report *report,
+                             const struct comparison_request *request);
 /* How many seeds to run by default: enough for the objectives of every side. */
-uint64_t sides_default_runs(const struct compare_report *report);
-void sides_close(struct compare_report *report);
+uint64_t default_comparison_seed_count(const struct compare_report *report);
+void close_compared_scenarios(struct compare_report *report);
 /* Which value of a parameter a row of a study has. The last parameter changes fastest. */
 uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis);
 /* In JSON and CSV: "A", "B"; in a study "A", "1", "2" .. */
 struct short_text side_id(const struct compare_report *report, uint32_t side);
 /* For people: the same, but a row of a study is named by its values. */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
-/* The sides under which the system would not start; then the first transport_caveat of a side,
- * unless another side runs over TCP. */
+/* The sides under which the system would not start; then the first warn_if_transport_is_unrealistic
+ * of a side, unless another side runs over TCP. */
 void compare_caveat(const struct compare_report *report, struct text *text);
 /* The part that a comment never folds: sides that would not start, and ignored options. */
 void compare_warnings(const struct compare_report *report, struct text *text);
 /* The notes of each side. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
 /* Does it only name the file whose settings are shown in full (scenario.deployed)? */
-bool is_deployed_config_setting(const char *setting);
+bool is_config_file_setting(const char *setting);
 /* Adds the command that explains a seed on one side. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
                       struct text *text);
@@ -120,16 +122,16 @@ void compare_print_failures(const struct compare_report *report, struct doc *doc
 /* ---- findings.c ---- */
 
 /* Judges each side, and chooses the metrics to print. */
-void compare_judge(struct compare_report *report, double tolerance);
+void judge_compared_scenarios(struct compare_report *report, double tolerance);
 /* The verdict of a gate on one side: its change against A, and its objectives. */
 enum verdict scenario_gate_verdict(const struct variant *variant);
 /* Adds a sentence if the side misses an objective or a check, or an objective is undecided. */
-void missed_limit_sentence(const struct variant *variant, struct text *text);
+void describe_unmet_objective_or_check(const struct variant *variant, struct text *text);
 /* The worst of all sides. */
 enum rating compare_verdict(const struct compare_report *report);
-enum light compare_light(const struct compare_report *report);
+enum light comparison_traffic_light(const struct compare_report *report);
 /* Adds the sentences that say why this side is vetoed. */
-void veto_sentence(const struct compare_report *report, uint32_t side, struct text *text);
+void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text);
 
 struct compare_finding {
     enum { FOUND_HARMS, FOUND_UNEXERCISED, FOUND_METRIC } kind;
@@ -145,10 +147,10 @@ struct compare_findings {
 /* Of all sides, the worst first. The caller frees `items`. */
 struct compare_findings findings_in_order(const struct compare_report *report);
 /* "B IS WORSE: acknowledged data lost in ..." */
-void finding_sentence(const struct compare_report *report, const struct compare_finding *finding,
-                      struct text *text);
+void describe_comparison_finding(const struct compare_report *report,
+                                 const struct compare_finding *finding, struct text *text);
 /* How many runs of A and of this side have each harm. */
-void compare_harms_table(const struct compare_report *report, uint32_t side, struct doc *doc);
+void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc);
 /* Adds the command that explains a run of this side with its leading harm. False: there is none. */
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text);
 
@@ -171,11 +173,11 @@ void compare_page(const struct compare_report *report, FILE *out);
 /* The caller owns it. */
 struct cJSON *compare_tree(const struct compare_report *report);
 /* The same in short, as a comment on a pull request. */
-void compare_markdown(const struct compare_report *report, FILE *out);
+void print_comparison_markdown(const struct compare_report *report, FILE *out);
 /* Before the runs: asks for the metrics that only the CSV has. */
 void compare_csv_request_metrics(struct runs *runs);
 /* A row for each run. */
-void compare_csv(const struct compare_report *report, FILE *out);
+void print_comparison_csv(const struct compare_report *report, FILE *out);
 /* Convergence, term churn and failover of all sides, in results.c: a part of every page. */
 void compare_print_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
@@ -184,22 +186,23 @@ void compare_print_results(const struct compare_report *report, struct doc *doc)
 const struct comparison *comparison_to_chart(const struct compare_report *report);
 /* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
  * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
-enum drawn compare_draw(const struct compare_report *report, const char *folder, const char *name,
-                        struct error *error);
+enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
+                                  const char *name, struct error *error);
 /* Adds the charts of the sides' objectives to a page. False: drawing failed. */
-bool compare_draw_objectives(const struct compare_report *report, const char *folder,
-                             const char *name, struct doc *page, struct error *error);
+bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
+                                const char *name, struct doc *page, struct error *error);
 /* Copies the finite values of a sample. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample);
 /* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
-void add_side_name(const struct compare_report *report, uint32_t side, struct text *text);
+void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
+                               struct text *text);
 /* The charts, and index.html, which is written even if there is nothing to draw.
  * `report`: a struct compare_report. */
-enum drawn compare_web(const void *report, const char *folder, const char *name,
-                       struct error *error);
+enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
+                                 struct error *error);
 void compare_declare_files(struct out_folder *folder, const char *name);
 /* A page's banner from "VERDICT: the rest". */
-void web_sentence(struct doc *doc, enum light light, const char *sentence);
+void web_add_verdict_box(struct doc *doc, enum light light, const char *sentence);
 /* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);
 /* Says what its column "at 99 %" means. */

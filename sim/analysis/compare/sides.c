@@ -28,8 +28,8 @@ static bool add_files_parameter(struct compare_report *report, const struct side
 }
 
 /* Parses the parameters to vary, and counts the scenarios to compare. */
-bool sides_plan(struct compare_report *report, const struct sides_request *request,
-                struct error *error)
+bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                             struct error *error)
 {
     const struct settings *matrix = request->matrix;
     uint32_t rows = 1;
@@ -82,7 +82,7 @@ static bool inherit_objectives(struct variant *variant, const struct variant *fi
     if (!inherits)
         return true;
     struct text setting = {0};
-    objectives_setting(&first->scenario, &setting);
+    add_objectives_as_setting(&first->scenario, &setting);
     const char *items[CHANGES_MAX + 1] = {text_of(&setting)};
     memcpy(items + 1, variant->items, sizeof variant->items);
     scenario_close(&variant->scenario);
@@ -149,8 +149,8 @@ const struct scenario *first_invalid_scenario(const struct compare_report *repor
 }
 
 /* Reads all scenarios to compare, each with its own settings applied. */
-bool sides_read(struct compare_report *report, const struct sides_request *request,
-                struct error *error)
+bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
+                                 struct error *error)
 {
     report->variants = allocate(report->side_count, sizeof *report->variants);
     for (uint32_t side = 0; side < report->side_count; side++)
@@ -170,7 +170,7 @@ bool sides_read(struct compare_report *report, const struct sides_request *reque
 }
 
 /* Sets up the runs of all compared scenarios, for seeds `first` to `last`. */
-struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint64_t last)
+struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last)
 {
     struct runs *runs = allocate(1, sizeof *runs);
     runs_open(runs, first, last);
@@ -184,7 +184,7 @@ struct runs *sides_open_runs(struct compare_report *report, uint64_t first, uint
 }
 
 /* Returns the default number of seeds, raised if any scenario's objectives need more. */
-uint64_t sides_default_runs(const struct compare_report *report)
+uint64_t default_comparison_seed_count(const struct compare_report *report)
 {
     uint64_t runs = SWEEP_DEFAULT_SEEDS;
     for (uint32_t side = 0; side < report->side_count; side++)
@@ -193,12 +193,13 @@ uint64_t sides_default_runs(const struct compare_report *report)
 }
 
 /* Runs all compared scenarios, and evaluates their objectives and sweep checks. */
-void sides_execute(struct compare_report *report, uint32_t jobs)
+void run_compared_scenarios(struct compare_report *report, uint32_t jobs)
 {
     struct runs *runs = report->runs;
     struct missed_limit checks[SIDES_MAX] = {0};
     if (!report->is_part)
-        objectives_note_runs(runs->sides[runs->side_count - 1].plan, runs->last - runs->first + 1);
+        objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan,
+                                        runs->last - runs->first + 1);
     sweep_checks_execute(runs, jobs, checks);
     for (uint32_t side = 0; side < report->side_count; side++) {
         struct variant *variant = &report->variants[side];
@@ -207,7 +208,7 @@ void sides_execute(struct compare_report *report, uint32_t jobs)
             /* An objective marked needs_sweep is left for `raftsim sweep` to decide, and changes no
              * verdict. In a CI gate, an undecided objective must count, so clear the mark. */
             variant->objectives.items[i].needs_sweep = false;
-        variant->missed = missed_objective(&variant->objectives);
+        variant->missed = describe_first_missed_objective(&variant->objectives);
         if (!*variant->missed.name)
             variant->missed = checks[side];
     }
@@ -226,23 +227,24 @@ static void close_results(struct compare_report *report)
 
 /* Runs all scenarios on the requested seeds and judges each changed scenario against the original,
  * discarding earlier results. */
-void sides_compare(struct compare_report *report, const struct comparison_request *request)
+void run_and_judge_scenarios(struct compare_report *report,
+                             const struct comparison_request *request)
 {
     close_results(report);
-    struct runs *runs = sides_open_runs(report, request->first, request->last);
+    struct runs *runs = open_comparison_runs(report, request->first, request->last);
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
     if (!report->criteria.count)
         criteria_add_defaults(&report->criteria, runs);
     if (request->for_csv)
         compare_csv_request_metrics(runs);
-    sides_execute(report, request->jobs);
+    run_compared_scenarios(report, request->jobs);
     criteria_choose_printed(&report->criteria, runs);
-    compare_judge(report, request->tolerance);
+    judge_compared_scenarios(report, request->tolerance);
 }
 
 /* Frees the compared scenarios and their results. */
-void sides_close(struct compare_report *report)
+void close_compared_scenarios(struct compare_report *report)
 {
     close_results(report);
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
@@ -273,7 +275,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     struct text values = {0};
     for (uint32_t i = 0; side >= report->first_row && i < report->axis_count; i++) {
         text_add(&values, "%s", i ? " / " : "");
-        parameter_label(&report->axes[i], report->variants[side].values[i], &values);
+        parameter_label_text(&report->axes[i], report->variants[side].values[i], &values);
     }
     /* If the name is too long, omit the parameter names, because truncating it could drop a
      * value. */
@@ -281,7 +283,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
         struct text plain = {0};
         for (uint32_t i = 0; i < report->axis_count; i++) {
             text_add(&plain, "%s", i ? " / " : "");
-            parameter_plain_value(report->variants[side].values[i], &plain);
+            parameter_plain_value_text(report->variants[side].values[i], &plain);
         }
         text_clear(&values);
         text_escape(&values, text_of(&plain));
@@ -301,7 +303,7 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
 
 /* Returns true if this KEY=VALUE setting names a real cluster's configuration file, as --settings
  * does. */
-bool is_deployed_config_setting(const char *setting)
+bool is_config_file_setting(const char *setting)
 {
     return setting_has_key(setting, DEPLOYED_KEY);
 }

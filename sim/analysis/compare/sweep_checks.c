@@ -56,7 +56,7 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
             continue;
         side->listener =
             (struct run_listener){add_run_to_totals, totals_new(&side->columns, &range)};
-        totals_leave_out_starts(side->listener.context);
+        totals_omit_startup_elections(side->listener.context);
     }
     runs_execute(runs, jobs, "seeds");
     for (uint32_t i = 0; i < runs->side_count; i++)
@@ -66,7 +66,7 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
 
 /* Returns the name and measured value of the first missed objective. The name is empty if no
  * objective was missed. */
-struct missed_limit missed_objective(const struct objective_answers *answers)
+struct missed_limit describe_first_missed_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);
     return answer ? describe_missed_limit("objective", answer->objective, answer->limit,

@@ -16,6 +16,6 @@ bool sweep_checks_exist(const struct scenario *scenario);
  * must have `with_results` set. */
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed);
 /* Returns the first missed objective; its name is empty if there is none. */
-struct missed_limit missed_objective(const struct objective_answers *answers);
+struct missed_limit describe_first_missed_objective(const struct objective_answers *answers);
 
 #endif

@@ -14,7 +14,7 @@ static void add_verdict(const struct compare_report *report, struct doc *doc)
     if (compare_is_unsafe(report->runs))
         text_add(&sentence, "%s: see the runs below. ", runs_unsafe_headline(report->runs));
     compare_headline(report, &sentence);
-    web_sentence(doc, compare_light(report), text_of(&sentence));
+    web_add_verdict_box(doc, comparison_traffic_light(report), text_of(&sentence));
     text_close(&sentence);
     compare_objectives(report, doc);
     compare_notes(report, doc);
@@ -94,10 +94,10 @@ static void add_distribution_charts(const struct compare_report *report, const c
 
 /* Draws one chart per objective, with a bar for each compared scenario, and adds the charts to the
  * page. Returns false if drawing failed. */
-bool compare_draw_objectives(const struct compare_report *report, const char *folder,
-                             const char *name, struct doc *page, struct error *error)
+bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
+                                const char *name, struct doc *page, struct error *error)
 {
-    struct judged_settings settings = {.count = report->side_count};
+    struct charted_configurations settings = {.count = report->side_count};
     if (!report->axis_count)
         settings.first = summarise_main_result(report).objective;
     for (uint32_t side = 0; side < report->side_count; side++) {
@@ -108,7 +108,7 @@ bool compare_draw_objectives(const struct compare_report *report, const char *fo
         if (report->axis_count && missed)
             settings.first = (uint32_t)(missed - settings.answers[side]->items);
     }
-    return limit_charts_draw(&settings, folder, name, page, error);
+    return draw_objective_charts(&settings, folder, name, page, error);
 }
 
 static bool write_page(const struct compare_report *report, const char *folder, const char *name,
@@ -124,7 +124,7 @@ static bool write_page(const struct compare_report *report, const char *folder, 
         add_headline_bar_chart(&lead, folder, name, &doc);
     if (lead.kind != SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
-    bool drawn = compare_draw_objectives(report, folder, name, &doc, error);
+    bool drawn = draw_comparison_objectives(report, folder, name, &doc, error);
     if (lead.kind == SUMMARY_OF_OBJECTIVE)
         add_distribution_charts(report, folder, name, &doc);
     web_section(&doc, "results", "Convergence, term churn and failover");
@@ -135,7 +135,7 @@ static bool write_page(const struct compare_report *report, const char *folder, 
     compare_settings(report, &doc);
     compare_limits(report, &doc);
     for (uint32_t side = 0; side < 2; side++) {
-        add_side_name(report, side, &sides);
+        add_scenario_legend_label(report, side, &sides);
         text_add(&sides, "%s", side ? "" : "; ");
     }
     text_add(&path, "%s/index.html", folder);
@@ -153,22 +153,22 @@ static bool write_page(const struct compare_report *report, const char *folder, 
 void compare_declare_files(struct out_folder *folder, const char *name)
 {
     out_folder_declare(folder, "index.html");
-    limit_charts_declare_files(folder, name);
+    declare_objective_chart_files(folder, name);
     draw_file_names(&folder->declared, "%s", name);
     draw_file_names(&folder->declared, "%s" CURVES_SUFFIX, name);
     draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);
 }
 
 /* Writes the comparison's charts and its index.html into the folder. */
-enum drawn compare_web(const void *report, const char *folder, const char *name,
-                       struct error *error)
+enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
+                                 struct error *error)
 {
-    enum drawn drawn = compare_draw(report, folder, name, error);
+    enum drawn drawn = draw_comparison_charts(report, folder, name, error);
     return write_page(report, folder, name, error) ? drawn : DRAWN_FAILED;
 }
 
 /* Adds a verdict box to the page, with the text before the first colon as its heading. */
-void web_sentence(struct doc *doc, enum light light, const char *sentence)
+void web_add_verdict_box(struct doc *doc, enum light light, const char *sentence)
 {
     const char *colon = strstr(sentence, ": ");
     struct text word = {0};

@@ -23,7 +23,7 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     uint64_t most_ns = 0;
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        if (outage_cause(outage) != cause || !outage->evidence_count)
+        if (outage_sole_possible_cause(outage) != cause || !outage->evidence_count)
             continue;
         const struct fact *after = &incident->logs->facts[outage->evidence[0]];
         uint64_t ns = elapsed_ns(leader_loss_time(outage), log_line_time_range(after));
@@ -180,11 +180,11 @@ static void add_advice_for_cause(const struct incident *incident, enum lost_caus
 /* Writes advice for each outage cause into incident->advice. If the advice is to change a setting,
  * such as turning on pre-vote, the change is first simulated with the logged faults on up to
  * `seeds` seeds. */
-void diagnose_advise(struct incident *incident, uint32_t seeds)
+void prepare_outage_advice(struct incident *incident, uint32_t seeds)
 {
     bool occurs[LOST_COUNT + 1] = {false};
     for (size_t i = 0; i < incident->outage_count; i++)
-        occurs[outage_cause(&incident->outages[i])] = true;
+        occurs[outage_sole_possible_cause(&incident->outages[i])] = true;
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (occurs[cause])
             add_advice_for_cause(incident, cause, seeds, &incident->advice[cause]);
@@ -194,7 +194,7 @@ void diagnose_advise(struct incident *incident, uint32_t seeds)
 void append_outage_advice(const struct incident *incident, const struct logged_outage *outage,
                           struct text *text)
 {
-    enum lost_cause cause = outage_cause(outage);
+    enum lost_cause cause = outage_sole_possible_cause(outage);
     /* After a crash or an isolation, suggest a shorter timeout only if a new leader was elected
      * within 4 timeouts. A longer outage was not just spent waiting for the timeout. */
     bool waited =

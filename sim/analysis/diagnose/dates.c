@@ -21,9 +21,9 @@ static struct time_range logged_time_span(const struct logs *logs)
         if (source->first_ns <= source->last_ns)
             widen_span(&span, source->first_ns - ahead_ns, source->last_ns - ahead_ns);
     }
-    for (size_t i = 0; !logs->count && i < logs->unread_count; i++)
-        if (logs->unread[i].first.grain_ns)
-            widen_span(&span, logs->unread[i].first.at_ns, logs->unread[i].last_ns);
+    for (size_t i = 0; !logs->count && i < logs->unrecognised_count; i++)
+        if (logs->unrecognised[i].first.grain_ns)
+            widen_span(&span, logs->unrecognised[i].first.at_ns, logs->unrecognised[i].last_ns);
     return span;
 }
 
@@ -72,7 +72,7 @@ struct short_text date_range_text(const struct logs *logs)
 }
 
 /* Appends the times given with --since and --until, as " from DATE TIME until DATE TIME". */
-void since_until_text(const struct logs *logs, struct text *text)
+void append_since_and_until(const struct logs *logs, struct text *text)
 {
     struct time_range since = whole_second_containing(logs->since.at_ns),
                       until = whole_second_containing(logs->until.at_ns);

@@ -46,7 +46,8 @@ static bool stall_caused_outage(const struct incident *incident, uint64_t id)
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
         if (outage->before && outage->before->leader == id &&
-            (outage_cause(outage) == LOST_DISK || outage_cause(outage) == LOST_PAUSE))
+            (outage_sole_possible_cause(outage) == LOST_DISK ||
+             outage_sole_possible_cause(outage) == LOST_PAUSE))
             return true;
     }
     return false;
@@ -283,8 +284,8 @@ static void print_member(struct doc *doc, const struct incident *incident,
         if (link->node != state->id || (!verbose && !is_link_worth_listing(incident, link)))
             continue;
         struct text *text = doc_paragraph(doc, "", LABEL_WIDTH);
-        text_add(text,
-                 reason_is_refusal(link->shown->reason) ? "is rejected by " : "cannot reach ");
+        text_add(text, reason_is_error_reply_from_peer(link->shown->reason) ? "is rejected by "
+                                                                            : "cannot reach ");
         append_unreachable_peer_name(logs, link, text);
         text_add(text, ": ");
         append_logged_failure_reason(logs, link->shown, text);

@@ -65,12 +65,14 @@ static cJSON *outage_to_json(const struct incident *incident, const struct logge
     json_add_timestamp(tree, "at_earliest", outage->earliest_ns);
     json_add_timestamp(tree, "at_latest", outage->latest_ns);
     tree_add_text(tree, "cause",
-                  outage_cause(outage) == LOST_COUNT ? NULL : lost_name(outage_cause(outage)));
+                  outage_sole_possible_cause(outage) == LOST_COUNT
+                      ? NULL
+                      : leader_loss_cause_name(outage_sole_possible_cause(outage)));
     cJSON_AddBoolToObject(tree, "sure", outage->is_proven);
     cJSON *possible = cJSON_AddArrayToObject(tree, "possible");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            cJSON_AddItemToArray(possible, cJSON_CreateString(lost_name(cause)));
+            cJSON_AddItemToArray(possible, cJSON_CreateString(leader_loss_cause_name(cause)));
     json_add_member_name(tree, "deposed_by", incident, outage->rival);
     json_add_member_name(tree, "next_leader", incident, outage->after ? outage->after->leader : 0);
     if (outage->after) {
@@ -127,10 +129,10 @@ static void json_add_members(cJSON *tree, const struct logs *logs)
 
 /* Adds one JSON object to `list` for each group of similar errors or warnings in the logs. */
 static void json_add_warning_groups(cJSON *list, const struct logs *logs,
-                                    const struct unread *groups, size_t count)
+                                    const struct unrecognised *groups, size_t count)
 {
     for (size_t i = 0; i < count && i < JSON_GROUPS_MAX; i++) {
-        const struct unread *group = &groups[i];
+        const struct unrecognised *group = &groups[i];
         uint64_t node = group->writers[0].node;
         cJSON *item = cJSON_CreateObject();
         struct text text = {0};
@@ -157,20 +159,20 @@ static void json_add_warning_groups(cJSON *list, const struct logs *logs,
 
 static void json_add_warnings_and_counts(cJSON *tree, const struct logs *logs)
 {
-    json_add_warning_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unread,
-                            logs->unread_count);
+    json_add_warning_groups(cJSON_AddArrayToObject(tree, "unread"), logs, logs->unrecognised,
+                            logs->unrecognised_count);
     json_add_warning_groups(cJSON_AddArrayToObject(tree, "known_warnings"), logs, logs->warnings,
                             logs->warning_count);
     cJSON *lines = cJSON_AddObjectToObject(tree, "lines");
     tree_add_count(lines, "given", logs_line_count(logs));
-#define X(id, key, words) tree_add_count(lines, key, logs->fates[FATE_##id]);
+#define X(id, key, words) tree_add_count(lines, key, logs->line_counts[FATE_##id]);
     FATES(X)
 #undef X
 }
 
 /* Prints JSON with only the warnings, errors and line counts. It is used when too little of the
  * logs was recognised for a diagnosis. */
-void diagnose_unread_json(const struct logs *logs, FILE *out)
+void print_only_log_errors_json(const struct logs *logs, FILE *out)
 {
     cJSON *tree = cJSON_CreateObject();
     cJSON_AddStringToObject(tree, "schema", "raftsim-diagnose/1");
@@ -181,7 +183,7 @@ void diagnose_unread_json(const struct logs *logs, FILE *out)
 }
 
 /* Prints the whole diagnosis as JSON. */
-void diagnose_json(const struct diagnosis *diagnosis)
+void print_diagnosis_json(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;
     const struct logs *logs = incident->logs;

@@ -137,8 +137,9 @@ static uint64_t went_down_at_ns(const struct incident *incident, uint64_t node,
                (last.look == LOOK_UNKNOWN && last_logged_ns(incident->logs, node));
     const struct logged_outage *outage =
         led ? outage_that_ended_term(incident, node, last.term) : NULL;
-    enum lost_cause cause =
-        outage && leader_lost_at_ns(outage) <= latest_ns ? outage_cause(outage) : LOST_COUNT;
+    enum lost_cause cause = outage && leader_lost_at_ns(outage) <= latest_ns
+                                ? outage_sole_possible_cause(outage)
+                                : LOST_COUNT;
     return cause == LOST_EXIT || cause == LOST_STOP ? leader_lost_at_ns(outage) : fallback_ns;
 }
 

@@ -230,14 +230,14 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
     bool mutual = shown > others.count + 1;
     append_name_list(nodes, text);
     text_add(text, " %s %s%s",
-             !reason_is_refusal(reason) ? "cannot reach"
-             : mutual && !others.count  ? "reject"
-             : nodes->count > 1         ? "are rejected by"
-                                        : "is rejected by",
+             !reason_is_error_reply_from_peer(reason) ? "cannot reach"
+             : mutual && !others.count                ? "reject"
+             : nodes->count > 1                       ? "are rejected by"
+                                                      : "is rejected by",
              mutual ? "each other" : "",
-             !mutual || !others.count    ? ""
-             : reason_is_refusal(reason) ? " and "
-                                         : " or ");
+             !mutual || !others.count                  ? ""
+             : reason_is_error_reply_from_peer(reason) ? " and "
+                                                       : " or ");
     append_name_list(mutual ? &others : peers, text);
     names_close(&others);
 }

@@ -16,7 +16,8 @@ static bool is_first_with_its_cause(const struct incident *incident,
                                     const struct logged_outage *outage)
 {
     for (const struct logged_outage *before = incident->outages; before < outage; before++)
-        if (before->before && outage_cause(before) == outage_cause(outage))
+        if (before->before &&
+            outage_sole_possible_cause(before) == outage_sole_possible_cause(outage))
             return false;
     return true;
 }
@@ -39,7 +40,7 @@ static void print_outage(struct doc *doc, const struct diagnosis *diagnosis,
                   outage->later_naming ? "length unknown" : "no later leader in these logs");
     if (verbose && count > 1)
         append_outage_summary(incident, outage, doc_paragraph(doc, "  summary", LABEL_WIDTH));
-    if (verbose || count == 1 || outage_cause(outage) == LOST_COUNT)
+    if (verbose || count == 1 || outage_sole_possible_cause(outage) == LOST_COUNT)
         append_cause_and_certainty(outage, doc_paragraph(doc, "  cause", LABEL_WIDTH));
     for (uint32_t i = 0; i < outage->evidence_count && (verbose || i == 0); i++)
         append_quoted_log_line(incident->logs, &incident->logs->facts[outage->evidence[i]],
@@ -67,7 +68,7 @@ static void print_commonest_cause_advice(struct doc *doc, const struct incident 
     const struct logged_outage *chosen = NULL;
     for (size_t i = 0; i < incident->outage_count; i++) {
         const struct logged_outage *outage = &incident->outages[i];
-        if (has_advice(incident, outage) && ++counts[outage_cause(outage)] > most) {
+        if (has_advice(incident, outage) && ++counts[outage_sole_possible_cause(outage)] > most) {
             chosen = outage;
             most++;
         }
@@ -98,7 +99,7 @@ static void print_outages(struct doc *doc, const struct diagnosis *diagnosis, bo
         if (!outage->before)
             continue;
         number++;
-        if (!open && outage_cause(outage) == LOST_COUNT)
+        if (!open && outage_sole_possible_cause(outage) == LOST_COUNT)
             open = outage;
         if (outage == longest || outage == open || (diagnosis->verbose && number <= OUTAGES_MAX))
             print_outage(doc, diagnosis, outage, number, count);
@@ -174,7 +175,7 @@ void describe_analysed_logs(const struct incident *incident, bool verbose, struc
 
 /* Prints only the unrecognised errors and warnings, and the line counts. It is used when too little
  * of the logs was recognised for a diagnosis. */
-void diagnose_unread_page(const struct logs *logs, FILE *out)
+void print_only_log_errors(const struct logs *logs, FILE *out)
 {
     struct doc doc = doc_terminal();
     struct text *summary = doc_paragraph(&doc, "", 0);
@@ -188,7 +189,7 @@ void diagnose_unread_page(const struct logs *logs, FILE *out)
 }
 
 /* Prints the whole diagnosis as text. */
-void diagnose_page(const struct diagnosis *diagnosis)
+void print_diagnosis_text(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;
     struct doc doc = {.columns = diagnosis->columns, .colour = diagnosis->colour};

@@ -681,8 +681,8 @@ static char *warnings_html(const struct incident *incident)
 }
 
 /* Writes the diagnosis to `path` as an HTML page with a timeline. */
-bool diagnose_picture(const struct incident *incident, const char *command, const char *path,
-                      struct error *error)
+bool write_diagnosis_html(const struct incident *incident, const char *command, const char *path,
+                          struct error *error)
 {
     static const char *const words[WORD_COUNT] = {
         [WORD_NONE] = "", [WORD_LOG] = "log older", [WORD_VOTED] = "voted already"};

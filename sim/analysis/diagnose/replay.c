@@ -156,7 +156,7 @@ static struct fault *add_fault(struct replay *replay, const char *name, uint64_t
 /* Returns true if `down` is the exit of the leader's process that caused this outage. */
 static bool is_leader_exit(const struct logged_outage *outage, const struct down *down)
 {
-    enum lost_cause cause = outage_cause(outage);
+    enum lost_cause cause = outage_sole_possible_cause(outage);
     return outage->before && outage->before->leader == down->node &&
            (cause == LOST_EXIT || cause == LOST_STOP || cause == LOST_TRANSFER) &&
            down->from_ns < outage->high_ns + 10 * NS_PER_S && down->to_ns > outage->low_ns;
@@ -179,7 +179,8 @@ static uint64_t common_crash_time_ns(const struct incident *incident, const stru
 static bool is_part_of_full_restart(const struct incident *incident, const struct down *down)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
-        if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_RESTART &&
+        if (incident->outages[i].before &&
+            outage_sole_possible_cause(&incident->outages[i]) == LOST_RESTART &&
             down->from_ns < incident->outages[i].high_ns &&
             down->to_ns + 10 * NS_PER_S > incident->outages[i].low_ns)
             return true;
@@ -249,11 +250,12 @@ static void add_outage_fault(struct replay *replay, const struct logged_outage *
         outage->evidence_count ? &incident->logs->facts[outage->evidence[0]] : &nothing;
     uint64_t at_ns = outage->low_ns, middle_ns = at_ns + (outage->high_ns - at_ns) / 2;
     struct fault *fault;
-    switch (outage_cause(outage)) {
+    switch (outage_sole_possible_cause(outage)) {
     case LOST_EXIT:
     case LOST_STOP:
         if (!does_leader_restart(incident, outage))
-            add_fault(replay, outage_cause(outage) == LOST_EXIT ? "crash" : "stop", 0, at_ns, 0);
+            add_fault(replay, outage_sole_possible_cause(outage) == LOST_EXIT ? "crash" : "stop", 0,
+                      at_ns, 0);
         break;
     case LOST_ISOLATE:
         add_fault(replay, "isolate", 0, at_ns,
@@ -442,7 +444,8 @@ static size_t count_unknown_causes(const struct incident *incident)
 {
     size_t count = 0;
     for (size_t i = 0; i < incident->outage_count; i++)
-        count += incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT;
+        count += incident->outages[i].before &&
+                 outage_sole_possible_cause(&incident->outages[i]) == LOST_COUNT;
     return count;
 }
 
@@ -657,8 +660,8 @@ bool build_replay_scenario(const struct incident *incident, struct scenario *sce
 
 /* Writes to `text` the JSON of a scenario that behaves like the logged cluster, and to
  * `match_summary` how well its run matches the logs. */
-bool replay_text(const struct incident *incident, struct text *text, struct text *match_summary,
-                 struct error *error)
+bool write_replay_scenario_json(const struct incident *incident, struct text *text,
+                                struct text *match_summary, struct error *error)
 {
     if (!incident->leadership_count)
         return refuse(error,

@@ -64,18 +64,18 @@ static struct time_range first_campaign_time(const struct incident *incident,
 void append_outage_cause_label(const struct incident *incident, const struct logged_outage *outage,
                                struct text *text)
 {
-    enum lost_cause cause = outage_cause(outage);
+    enum lost_cause cause = outage_sole_possible_cause(outage);
     if (!outage->before)
         text_add(text, "%s",
                  incident->begins_cold            ? "cold start"
                  : incident->logs->since.grain_ns ? "before --since"
                                                   : "before the logs");
     else if (cause == LOST_RESTART || !outage->before->leader)
-        text_add(text, "%s", lost_table_label(LOST_RESTART));
+        text_add(text, "%s", leader_loss_table_label(LOST_RESTART));
     else if (cause == LOST_COUNT)
         text_add(text, "loss of %s", member_name(incident->logs, outage->before->leader).text);
     else
-        text_add(text, "%s %s", lost_table_label(cause),
+        text_add(text, "%s %s", leader_loss_table_label(cause),
                  member_name(incident->logs,
                              (cause == LOST_REJOIN || cause == LOST_STARTER) && outage->rival
                                  ? outage->rival
@@ -118,7 +118,7 @@ static void print_election_row(struct doc *doc, const struct incident *incident,
         doc_row(doc, "");
         doc_cell(doc, day->text);
     }
-    outages_add(doc, &row);
+    outage_table_add_row(doc, &row);
     text_close(&cause);
 }
 
@@ -129,7 +129,7 @@ void print_election_table(struct doc *doc, const struct incident *incident)
     if (!count)
         return;
     struct short_text day = {""};
-    outages_begin(doc, ORIGIN_LOGS);
+    outage_table_begin(doc, ORIGIN_LOGS);
     for (size_t i = 0; i < count && i < ROWS_MAX; i++)
         print_election_row(doc, incident, i, &day);
     if (count > ROWS_MAX)
@@ -215,16 +215,16 @@ void print_campaign_table(struct doc *doc, const struct incident *incident)
     if (!incident->campaign_count)
         return;
     struct short_text day = {""};
-    campaigns_begin(
+    campaign_table_begin(
         &table, incident->voters_known || has_all_logs(incident->logs) ? (int)incident->voters : 0);
     for (size_t i = 0; i < incident->campaign_count; i++) {
         struct campaign_row row = campaign_row_of(incident->logs, &incident->campaigns[i]);
         struct time_range at =
             log_line_time_range(&incident->logs->facts[incident->campaigns[i].at]);
         if (update_day_heading(incident->logs, at, &day))
-            campaigns_add_day(&table, day.text);
-        if (!campaigns_add(&table, &row))
+            campaign_table_add_day(&table, day.text);
+        if (!campaign_table_add(&table, &row))
             break;
     }
-    campaigns_end(&table, incident->campaign_count);
+    campaign_table_end(&table, incident->campaign_count);
 }

@@ -35,8 +35,8 @@ static void draw_member_roles(struct lanes *lanes, const struct incident *incide
         max_u64(incident->end.at_ns, incident->logs->facts[incident->logs->count - 1].high_ns) +
         incident->election_ns;
     for (uint32_t i = 0; i < lanes->scope.columns && scope_ns(&lanes->scope, i) <= last_ns; i++)
-        lanes_glyph(lanes, lanes_legend_position(columns[i]),
-                    diagnosis_glyph_for_state(columns[i]));
+        lanes_add_glyph(lanes, lanes_legend_position(columns[i]),
+                        diagnosis_glyph_for_state(columns[i]));
     lanes_add_text(lanes, member->has_log ? "\n" : " (no log)\n");
 }
 
@@ -78,12 +78,13 @@ void print_outage_timeline(struct doc *doc, const struct incident *incident,
     uint64_t long_ns = next_leader_time(incident, outage).high_ns - outage->low_ns;
     if (!outage->after && long_ns < incident->election_ns)
         long_ns = incident->election_ns;
-    scope.step_ns = scope_step(long_ns / (scope.columns - MARGINS) / NS_PER_MS + 1) * NS_PER_MS;
+    scope.step_ns =
+        round_up_to_1_2_5(long_ns / (scope.columns - MARGINS) / NS_PER_MS + 1) * NS_PER_MS;
     uint64_t tick_ns = SCOPE_TICK * scope.step_ns;
     scope.from_ns = (outage->low_ns - BEFORE * scope.step_ns) / tick_ns * tick_ns;
     struct lanes lanes = lanes_begin(doc, scope);
     draw_axis(&lanes);
-    lanes_ticks(&lanes);
+    lanes_add_tick_marks(&lanes);
     draw_terms(&lanes, incident);
     for (size_t i = 0, drawn = 0; i < logs->member_count && drawn < LANES_MAX; i++)
         if (logs->members[i].has_log || logs->members[i].is_voter) {

@@ -143,7 +143,8 @@ static const char *why_not_force_new_cluster(const struct incident *incident,
            "all remaining members, covering several election attempts.";
 }
 
-static void build_recovery_steps(const struct incident *incident, struct ladder *ladder)
+static void build_recovery_steps(const struct incident *incident,
+                                 struct recovery_steps *recovery_steps)
 {
     const struct logs *logs = incident->logs;
     const struct obstacle obstacle = find_election_obstacle(incident);
@@ -165,26 +166,28 @@ static void build_recovery_steps(const struct incident *incident, struct ladder 
     trouble.stays_away = incident->declared_gone && obstacle.kind != OBSTACLE_NONE &&
                          !shows_member_exists(obstacle.reason) && trouble.majority != MAJORITY_LOST;
     trouble.unsure = why_not_force_new_cluster(incident, &trouble);
-    add_cluster_recovery_steps(ladder, &trouble);
+    add_cluster_recovery_steps(recovery_steps, &trouble);
     text_close(&absent);
 }
 
 void print_recovery_steps(struct doc *doc, const struct incident *incident)
 {
-    struct ladder ladder = {.count = 0};
-    build_recovery_steps(incident, &ladder);
-    if (ladder.count) {
+    struct recovery_steps recovery_steps = {.count = 0};
+    build_recovery_steps(incident, &recovery_steps);
+    if (recovery_steps.count) {
         doc_heading(doc, "WHAT TO DO");
-        doc_print(doc, "%s\n", ladder.count > 1 ? ", in this order, until the cluster works" : "");
+        doc_print(doc, "%s\n",
+                  recovery_steps.count > 1 ? ", in this order, until the cluster works" : "");
     }
-    for (const struct step *step = ladder.steps; step < ladder.steps + ladder.count; step++) {
+    for (const struct step *step = recovery_steps.steps;
+         step < recovery_steps.steps + recovery_steps.count; step++) {
         char label[LABEL_WIDTH];
         snprintf(label, sizeof label, "  %s", step->what);
         text_add(doc_paragraph(doc, label, LABEL_WIDTH), "%s", text_of(&step->text));
         if (step->loses)
             doc_paint(doc, PAINT_WARN);
     }
-    ladder_close(&ladder);
+    recovery_steps_close(&recovery_steps);
 }
 
 static void append_sentence(struct text *text, const char *words)
@@ -195,11 +198,11 @@ static void append_sentence(struct text *text, const char *words)
 /* Appends the recovery steps for the problem at the end of the logs. */
 void append_recovery_steps(const struct incident *incident, struct text *text)
 {
-    struct ladder ladder = {.count = 0};
-    build_recovery_steps(incident, &ladder);
-    for (uint32_t i = 0; i < ladder.count; i++)
-        append_sentence(text, text_of(&ladder.steps[i].text));
-    ladder_close(&ladder);
+    struct recovery_steps recovery_steps = {.count = 0};
+    build_recovery_steps(incident, &recovery_steps);
+    for (uint32_t i = 0; i < recovery_steps.count; i++)
+        append_sentence(text, text_of(&recovery_steps.steps[i].text));
+    recovery_steps_close(&recovery_steps);
 }
 
 /* Adds the recovery steps to `end`, the JSON object for the state at the end of the logs. */
@@ -207,17 +210,18 @@ void json_add_recovery_steps(cJSON *end, const struct incident *incident)
 {
     static const char *const names[] = {"warning", "to_do", "last_resort"};
     struct text texts[countof(names)] = {{0}};
-    struct ladder ladder = {.count = 0};
-    build_recovery_steps(incident, &ladder);
-    for (const struct step *step = ladder.steps; step < ladder.steps + ladder.count; step++) {
+    struct recovery_steps recovery_steps = {.count = 0};
+    build_recovery_steps(incident, &recovery_steps);
+    for (const struct step *step = recovery_steps.steps;
+         step < recovery_steps.steps + recovery_steps.count; step++) {
         if (step->loses)
             append_sentence(&texts[0], step->loses);
-        append_sentence(&texts[step->rung == RUNG_FORCE ? 2 : 1], text_of(&step->text));
+        append_sentence(&texts[step->kind == RECOVERY_FORCE ? 2 : 1], text_of(&step->text));
     }
     for (size_t i = 0; i < countof(names); i++) {
         tree_add_text(end, names[i], texts[i].count ? text_of(&texts[i]) : NULL);
         text_close(&texts[i]);
     }
-    cJSON_AddItemToObject(end, "steps", recovery_steps_json(&ladder));
-    ladder_close(&ladder);
+    cJSON_AddItemToObject(end, "steps", recovery_steps_json(&recovery_steps));
+    recovery_steps_close(&recovery_steps);
 }

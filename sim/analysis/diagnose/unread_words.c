@@ -12,7 +12,7 @@ enum { SHOWN_MAX = 5 };
 
 /* Returns true if this group of similar lines recurs (4 warnings or 2 errors), is not routine, and
  * comes from the cluster's own program. */
-static bool is_recurring_problem(const struct unread *group)
+static bool is_recurring_problem(const struct unrecognised *group)
 {
     return !group->is_foreign && !group->is_routine &&
            group->count >= (group->level <= LEVEL_WARNING ? 4U : 2U);
@@ -58,7 +58,7 @@ static bool mentions_network_error(const char *text)
  * - They are about certificates, authorisation or a disk, and some occur at or after the link's
  *   first failure. An unreachable peer cannot cause such errors.
  * - They name the peer, are not network errors, and go on after the last failed connection. */
-static bool contradicts_unreachable_peer(const struct logs *logs, const struct unread *group,
+static bool contradicts_unreachable_peer(const struct logs *logs, const struct unrecognised *group,
                                          const struct broken_link *link)
 {
     if (!is_recurring_problem(group) ||
@@ -72,7 +72,7 @@ static bool contradicts_unreachable_peer(const struct logs *logs, const struct u
 
 /* Returns a group of unrecognised errors that casts doubt on the cluster's diagnosed final state,
  * or NULL. For example, certificate errors contradict the finding that a peer is unreachable. */
-const struct unread *find_errors_against_final_state(const struct incident *incident)
+const struct unrecognised *find_errors_against_final_state(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
@@ -80,15 +80,15 @@ const struct unread *find_errors_against_final_state(const struct incident *inci
     if ((obstacle.kind != OBSTACLE_LINKS && obstacle.kind != OBSTACLE_DOWN) ||
         reason_specificity(obstacle.reason) >= SPECIFICITY_CONFIG_ERROR)
         return NULL;
-    for (size_t i = 0; i < logs->unread_count; i++)
+    for (size_t i = 0; i < logs->unrecognised_count; i++)
         for (const struct broken_link *link = end->links; link < end->links + end->link_count;
              link++) {
             /* Skip a peer whose own log shows that it exited: no error can contradict that. */
             const struct member_state *peer = member_state_of(end, logs, link->peer);
             bool has_ended =
                 peer && peer->activity == ACTIVITY_DOWN && peer->since->node == peer->id;
-            if (!has_ended && contradicts_unreachable_peer(logs, &logs->unread[i], link))
-                return &logs->unread[i];
+            if (!has_ended && contradicts_unreachable_peer(logs, &logs->unrecognised[i], link))
+                return &logs->unrecognised[i];
         }
     return NULL;
 }
@@ -97,16 +97,17 @@ const struct unread *find_errors_against_final_state(const struct incident *inci
  * causes, such as isolation, are inferred only from missing messages. A certificate, authorisation
  * or disk error could also stop the messages, so such errors count if they begin near the start of
  * the outage. */
-static const struct unread *find_errors_against_outage_cause(const struct incident *incident,
-                                                             const struct logged_outage *outage)
+static const struct unrecognised *
+find_errors_against_outage_cause(const struct incident *incident,
+                                 const struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;
-    const enum lost_cause cause = outage_cause(outage);
+    const enum lost_cause cause = outage_sole_possible_cause(outage);
     const uint64_t near_ns = 5 * incident->election_ns;
     if (!outage->before || (cause != LOST_ISOLATE && cause != LOST_LATE && cause != LOST_PAUSE))
         return NULL;
-    for (size_t i = 0; i < logs->unread_count; i++) {
-        const struct unread *group = &logs->unread[i];
+    for (size_t i = 0; i < logs->unrecognised_count; i++) {
+        const struct unrecognised *group = &logs->unrecognised[i];
         if (group->topic && is_recurring_problem(group) &&
             group->first.at_ns + near_ns >= outage->earliest_ns &&
             group->first.at_ns <= outage->latest_ns + near_ns)
@@ -116,7 +117,7 @@ static const struct unread *find_errors_against_outage_cause(const struct incide
 }
 
 /* Marks an outage's cause as unproven if unrecognised errors in the logs contradict it. */
-void diagnose_downgrade_contradicted(struct incident *incident)
+void downgrade_contradicted_causes(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
         incident->outages[i].is_proven &=
@@ -148,14 +149,14 @@ static struct short_text line_count_text(uint64_t count, enum log_level level)
 }
 
 /* Formats the time of the earliest line in this group of similar log lines. */
-static struct short_text first_time_text(const struct logs *logs, const struct unread *group)
+static struct short_text first_time_text(const struct logs *logs, const struct unrecognised *group)
 {
     const struct stamp *first = &group->first;
     return time_text(logs, (struct time_range){first->at_ns, first->at_ns + first->grain_ns - 1});
 }
 
 /* Appends a sentence saying that this group of unrecognised errors casts doubt on `cause`. */
-static void add_contradiction_note(const struct logs *logs, const struct unread *group,
+static void add_contradiction_note(const struct logs *logs, const struct unrecognised *group,
                                    const char *cause, struct text *text)
 {
     static const char *const topics[] = {
@@ -176,8 +177,8 @@ static void add_unrecognised_counts(const struct incident *incident, struct text
     const struct logs *logs = incident->logs;
     uint64_t counts[LEVEL_FATAL + 1] = {0};
     bool has_topic = false;
-    for (size_t i = 0; i < logs->unread_count; i++) {
-        const struct unread *group = &logs->unread[i];
+    for (size_t i = 0; i < logs->unrecognised_count; i++) {
+        const struct unrecognised *group = &logs->unrecognised[i];
         if (group->is_routine || (group->is_foreign && group->level != LEVEL_FATAL))
             continue;
         counts[group->level] += group->count;
@@ -200,7 +201,7 @@ static void add_unrecognised_counts(const struct incident *incident, struct text
              is_diagnosis_uncertain(incident) ? "show the cause" : "point to another problem");
 }
 
-static void add_failure_reason(const struct logs *logs, const struct unread *group,
+static void add_failure_reason(const struct logs *logs, const struct unrecognised *group,
                                struct text *text)
 {
     /* If no line was recognised, the log format is unknown. Pass an empty format then, because
@@ -210,7 +211,7 @@ static void add_failure_reason(const struct logs *logs, const struct unread *gro
                                  &(struct fact){.reason = (uint8_t)group->reason}, text);
 }
 
-static void add_file_and_line(const struct unread *group, struct text *text)
+static void add_file_and_line(const struct unrecognised *group, struct text *text)
 {
     const char *name = strrchr(group->path, '/');
     text_add(text, " (");
@@ -222,8 +223,8 @@ static void add_file_and_line(const struct unread *group, struct text *text)
  * otherwise unrecognised lines, if any does. If there is a leader, INFO lines are ignored. */
 void report_unrecognised_failure(const struct logs *logs, bool has_leader, struct text *text)
 {
-    for (size_t i = 0; i < logs->unread_count; i++) {
-        const struct unread *group = &logs->unread[i];
+    for (size_t i = 0; i < logs->unrecognised_count; i++) {
+        const struct unrecognised *group = &logs->unrecognised[i];
         /* Skip INFO lines if there is a leader. Also skip INFO lines about failed logins, which
          * usually come from clients. */
         bool is_harmless =
@@ -241,7 +242,7 @@ void report_unrecognised_failure(const struct logs *logs, bool has_leader, struc
 
 /* Appends a summary of a group of warnings, such as "8 lines about late heartbeats (up to 263
  * ms)". */
-static void add_warning_summary(const struct unread *group, struct text *text)
+static void add_warning_summary(const struct unrecognised *group, struct text *text)
 {
     static const char *const subjects[] = {[WARNING_OTHER] = "leadership or membership",
                                            [WARNING_LINK] = "failed connections",
@@ -265,7 +266,7 @@ static void add_warning_summary(const struct unread *group, struct text *text)
 static void add_short_stalls(const struct incident *incident, struct text *text)
 {
     for (size_t i = 0; i < incident->logs->warning_count; i++) {
-        const struct unread *group = &incident->logs->warnings[i];
+        const struct unrecognised *group = &incident->logs->warnings[i];
         const struct fact longest = {.kind = FACT_SYNC_SLOW, .took_ns = group->longest_ns};
         if (!group->longest_ns || !is_recurring_problem(group) || is_long_stall(incident, &longest))
             continue;
@@ -299,7 +300,7 @@ void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
  * unrecognised errors, or lines of several members that were taken for those of one. */
 void append_summary_with_caveats(const struct incident *incident, struct text *text)
 {
-    const struct unread *against = find_errors_against_final_state(incident);
+    const struct unrecognised *against = find_errors_against_final_state(incident);
     const char *cause = "the cause of the current problem";
     warn_if_members_are_mixed_up(incident->logs, text);
     text_add(text, "%s", incident->logs->merged.node ? " " : "");
@@ -322,15 +323,15 @@ void append_summary_with_caveats(const struct incident *incident, struct text *t
 /* Fills `shown` with the most important groups of unrecognised lines, always including the most
  * frequent one. Returns their number. */
 static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
-                                    const struct unread *shown[SHOWN_MAX])
+                                    const struct unrecognised *shown[SHOWN_MAX])
 {
-    size_t all = logs->unread_count;
-    while (all && !with_routine && logs->unread[all - 1].is_routine)
+    size_t all = logs->unrecognised_count;
+    while (all && !with_routine && logs->unrecognised[all - 1].is_routine)
         all--;
     size_t count = min_u64(all, SHOWN_MAX);
     uint64_t most = 0;
     for (size_t i = 0; i < all; i++) {
-        const struct unread *group = &logs->unread[i];
+        const struct unrecognised *group = &logs->unrecognised[i];
         if (i < count || (group->count > most && !group->is_foreign && !group->is_routine))
             shown[min_u64(i, count - 1)] = group;
         most = max_u64(most, group->is_foreign ? 0 : group->count);
@@ -338,7 +339,7 @@ static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
     return count;
 }
 
-static void add_other_affected_members(const struct logs *logs, const struct unread *group,
+static void add_other_affected_members(const struct logs *logs, const struct unrecognised *group,
                                        struct text *text)
 {
     const char *before = ", also on ";
@@ -355,7 +356,7 @@ static void add_other_affected_members(const struct logs *logs, const struct unr
 }
 
 /* Appends how many similar lines the group has, and when and where the first was logged. */
-static void add_group_heading(const struct logs *logs, const struct unread *group,
+static void add_group_heading(const struct logs *logs, const struct unrecognised *group,
                               struct text *text)
 {
     uint64_t node = group->writers[0].node;
@@ -372,7 +373,7 @@ static void add_group_heading(const struct logs *logs, const struct unread *grou
 
 /* Appends the group's sample line. Words wider than `width` are split so that they can be
  * wrapped. */
-static void add_sample_line(const struct unread *group, size_t width, struct text *text)
+static void add_sample_line(const struct unrecognised *group, size_t width, struct text *text)
 {
     struct text quote = {0}, word = {0};
     append_log_message(&(struct fact){.text = group->text}, &quote);
@@ -397,14 +398,14 @@ static void print_title(struct doc *doc, const char *title)
     doc_print(doc, "\n");
 }
 
-static void print_sample_line(struct doc *doc, const struct unread *group)
+static void print_sample_line(struct doc *doc, const struct unrecognised *group)
 {
     enum { INDENT = 4 };
     add_sample_line(group, max_u64(min_u64(doc->columns, 80), 20) - 2 * (size_t)INDENT,
                     doc_paragraph(doc, "", INDENT));
 }
 
-static bool line_matches_warning_group(const struct fact *fact, const struct unread *group)
+static bool line_matches_warning_group(const struct fact *fact, const struct unrecognised *group)
 {
     return fact && warning_subject_of(fact) == group->subject &&
            (!group->reason || fact->reason == group->reason);
@@ -413,7 +414,7 @@ static bool line_matches_warning_group(const struct fact *fact, const struct unr
 /* Returns true if the report already covers this kind of warning, by a quoted line or by an outage
  * that explains it. */
 static bool is_warning_already_explained(const struct incident *incident,
-                                         const struct unread *group)
+                                         const struct unrecognised *group)
 {
     bool found = (!group->subject && !group->reason) ||
                  line_matches_warning_group(find_election_obstacle(incident).fact, group);
@@ -436,7 +437,7 @@ void print_known_warnings(struct doc *doc, const struct incident *incident)
         return;
     print_title(doc, "KNOWN WARNINGS");
     for (size_t i = 0; i < logs->warning_count; i++) {
-        const struct unread *group = &logs->warnings[i];
+        const struct unrecognised *group = &logs->warnings[i];
         struct text *text = doc_paragraph(doc, "", 2);
         add_warning_summary(group, text);
         if (group->first.grain_ns)
@@ -450,27 +451,27 @@ void print_known_warnings(struct doc *doc, const struct incident *incident)
 
 /* Returns true if this group of similar log lines is fatal, is about certificates, authorisation or
  * a disk (its `topic`), or gives a specific failure reason, such as "no such host". */
-static bool is_fatal_or_names_a_cause(const struct unread *group)
+static bool is_fatal_or_names_a_cause(const struct unrecognised *group)
 {
     return group->level == LEVEL_FATAL || group->topic || reason_is_specific(group->reason);
 }
 
-static uint64_t count_error_lines(const struct unread *group)
+static uint64_t count_error_lines(const struct unrecognised *group)
 {
     return group->level == LEVEL_ERROR || group->level == LEVEL_FATAL ? group->count : 0;
 }
 
 void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quoting quoting)
 {
-    const struct unread *shown[SHOWN_MAX];
+    const struct unrecognised *shown[SHOWN_MAX];
     size_t count = choose_groups_to_show(logs, quoting == QUOTE_ROUTINE, shown),
-           kinds = logs->unread_count;
+           kinds = logs->unrecognised_count;
     uint64_t lines = 0, errors = 0;
     if (!count)
         return;
-    for (size_t i = 0; i < logs->unread_count; i++) {
-        lines += logs->unread[i].count;
-        errors += count_error_lines(&logs->unread[i]);
+    for (size_t i = 0; i < logs->unrecognised_count; i++) {
+        lines += logs->unrecognised[i].count;
+        errors += count_error_lines(&logs->unrecognised[i]);
     }
     print_title(doc, "UNRECOGNISED LINES");
     const uint64_t all_errors = errors;
@@ -490,7 +491,7 @@ void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quo
         return;
     struct text *text = doc_paragraph(doc, "", 2);
     text_add(text, "%s %s%s%s not shown", short_count(lines).text,
-             kinds < logs->unread_count ? "more " : "", errors == lines ? "error" : "line",
+             kinds < logs->unrecognised_count ? "more " : "", errors == lines ? "error" : "line",
              lines == 1 ? " is" : "s are");
     if (errors && errors != lines)
         text_add(text, " (%s)", short_counted(errors, "error").text);
@@ -506,13 +507,13 @@ void print_line_counts(struct doc *doc, const struct logs *logs)
 {
     static const struct doc_column columns[] = {
         {"lines", .at = 12, .right = true}, {"kind", .at = 14}, {0}};
-    if (logs->fates[FATE_READ] == logs_line_count(logs))
+    if (logs->line_counts[FATE_READ] == logs_line_count(logs))
         return;
     print_title(doc, "LINE COUNTS");
     doc_table(doc, columns);
     for (enum line_fate fate = 0; fate < FATE_COUNT; fate++)
-        if (logs->fates[fate]) {
-            doc_row(doc, short_count(logs->fates[fate]).text);
+        if (logs->line_counts[fate]) {
+            doc_row(doc, short_count(logs->line_counts[fate]).text);
             doc_cell(doc, fate_names[fate]);
         }
     doc_row(doc, short_count(logs_line_count(logs)).text);
@@ -524,14 +525,14 @@ void append_skipped_line_counts(const struct logs *logs, struct text *text)
 {
     size_t listed = 0;
     for (enum line_fate fate = FATE_ROUTINE; fate < FATE_COUNT; fate++) {
-        if (!logs->fates[fate] || fate == FATE_CONTINUED)
+        if (!logs->line_counts[fate] || fate == FATE_CONTINUED)
             continue;
         text_add(text, listed++ ? ", " : " Skipped ");
         if (fate == FATE_ROUTINE)
-            text_add(text, "%s routine warning%s", short_count(logs->fates[fate]).text,
-                     logs->fates[fate] == 1 ? "" : "s");
+            text_add(text, "%s routine warning%s", short_count(logs->line_counts[fate]).text,
+                     logs->line_counts[fate] == 1 ? "" : "s");
         else
-            text_add(text, "%s %s", short_counted(logs->fates[fate], "line").text,
+            text_add(text, "%s %s", short_counted(logs->line_counts[fate], "line").text,
                      fate_names[fate]);
     }
     text_add(text, "%s", listed ? "." : "");

@@ -9,7 +9,7 @@ enum { JSON_GROUPS_MAX = 100 }; /* JSON lists at most this many groups of simila
 
 /* Returns a group of unrecognised errors that casts doubt on the cluster's diagnosed final state,
  * or NULL. For example, certificate errors contradict the finding that a peer is unreachable. */
-const struct unread *find_errors_against_final_state(const struct incident *incident);
+const struct unrecognised *find_errors_against_final_state(const struct incident *incident);
 /* Returns true if an outage's cause is unproven or the cluster's final state is unexplained. The
  * text output then shows the unrecognised errors before the causes. */
 bool is_diagnosis_uncertain(const struct incident *incident);

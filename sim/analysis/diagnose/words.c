@@ -167,7 +167,7 @@ static void add_cause_phrase(const struct incident *incident, const struct logge
                              enum lost_cause cause, struct text *text)
 {
     bool is_logged = member_log_covers(incident->logs, outage->before->leader, outage->high_ns, 0);
-    const char *sentence = lost_sentence(cause), *at = strchr(sentence, '@');
+    const char *sentence = leader_loss_phrase(cause), *at = strchr(sentence, '@');
     if (cause == LOST_EXIT && (!is_logged || outage->may_hide_shutdown))
         sentence = "crashed, was killed or was shut down";
     if (cause == LOST_TRANSFER && !outage->is_proven)
@@ -234,7 +234,7 @@ static void describe_forced_step_down(const struct incident *incident, const str
 void append_outage_summary(const struct incident *incident, const struct logged_outage *outage,
                            struct text *text)
 {
-    enum lost_cause cause = outage_cause(outage);
+    enum lost_cause cause = outage_sole_possible_cause(outage);
     bool was_stalled = outage->possible == (UINT32_C(1) << LOST_PAUSE | UINT32_C(1) << LOST_DISK);
     const struct fact *reply =
         cause == LOST_COUNT ? find_higher_term_reply(incident, outage) : NULL;
@@ -295,7 +295,7 @@ static void add_item_to_or_list(struct text *text, const char *item, uint32_t po
 /* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage)
 {
-    if (outage->unseen || outage_cause(outage) == LOST_COUNT)
+    if (outage->unseen || outage_sole_possible_cause(outage) == LOST_COUNT)
         return "unknown";
     return outage->is_proven ? "confirmed" : "likely";
 }
@@ -309,8 +309,9 @@ void append_cause_and_certainty(const struct logged_outage *outage, struct text 
         text_add(text, "unknown: these logs do not cover the time when the leader was lost.");
         return;
     }
-    if (outage_cause(outage) != LOST_COUNT) {
-        text_add(text, "%s: %s", certainty_name(outage), lost_noun(outage_cause(outage)));
+    if (outage_sole_possible_cause(outage) != LOST_COUNT) {
+        text_add(text, "%s: %s", certainty_name(outage),
+                 leader_loss_cause_noun(outage_sole_possible_cause(outage)));
         return;
     }
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
@@ -322,7 +323,7 @@ void append_cause_and_certainty(const struct logged_outage *outage, struct text 
     text_add(text, "unknown: the cause may be ");
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible >> cause & 1)
-            add_item_to_or_list(text, lost_noun(cause), position++, count);
+            add_item_to_or_list(text, leader_loss_cause_noun(cause), position++, count);
     text_add(text, ".");
 }
 
@@ -442,7 +443,7 @@ void suggest_logs_for_outage(const struct incident *incident, const struct logge
     const struct member *member = logs_member(incident->logs, leader);
     struct time_range from = {outage->earliest_ns - AROUND_S * NS_PER_S, 0};
     struct time_range to = {next_leader_time(incident, outage).high_ns + AROUND_S * NS_PER_S, 0};
-    if (outage_cause(outage) != LOST_COUNT)
+    if (outage_sole_possible_cause(outage) != LOST_COUNT)
         return;
     from.high_ns = from.low_ns + NS_PER_S;
     to.high_ns = to.low_ns + NS_PER_S;
@@ -550,8 +551,8 @@ static size_t count_outages(const struct incident *incident, bool *same)
     for (size_t i = 0; i < incident->outage_count; i++) {
         if (!incident->outages[i].before)
             continue;
-        *same &= !count || outage_cause(&incident->outages[i]) == cause;
-        cause = outage_cause(&incident->outages[i]);
+        *same &= !count || outage_sole_possible_cause(&incident->outages[i]) == cause;
+        cause = outage_sole_possible_cause(&incident->outages[i]);
         count++;
     }
     return count;
@@ -585,7 +586,8 @@ static void add_outage_history(const struct incident *incident, struct text *tex
     if (outages > 1)
         text_add(text, " The cluster lost its leader %s%s%s. The longest outage began when",
                  incident->logs->forgotten_ns ? "at least " : "", short_times(outages).text,
-                 same && outage_cause(longest) != LOST_COUNT ? " for the same reason" : "");
+                 same && outage_sole_possible_cause(longest) != LOST_COUNT ? " for the same reason"
+                                                                           : "");
     if (outages) {
         text_add(text, " ");
         size_t start = text->count;
@@ -611,7 +613,7 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
     const struct logs *logs = incident->logs;
     if (spans_days(logs) && (logs->since.grain_ns || logs->until.grain_ns)) {
         text_add(text, "This diagnosis covers the period");
-        since_until_text(logs, text);
+        append_since_and_until(logs, text);
         text_add(text, ". ");
     }
     /* Report partition problems first, unless the controller is missing: without one, no partition
@@ -633,7 +635,8 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
 bool diagnosis_is_inconclusive(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
-        if (incident->outages[i].before && outage_cause(&incident->outages[i]) == LOST_COUNT)
+        if (incident->outages[i].before &&
+            outage_sole_possible_cause(&incident->outages[i]) == LOST_COUNT)
             return true;
     return incident->end.leading != LEADING_YES || brokers_need_more_logs(incident->brokers);
 }

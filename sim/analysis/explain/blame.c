@@ -46,7 +46,7 @@ static bool has_dropped_matching_message(const struct explain *explain, const st
     for (size_t i = 0; i < seen->drop_count && seen->drops[i].at_ns < end_ns; i++) {
         const struct record *lost = &seen->drops[i];
         if (lost->at_ns >= fault->began_ns && query->kinds >> lost->message & 1 &&
-            fault_applies_to_kinds(fault, UINT64_C(1) << lost->message) &&
+            fault_hits_message_kinds(fault, UINT64_C(1) << lost->message) &&
             (!lost->node || lost->node == query->from) && (!lost->peer || lost->peer == query->to))
             return true;
     }

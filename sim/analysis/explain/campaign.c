@@ -252,7 +252,7 @@ void separating_fault_text(const struct explain *explain, uint32_t at, struct te
                                       .both = explain->cluster->tcp ||
                                               scenario_is_kraft(explain->page.scenario),
                                       .effects = ~EFFECT(DUPLICATES),
-                                      .kinds = raft_message_kinds() & ~votes};
+                                      .kinds = raft_peer_message_mask() & ~votes};
     const struct deed *deed =
         longest_fault(explain, query, (campaign->at_ns - start->restart.at_ns) / 2);
     if (!deed || is_fault_already_named(explain, deed))

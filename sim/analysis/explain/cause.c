@@ -44,8 +44,8 @@ const struct deed *fault_causing_outage(const struct explain *explain, const str
 
 /* Appends a sentence that names the fault that caused this outage. If the previous sentence has
  * already described that fault, only appends the fault's line number in the scenario. */
-void episode_fault_text(const struct explain *explain, const struct episode *outage,
-                        struct text *text)
+void outage_fault_text(const struct explain *explain, const struct episode *outage,
+                       struct text *text)
 {
     const struct deed *fault = fault_causing_outage(explain, outage);
     if (!fault)
@@ -261,7 +261,7 @@ static const char *follower_failure_phrase(const struct episode *outage,
                                            const struct deed *fault)
 {
     if (fault_has_any_effect(fault, EFFECT(KILLS)))
-        return ending_words(process_ending_of_fault(fault))->past;
+        return ending_words(how_fault_ends_process(fault))->past;
     if (fault && fault->action->cause == CAUSE_ISOLATE)
         return "was cut off";
     if (outage->awaited && former->by_up && fault)
@@ -269,7 +269,7 @@ static const char *follower_failure_phrase(const struct episode *outage,
     if (!former->by_up)
         return fault_has_any_effect(fault, EFFECT(FAILS_WRITES))
                    ? "could not write to its disk"
-                   : ending_words(process_ending_of_fault(fault))->past;
+                   : ending_words(how_fault_ends_process(fault))->past;
     return former->by_held ? "stopped responding" : "could not write to its disk";
 }
 
@@ -298,7 +298,7 @@ static void append_why_leader_went_down(const struct explain *explain, const str
     else if (outage->cause == CAUSE_REMOVAL)
         text_add(text, "%s was removed and exited", lost);
     else
-        text_add(text, "%s %s", lost, ending_words(process_ending_of_fault(fault))->past);
+        text_add(text, "%s %s", lost, ending_words(how_fault_ends_process(fault))->past);
 }
 
 /* Appends a sentence if several disks were wiped during the outage. */
@@ -483,7 +483,7 @@ void most_frequent_cause_text(const struct explain *explain, struct text *text)
         text_add(text, "In %s of the outages, ", short_count(counts[most]).text);
     text_add(text, "%s", most == CAUSE_CRASH ? "the leader " : cause_info(most)->clause);
     if (most == CAUSE_CRASH)
-        endings_text(leader_endings(explain->run), text);
+        describe_how_processes_ended(ways_leader_processes_ended(explain->run), text);
     if (most == CAUSE_DISK)
         text_add(text, ", for up to %s", short_span(longest_ns).text);
     text_add(text, ". ");

@@ -26,8 +26,8 @@ void host_bugs_text(const struct explain *explain, uint32_t node, struct text *t
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
 /* Names the injected fault or operator action that caused this outage, if there is one. */
-void episode_fault_text(const struct explain *explain, const struct episode *outage,
-                        struct text *text);
+void outage_fault_text(const struct explain *explain, const struct episode *outage,
+                       struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
 void most_frequent_cause_text(const struct explain *explain, struct text *text);
 
@@ -46,7 +46,7 @@ void latency_text(const struct explain *explain, uint32_t finding, struct text *
 const struct no_quorum *quorum_loss_explaining(const struct explain *explain,
                                                uint32_t outage_index);
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
-const struct no_quorum *quorum_missing_now(const struct explain *explain);
+const struct no_quorum *current_quorum_loss(const struct explain *explain);
 /* Returns true if the quorum was missing only because of an unfinished membership change. A
  * majority of the voters in the committed configuration was connected. But each voter counts by its
  * own latest configuration, and none had a quorum there. */

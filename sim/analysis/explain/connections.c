@@ -74,8 +74,9 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
 
 /* Filters out a message delay that needs no explanation. Returns NULL if a network partition
  * blocked the message until `until_ns`, and `wait` otherwise. */
-const struct message_wait *unless_partitioned(const struct explain *explain,
-                                              const struct message_wait *wait, uint64_t until_ns)
+const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
+                                                       const struct message_wait *wait,
+                                                       uint64_t until_ns)
 {
     if (!wait)
         return NULL;
@@ -222,7 +223,7 @@ void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_i
     struct found_delays all = delays_of_lost_leader(explain, outage_index), kept = {0};
     uint64_t end_ns = explain->page.episodes[outage_index].end_ns;
     for (uint32_t i = 0, partitioned = 0; i < all.count; i++)
-        if (unless_partitioned(explain, all.items[i], end_ns) || !partitioned++)
+        if (ignore_delay_if_partitioned(explain, all.items[i], end_ns) || !partitioned++)
             kept.items[kept.count++] = all.items[i];
     add_delay_lines(explain, kept, lines);
 }
@@ -295,7 +296,7 @@ void connections_summary(const struct explain *explain, uint32_t outage_index, s
                 delay_blocking_vote(explain, i, &explain->watch->ballots[start->first + k]);
             if (append_dial_fault(explain, wait, text))
                 return;
-            vote = longer_wait(vote, unless_partitioned(explain, wait, outage->end_ns));
+            vote = longer_wait(vote, ignore_delay_if_partitioned(explain, wait, outage->end_ns));
         }
     }
     if (outage->campaign_count)
@@ -303,7 +304,8 @@ void connections_summary(const struct explain *explain, uint32_t outage_index, s
     first = first ? first : delays_of_lost_leader(explain, outage_index).items[0];
     first = first ? first : delays_of_new_leader(explain, outage_index).items[0];
     if (!append_dial_fault(explain, first, text))
-        delayed_message_text(explain, unless_partitioned(explain, first, outage->end_ns), text);
+        delayed_message_text(explain, ignore_delay_if_partitioned(explain, first, outage->end_ns),
+                             text);
     if (!first || (vote && outage->terms > 1 && vote->stall.value > first->stall.value))
         delayed_message_text(explain, vote, text);
 }

@@ -17,8 +17,9 @@ void delayed_vote_text(const struct explain *explain, uint32_t campaign,
 
 /* Filters out a message delay that needs no explanation: returns NULL if a network partition
  * blocked the message until `until_ns`, and `wait` otherwise. */
-const struct message_wait *unless_partitioned(const struct explain *explain,
-                                              const struct message_wait *wait, uint64_t until_ns);
+const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
+                                                       const struct message_wait *wait,
+                                                       uint64_t until_ns);
 
 /* Adds a verb phrase that says what happened to the message, such as "was held up for 1.5 s". */
 void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,

@@ -117,7 +117,7 @@ static void append_coordinator_unreachable(const struct explain *explain, struct
     for (uint32_t i = 0; i < scenario->client_count; i++) {
         const struct client_plan *plan = &scenario->clients[i];
         struct coordinator_wait wait = service->coordinators[i];
-        coordinator_wait_end(&wait, explain->cluster->now_ns);
+        end_coordinator_wait(&wait, explain->cluster->now_ns);
         uint64_t length_ns = wait.longest.to_ns - wait.longest.from_ns;
         if (!plan->group ||
             length_ns <= failover_wait_limit_ns(&view, (struct flow_id){i + 1, FLOW_COMMANDS}) ||

@@ -143,7 +143,7 @@ static void lost_line(const struct explain *explain, uint32_t at, struct lines *
         cause_text(explain, at, &cause);
         text_add(text, "At %s %s.", short_at(episode->begin_ns).text, text_of(&cause));
         text_close(&cause);
-        episode_fault_text(explain, episode, text);
+        outage_fault_text(explain, episode, text);
         if (!missing)
             lost_leader_text(explain, at, text);
         failed_transfer_text(explain, at, text);
@@ -265,9 +265,10 @@ static void noticed_line(const struct explain *explain, uint32_t at, struct line
     if (at && !before)
         text_add(text, " The campaign began %s after the leader was lost.",
                  short_span(campaign->at_ns - episode->begin_ns).text);
-    delayed_message_text(
-        explain,
-        unless_partitioned(explain, delay_causing_campaign(explain, first), episode->end_ns), text);
+    delayed_message_text(explain,
+                         ignore_delay_if_partitioned(
+                             explain, delay_causing_campaign(explain, first), episode->end_ns),
+                         text);
     if (before)
         separating_fault_text(explain, first, text);
     if (deposed)

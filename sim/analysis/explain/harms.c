@@ -192,8 +192,8 @@ void long_wait_summary(const struct explain *explain, const struct service_wait 
 static uint64_t client_waiting_since_ns(const struct explain *explain, uint32_t client)
 {
     const struct harm_view view = harm_view_of(explain->cluster, explain->run->measures);
-    return min_u64(flow_waits_since_ns(&view, (struct flow_id){client, FLOW_COMMANDS}),
-                   flow_waits_since_ns(&view, (struct flow_id){client, FLOW_READS}));
+    return min_u64(client_wait_start_ns(&view, (struct flow_id){client, FLOW_COMMANDS}),
+                   client_wait_start_ns(&view, (struct flow_id){client, FLOW_READS}));
 }
 
 /* Appends since when the client has completed no request, and the reason if it is known. */
@@ -203,7 +203,7 @@ static void append_unserved_client(const struct explain *explain, uint32_t clien
     const struct client_plan *plan = &explain->page.scenario->clients[client - 1];
     uint64_t since_ns = client_waiting_since_ns(explain, client);
     uint32_t running = 0;
-    uint64_t until_ns = client_stops_ns(plan);
+    uint64_t until_ns = client_stop_time_ns(plan);
     text_add(text, "Client %u has not completed a request since %s", client,
              short_at(since_ns).text);
     if (until_ns < explain->run->simulated_ns)

@@ -19,10 +19,10 @@ static uint64_t leaderless_ns_during(const struct run *run, const struct service
  * anyway. */
 static bool is_wait_unexplained(const struct run *run, const struct service_wait *wait)
 {
-    if (!flow_is_of_client(wait->flow))
+    if (!is_client_commands_or_reads(wait->flow))
         return false;
     const struct client_plan *plan = &run->scenario->clients[wait->flow.number - 1];
-    uint64_t usual_ns = flow_request_interval_ns(plan, wait->flow.kind) +
+    uint64_t usual_ns = longest_request_interval_ns(plan, wait->flow.kind) +
                         2 * health_of(run->cluster)->stall.usual_ns;
     uint64_t length_ns = wait->to_ns - wait->from_ns;
     bool is_harm = wait->open && harms_have(run->account.harms, HARM_clients_unserved);
@@ -48,7 +48,7 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
 /* Appends a clause about the wait, such as "the client was not served for 2 min". */
 void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
 {
-    flow_text(run->scenario, wait->flow, text);
+    client_or_partition_text(run->scenario, wait->flow, text);
     text_add(text, " %s for %s%s",
              wait->flow.kind == FLOW_READS ? "could not read" : "was not served",
              wait->open ? "at least " : "", short_span(wait->to_ns - wait->from_ns).text);

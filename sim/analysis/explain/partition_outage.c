@@ -100,8 +100,9 @@ static void append_why_heartbeat_was_missing(const struct outage_context *ctx, u
     const struct explain *explain = ctx->explain;
     const struct message_wait *wait = find_worst_message_delay(
         &explain->watch->waits, select_heartbeats_before(ctx, broker, at_ns));
-    delayed_message_text(explain,
-                         is_brief(explain) ? unless_partitioned(explain, wait, at_ns) : wait, text);
+    delayed_message_text(
+        explain, is_brief(explain) ? ignore_delay_if_partitioned(explain, wait, at_ns) : wait,
+        text);
 }
 
 /* ---- the ISR ---- */
@@ -113,10 +114,10 @@ static const struct isr_change *last_isr_transition(const struct outage_context 
                                                     uint32_t position)
 {
     uint16_t bit = metadata_at(position);
-    const struct isr_change *before = isr_before(ctx->isr, change);
+    const struct isr_change *before = isr_previous_change(ctx->isr, change);
     while (before && (before->isr & bit) == (change->isr & bit)) {
         change = before;
-        before = isr_before(ctx->isr, change);
+        before = isr_previous_change(ctx->isr, change);
     }
     return change;
 }
@@ -238,7 +239,7 @@ static bool was_handed_over_on_shutdown(const struct explain *explain,
     const struct isr_change *first = NULL;
     for (const struct isr_change *change =
              isr_at(isr, failover->partition, min_u64(failover->end_ns, NS_MAX));
-         change && change->at_ns >= failover->begin_ns; change = isr_before(isr, change))
+         change && change->at_ns >= failover->begin_ns; change = isr_previous_change(isr, change))
         first = change->agreed != failover->lost ? change : first;
     return first && first->agreed && first->reason == METADATA_SHUTDOWN;
 }
@@ -303,7 +304,7 @@ static void append_why_leadership_ended(const struct outage_context *ctx, struct
     if (failover->cause == PARTITION_LOST_STOP)
         append_shutdown_handover(ctx, text);
     else if (failover->cause == PARTITION_LOST_CRASH)
-        text_add(text, "%s", ending_words(ending_of_broker(cluster, failover))->past);
+        text_add(text, "%s", ending_words(how_broker_process_ended(cluster, failover))->past);
     else if (failover->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
         text_add(text, "was paused");
     else if (failover->outcome == PARTITION_KEPT)
@@ -340,8 +341,9 @@ static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines
         return;
     }
     while (before && before->leader != failover->lost)
-        before = isr_before(ctx->isr, before);
-    for (; before && before->leader == failover->lost; before = isr_before(ctx->isr, before))
+        before = isr_previous_change(ctx->isr, before);
+    for (; before && before->leader == failover->lost;
+         before = isr_previous_change(ctx->isr, before))
         change = before;
     if (change)
         text_add(text, "%s had been the leader since %s. ", name_of(explain, failover->lost),
@@ -450,7 +452,7 @@ static const struct isr_change *leaderless_change_after(const struct outage_cont
 {
     const struct isr_change *change = isr_at(ctx->isr, ctx->outage->partition, ctx->outage->to_ns);
     while (change && change->at_ns >= fencing->at_ns && (!change->metadata || change->agreed))
-        change = isr_before(ctx->isr, change);
+        change = isr_previous_change(ctx->isr, change);
     return change && change->at_ns >= fencing->at_ns ? change : NULL;
 }
 
@@ -547,7 +549,7 @@ static void add_outage_end_line(const struct outage_context *ctx, struct lines *
     }
     const struct isr_change *is = isr_at(ctx->isr, ctx->outage->partition, failover->end_ns);
     const struct isr_change *elected = is;
-    for (; is && is->agreed == failover->leader; is = isr_before(ctx->isr, is))
+    for (; is && is->agreed == failover->leader; is = isr_previous_change(ctx->isr, is))
         elected = is->metadata ? is : elected;
     if (!elected)
         return;
@@ -933,7 +935,7 @@ static uint64_t stall_reason_end_ns(const struct outage_context *ctx, uint64_t f
     const struct isr_change *first = isr_at(ctx->isr, outage->partition, from_ns);
     const struct isr_change *last = isr_at(ctx->isr, outage->partition, outage->to_ns);
     uint64_t to_ns = outage->to_ns;
-    for (; last && last->at_ns > from_ns; last = isr_before(ctx->isr, last))
+    for (; last && last->at_ns > from_ns; last = isr_previous_change(ctx->isr, last))
         if (leader_or_min_isr_differs(ctx, last, first))
             to_ns = last->at_ns;
     return first && first->leader ? next_stuck_place_change_ns(ctx, from_ns, to_ns) : to_ns;
@@ -1068,8 +1070,8 @@ void describe_partition_outages(const struct explain *explain,
 
 /* Adds a line, labelled with its time, for each of the few events that determined the length of a
  * partition outage. */
-void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
-                        struct lines *lines)
+void add_partition_timeline_lines(const struct explain *explain,
+                                  const struct partition_outage *outage, struct lines *lines)
 {
     struct outage_context ctx = outage_context_of(explain, outage);
     const struct partition_episode *failover = outage->episode;
@@ -1181,7 +1183,7 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
     append_partition_names(explain, &outages[0], text);
     struct lines timeline = {0};
     if (is_brief(explain) && partitions_are_worst(explain))
-        partition_timeline(explain, &outages[0], &timeline);
+        add_partition_timeline_lines(explain, &outages[0], &timeline);
     if (timeline.count) { /* leave out the reasons here, because the timeline gives them */
         text_add(text, " stalled from %s to %s.", short_at(outages[0].from_ns).text,
                  short_at(outages[0].to_ns).text);

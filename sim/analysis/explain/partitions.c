@@ -46,7 +46,7 @@ static void find_decision(const struct explain *explain, const struct index *ind
 {
     *group = (struct group){.one = episode, .reason = NO_DETAIL, .note = NO_DETAIL};
     if (episode->cause == PARTITION_LOST_CRASH)
-        group->ending = ending_of_broker(explain->cluster, episode);
+        group->ending = how_broker_process_ended(explain->cluster, episode);
     for (uint32_t i = index->first[episode->partition]; i; i = index->next[i - 1]) {
         const struct decision *decision = &explain->watch->decisions[i - 1];
         bool of_it = decision->at_ns == episode->decided_ns ||

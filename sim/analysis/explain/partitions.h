@@ -19,8 +19,8 @@ void describe_partition_outages(const struct explain *explain,
                                 void (*tell)(void *context, const char *title, struct lines *lines),
                                 void *context);
 /* Lists the few events that determined the length of an outage. */
-void partition_timeline(const struct explain *explain, const struct partition_outage *outage,
-                        struct lines *lines);
+void add_partition_timeline_lines(const struct explain *explain,
+                                  const struct partition_outage *outage, struct lines *lines);
 /* Returns true if the worst partition outage lasted longer than `least_ns`. In that case, also adds
  * a headline for the outage, unless `text` is NULL. */
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text);
@@ -41,11 +41,11 @@ const char *setting_name(const struct explain *explain, const char *kafka, const
  * (slow_replica.c). */
 uint32_t slow_replica(const struct explain *explain);
 /* Describes which replica is slow, why, and what would help. */
-void slow_replica_lines(const struct explain *explain, struct lines *lines);
+void add_slow_replica_lines(const struct explain *explain, struct lines *lines);
 /* Returns the number of acknowledged records that were lost. Also explains the loss unless `text`
  * is NULL. */
 uint64_t records_lost_summary(const struct explain *explain, struct text *text);
 /* Lists the losses of acknowledged records, with their reasons (records_lost.c). */
-void records_lost_lines(const struct explain *explain, struct lines *lines);
+void add_lost_records_lines(const struct explain *explain, struct lines *lines);
 
 #endif

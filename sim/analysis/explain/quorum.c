@@ -135,7 +135,7 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
 }
 
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
-const struct no_quorum *quorum_missing_now(const struct explain *explain)
+const struct no_quorum *current_quorum_loss(const struct explain *explain)
 {
     const struct watch *watch = explain->watch;
     return watch->connected ? NULL : &watch->no_quorums[watch->no_quorum_count - 1];
@@ -201,7 +201,7 @@ const struct no_quorum *quorum_loss_explaining(const struct explain *explain, ui
 {
     enum { PART = 4 };
     const struct episode *outage = &explain->page.episodes[outage_index];
-    const struct no_quorum *now = quorum_missing_now(explain);
+    const struct no_quorum *now = current_quorum_loss(explain);
     if (now && outage->outcome == OUTCOME_OPEN &&
         outage_overlap_ns(explain, outage_index, now->since_ns, NONE_NS) >=
             longest_timeout_ns(explain->page.scenario))
@@ -362,7 +362,7 @@ static const struct deed *fault_causing_absence(const struct explain *explain,
                                  .from = voter,
                                  .to = missing->hub,
                                  .both = true,
-                                 .kinds = raft_message_kinds()};
+                                 .kinds = raft_peer_message_mask()};
     for (const struct deed *fault = NULL;
          missing->hub && (fault = fault_previous(cluster, &query, fault));)
         if (fault->turns)

@@ -15,7 +15,7 @@ static bool has_rejoined_isr_since(const struct explain *explain, const struct r
     const struct isr_history *isr = explain->watch->brokers.isr;
     uint16_t bit = metadata_bit(&explain->page.scenario->layout, lost->partition, lost->to);
     const struct isr_change *change = isr_at(isr, lost->partition, lost->at_ns), *before;
-    for (; change && change->at_ns > since_ns && (before = isr_before(isr, change));
+    for (; change && change->at_ns > since_ns && (before = isr_previous_change(isr, change));
          change = before)
         if (change->reason == METADATA_ISR_EXPAND && change->isr & bit && !(before->isr & bit))
             return true;
@@ -165,7 +165,7 @@ uint64_t records_lost_summary(const struct explain *explain, struct text *text)
 
 /* Adds a line, with the reason, for each of the first SHOWN_MAX losses of acknowledged Kafka
  * records. */
-void records_lost_lines(const struct explain *explain, struct lines *lines)
+void add_lost_records_lines(const struct explain *explain, struct lines *lines)
 {
     const struct records_lost *losses;
     size_t count = measures_records_lost(explain->run->measures, &losses);

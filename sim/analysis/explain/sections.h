@@ -15,7 +15,7 @@ void ended_line(const struct explain *explain, uint32_t outage_index, struct lin
 void idle_campaign_lines(const struct explain *explain, struct lines *lines);
 /* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
  * partitions that have no replica left to lead them (trouble.c). */
-void list_recovery_steps(const struct explain *explain, struct ladder *advice);
+void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice);
 const char *recovery_title(const struct explain *explain);
 /* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 void violation_lines(const struct explain *explain, struct lines *lines);

@@ -42,7 +42,7 @@ static void append_why_replica_is_slow(const struct explain *explain, uint32_t s
 
 /* If one replica is much slower than the others, adds lines that say which it is, why it is slow,
  * and what would help. */
-void slow_replica_lines(const struct explain *explain, struct lines *lines)
+void add_slow_replica_lines(const struct explain *explain, struct lines *lines)
 {
     uint32_t slow = slow_replica(explain);
     if (!slow)

@@ -109,7 +109,7 @@ void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_inde
  * never finished, or a snapshot was already out of date when restored. Returns NULL otherwise. */
 const struct catch_up *worst_failing_catch_up(const struct run *run)
 {
-    const struct catch_up *worst = catch_ups_worst(measures_catch_ups(run->measures));
+    const struct catch_up *worst = find_worst_catch_up(measures_catch_ups(run->measures));
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
 }
 
@@ -187,7 +187,7 @@ static void append_snapshot_transfer(const struct explain *explain,
 void snapshot_lines(const struct explain *explain, struct lines *lines)
 {
     const struct catch_ups *all = catch_ups_of(explain);
-    const struct catch_up *one = catch_ups_worst(all);
+    const struct catch_up *one = find_worst_catch_up(all);
     uint32_t starved = 0;
     if (!one)
         return;

@@ -271,8 +271,8 @@ static void why_text(const struct explain *explain, struct text *text)
                  name_of(explain, health->serving), short_at(disk->began_ns).text);
     else if (health->serving)
         text_add(text, "%s is a working leader.", name_of(explain, health->serving));
-    else if (quorum_missing_now(explain))
-        quorum_text(explain, quorum_missing_now(explain), NO_EPISODE, text);
+    else if (current_quorum_loss(explain))
+        quorum_text(explain, current_quorum_loss(explain), NO_EPISODE, text);
     else if (health->effective)
         idle_leader_text(explain, health->effective, text);
     else if (candidate)

@@ -22,7 +22,7 @@ uint32_t worst_outage_index(const struct explain *explain)
     bool ends_leaderless = harms_have(run->account.harms, HARM_no_leader);
     bool stays_leaderless =
         ends_leaderless && run->account.ran_on_ns && harms_have(run->account.open, HARM_no_leader);
-    if (last == 0 || (stays_leaderless && quorum_missing_now(explain)))
+    if (last == 0 || (stays_leaderless && current_quorum_loss(explain)))
         return last;
     bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
                       !run->account.signs[HARM_long_outage].subject;
@@ -267,7 +267,7 @@ static bool quorum_explains(const struct explain *explain, uint32_t at)
 {
     const struct episode *episode = &explain->page.episodes[at];
     if (episode->outcome == OUTCOME_OPEN)
-        return quorum_missing_now(explain) != NULL;
+        return current_quorum_loss(explain) != NULL;
     return quorum_missing_ns(explain, at) * 2 >= episode->end_ns - episode->begin_ns;
 }
 
@@ -298,7 +298,7 @@ static void episode_text(const struct explain *explain, uint32_t at, struct text
         if (quorum_explains(explain, at))
             return;
     } else if (episode->awaited) {
-        episode_fault_text(explain, episode, text);
+        outage_fault_text(explain, episode, text);
     }
     challenger_text(explain, at, text);
     blocked_heartbeats_text(explain, at, text);

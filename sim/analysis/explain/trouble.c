@@ -26,7 +26,7 @@ static const struct no_quorum *lasting_quorum_loss(const struct explain *explain
      * the missing voters are back by then. Outages caused by slow disks must pass the duration test
      * below instead, because a slow disk blocks a voter only intermittently. */
     if (open && !(missing && quorum_slowest_write_ns(explain, missing)))
-        return quorum_missing_now(explain);
+        return current_quorum_loss(explain);
     uint64_t least_ns = TIMEOUTS * longest_timeout_ns(page->scenario);
     bool lasts = outage_duration_ns(page->report->run, &page->episodes[outage_index]) >= least_ns;
     return lasts && (open || quorum_missing_ns(explain, outage_index) * 2 >= least_ns) ? missing
@@ -52,13 +52,13 @@ static uint32_t count_common(const struct raft_set *set, const struct raft_set *
 
 /* Advises the operator to fix the disks, if the worst outage was a leader that stayed in place
  * while disk writes hung on several voters. */
-static void add_hung_disk_advice(const struct explain *explain, struct ladder *advice)
+static void add_hung_disk_advice(const struct explain *explain, struct recovery_steps *advice)
 {
     uint32_t outage_index = worst_outage_index(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2)
         return;
-    struct text *text = add_recovery_step(advice, RUNG_START, "disks");
+    struct text *text = add_recovery_step(advice, RECOVERY_START, "disks");
     text_add(text, "Fix the disks of ");
     names_text(explain, &former->hung, text);
     text_add(text, ", or replace these servers. An entry is committed only when a quorum has "
@@ -97,7 +97,7 @@ static bool are_too_few_voters_up(const struct no_quorum *missing)
 
 /* Adds advice for an operator on regaining a quorum when voters are down, cut off or wiped. */
 static void add_absent_voter_advice(const struct explain *explain, const struct no_quorum *missing,
-                                    struct ladder *advice)
+                                    struct recovery_steps *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
     const char *system = scenario->nodes[1].backend.build ? NULL : scenario->preset;
@@ -131,18 +131,18 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
 }
 
 /* Adds advice for an operator on recovering from hung disks or a lasting quorum loss. */
-static void add_quorum_recovery_advice(const struct explain *explain, struct ladder *advice)
+static void add_quorum_recovery_advice(const struct explain *explain, struct recovery_steps *advice)
 {
     const struct no_quorum *missing = lasting_quorum_loss(explain);
     add_hung_disk_advice(explain, advice);
     if (!missing)
         return;
     if (quorum_slowest_write_ns(explain, missing))
-        text_add(add_recovery_step(advice, RUNG_START, "disks"),
+        text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
                  "Disk writes must finish within the election timeout. Use faster disks, or reduce "
                  "the load on them.");
     else if (is_membership_unsettled(missing))
-        text_add(add_recovery_step(advice, RUNG_START, "return"),
+        text_add(add_recovery_step(advice, RECOVERY_START, "return"),
                  "Until the membership change is complete, a majority of both the old and the new "
                  "voters must be up and able to reach each other.");
     else
@@ -219,7 +219,8 @@ static struct offline find_offline_partitions(const struct explain *explain)
 }
 
 /* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
-static void add_offline_partition_advice(const struct explain *explain, struct ladder *advice)
+static void add_offline_partition_advice(const struct explain *explain,
+                                         struct recovery_steps *advice)
 {
     const struct scenario *scenario = explain->page.scenario;
     struct offline offline = find_offline_partitions(explain);
@@ -265,7 +266,7 @@ static void add_offline_partition_advice(const struct explain *explain, struct l
 }
 
 /* Lists the steps that an operator can take to recover from a lasting outage. */
-void list_recovery_steps(const struct explain *explain, struct ladder *advice)
+void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)
 {
     add_quorum_recovery_advice(explain, advice);
     add_offline_partition_advice(explain, advice);

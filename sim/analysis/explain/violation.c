@@ -153,7 +153,7 @@ void trace_event_text(const struct explain *explain, const struct record *record
     } else if (record->kind == RECORD_CRASHED) {
         const struct deed *deed =
             fault_that_ended_process(explain->cluster, record->node, record->at_ns);
-        text_add(text, "%s %s", node, ending_words(process_ending_of_fault(deed))->present);
+        text_add(text, "%s %s", node, ending_words(how_fault_ends_process(deed))->present);
     } else if (record->kind == RECORD_STARTED) {
         text_add_translated(text, explain->page.scenario, "%s starts in term %" PRIu64, node,
                             record->term);

@@ -602,7 +602,7 @@ bool watch_go(struct watch *watch, uint64_t until_ns)
 {
     const struct cluster_state *cluster = watch->run->cluster;
     if (until_ns < NS_MAX)
-        cluster_alarm(cluster, until_ns + 1);
+        cluster_schedule_wakeup(cluster, until_ns + 1);
     while (cluster->now_ns <= until_ns)
         if (!watch_step(watch))
             return true;

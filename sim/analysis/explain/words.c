@@ -125,7 +125,7 @@ static struct fault_name fault_name_of(const struct deed *fault)
     if (fault->side_count)
         return (struct fault_name){
             0, "a ", fault->both ? "network partition" : "one-way network partition", NULL};
-    if (process_ending_of_fault(fault) == ENDING_POWER)
+    if (how_fault_ends_process(fault) == ENDING_POWER)
         return (struct fault_name){0, "a ", "power loss", "on"};
     for (size_t i = 0; i < countof(names); i++)
         if ((fault->action->effects & names[i].effects) == names[i].effects)

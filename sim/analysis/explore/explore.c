@@ -113,7 +113,7 @@ static cJSON *named_schedule(const struct explore *explore, const char *name)
     struct error error;
     uint64_t storm;
     if (names_storm(explore, name, &storm))
-        return storm_generate(&explore->swarm, storm, false, &error);
+        return random_scenario_generate(&explore->swarm, storm, false, &error);
     while (*name) {
         char digits[24];
         uint64_t seed, last;

@@ -148,7 +148,7 @@ static bool clients_depend_on_luck(const struct cluster_state *cluster)
     const struct fault_query by_chance = {.running = true,
                                           .effects = EFFECT(FLAPS_LINKS) | EFFECT(LOSES_PACKETS) |
                                                      EFFECT(HANGS_WRITES)};
-    return schedule_clients_send_to_end(cluster->scenario) && fault_find(cluster, by_chance);
+    return clients_send_until_run_ends(cluster->scenario) && fault_find(cluster, by_chance);
 }
 
 /* The rest of a settled run without a sign of harm would be the same over and over, so it ends
@@ -206,7 +206,7 @@ static void judge(struct testbed *bed, struct trial *trial)
     struct text detail = {0};
     trial->events = cluster->events;
     trial->simulated_ns = cluster->now_ns;
-    trial->harms = schedule_unexcused_harms(run);
+    trial->harms = harms_not_explained_by_faults(run);
     if (bed->style == STYLE_RECOVERY) /* its expectations say whether it needs a leader */
         trial->harms &= ~(run->account.expected | HARM_BIT(no_leader));
     trial->expected = run->account.expected & trial->harms;
@@ -354,7 +354,7 @@ static uint32_t count_of(const cJSON *schedule, const char *action)
 static bool has_hazard(const cJSON *schedule, const struct hazard *hazard)
 {
     bool has = false;
-    cJSON *value = swarm_hazard_value(hazard);
+    cJSON *value = unsafe_option_value(hazard);
     const cJSON *node;
     cJSON_ArrayForEach(node, list_of(schedule, LIST_OVERRIDES))
     {
@@ -381,10 +381,10 @@ static void name_cause(const cJSON *schedule, struct trial *trial)
         trial->faults += count;
         trial->needs |= UINT64_C(1) << i;
     }
-    must(action_count() + swarm_hazard_count() <= 64);
-    for (size_t i = 0; i < swarm_hazard_count(); i++)
-        if (has_hazard(schedule, swarm_hazard_at(i))) {
-            add_cause(&text, swarm_hazard_at(i)->option);
+    must(action_count() + unsafe_option_count() <= 64);
+    for (size_t i = 0; i < unsafe_option_count(); i++)
+        if (has_hazard(schedule, unsafe_option_at(i))) {
+            add_cause(&text, unsafe_option_at(i)->option);
             trial->needs |= UINT64_C(1) << (action_count() + i);
         }
     snprintf(trial->cause, sizeof trial->cause, "%s", text.count ? text_of(&text) : "no fault");
@@ -458,8 +458,9 @@ static bool passes_briefly(struct testbed *bed, const struct swarm *swarm, uint6
 {
     struct scenario scenario;
     struct error error;
-    cJSON *storm =
-        storm_allows_brief_run(swarm, seed) ? storm_generate(swarm, seed, true, &error) : NULL;
+    cJSON *storm = random_scenario_allows_brief_run(swarm, seed)
+                       ? random_scenario_generate(swarm, seed, true, &error)
+                       : NULL;
     if (!storm)
         return false;
     swarm_read(bed->file, storm, &scenario);
@@ -481,7 +482,7 @@ void testbed_try_storm(struct testbed *bed, const struct swarm *swarm, uint64_t 
     bed->style = swarm->base ? STYLE_STORM : STYLE_RECOVERY;
     if (passes_briefly(bed, swarm, seed, trial))
         return;
-    cJSON *storm = storm_generate(swarm, seed, false, &error);
+    cJSON *storm = random_scenario_generate(swarm, seed, false, &error);
     must(storm != NULL);
     run_once(bed, storm, trial);
     trial->faults = UINT32_MAX; /* scattered faults make a better example of a harm */

@@ -13,7 +13,7 @@
 
 /* Returns how far the cumulative distribution of `a` rises above that of `b`, after `slack` is
  * subtracted from each value of `b`. */
-static double cdf_excess(const struct figure_samples *a, const struct figure_samples *b,
+static double cdf_excess(const struct metric_sample_list *a, const struct metric_sample_list *b,
                          double slack)
 {
     double most = 0;
@@ -56,8 +56,8 @@ struct tail {
  * threshold for "large", and returns the threshold with the lowest p-value, and that p-value. To
  * avoid false alarms, a value of `b` just below the threshold also counts as large: only values far
  * below it (see FAR) do not. */
-static struct tail most_significant_tail(const struct figure_samples *a,
-                                         const struct figure_samples *b, double slack)
+static struct tail most_significant_tail(const struct metric_sample_list *a,
+                                         const struct metric_sample_list *b, double slack)
 {
     struct tail best = {.chance = 1};
     for (size_t i = 0, below = 0; i < a->count; i++) {
@@ -74,7 +74,7 @@ static struct tail most_significant_tail(const struct figure_samples *a,
 }
 
 /* Returns how many samples are `from` or larger. */
-static size_t count_at_least(const struct figure_samples *samples, double from)
+static size_t count_at_least(const struct metric_sample_list *samples, double from)
 {
     size_t count = 0;
     for (size_t i = 0; i < samples->count; i++)
@@ -85,17 +85,18 @@ static size_t count_at_least(const struct figure_samples *samples, double from)
 /* ---- the size of a difference ---- */
 
 /* Returns the samples' percentile `percent`, or their mean if `percent` is 0. */
-static double quantile_or_mean(const struct figure_samples *samples, uint64_t percent)
+static double quantile_or_mean(const struct metric_sample_list *samples, uint64_t percent)
 {
-    return (percent ? figure_quantile(samples, percent) : mean_with_confidence(samples)).value;
+    return (percent ? quantile_with_confidence(samples, percent) : mean_with_confidence(samples))
+        .value;
 }
 
 /* Stores the size of the difference in `distance`. For times, tries the median, mean, p90 and p10
  * in turn. Uses the first that differs by at least SLIGHT_SHARE, or else the one that differs most.
  * For counts, uses the mean. */
-static void measure_difference(struct distance *distance, const struct figure_samples *real,
-                               const struct figure_samples *simulated,
-                               struct figure_tolerance tolerance)
+static void measure_difference(struct distance *distance, const struct metric_sample_list *real,
+                               const struct metric_sample_list *simulated,
+                               struct live_metric_tolerance tolerance)
 {
     static const uint64_t of_times[] = {50, 0, 90, 10}, of_counts[] = {0};
     size_t count = tolerance.counts ? countof(of_counts) : countof(of_times);
@@ -121,19 +122,20 @@ static void measure_difference(struct distance *distance, const struct figure_sa
 
 /* Returns how far a sample may be off if the machine stalled for `late_ms` while it was
  * measured. */
-static double measurement_error_of(double late_ms, struct figure_tolerance tolerance)
+static double measurement_error_of(double late_ms, struct live_metric_tolerance tolerance)
 {
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
 }
 
 /* Returns the margin that an outlier must exceed, on top of the factor FAR. */
-static double outlier_tolerance(struct figure_tolerance tolerance)
+static double outlier_tolerance(struct live_metric_tolerance tolerance)
 {
     return fmax(tolerance.slack, SLIGHT_SHARE * tolerance.whole);
 }
 
-static bool is_significantly_larger(const struct figure_samples *a, const struct figure_samples *b,
-                                    struct figure_tolerance tolerance, double critical)
+static bool is_significantly_larger(const struct metric_sample_list *a,
+                                    const struct metric_sample_list *b,
+                                    struct live_metric_tolerance tolerance, double critical)
 {
     return cdf_excess(b, a, tolerance.slack) > critical ||
            most_significant_tail(a, b, outlier_tolerance(tolerance)).chance < TAIL_LEVEL;
@@ -142,16 +144,16 @@ static bool is_significantly_larger(const struct figure_samples *a, const struct
 /* Decides whether measurement noise can explain the difference. The real samples count as larger
  * only if they are still larger after subtracting each one's noise. They count as smaller only if
  * they are still smaller after adding it. */
-static void account_for_noise(struct distance *distance, const struct figure_samples *real,
-                              const struct figure_samples *simulated,
-                              struct figure_tolerance tolerance)
+static void account_for_noise(struct distance *distance, const struct metric_sample_list *real,
+                              const struct metric_sample_list *simulated,
+                              struct live_metric_tolerance tolerance)
 {
-    struct figure_samples least = {0}, greatest = {0}, noise = {0};
+    struct metric_sample_list least = {0}, greatest = {0}, noise = {0};
     for (size_t i = 0; i < real->count; i++) {
         double off = measurement_error_of(real->late_ms[i], tolerance);
-        figure_samples_add(&least, real->items[i] - off, 0);
-        figure_samples_add(&greatest, real->items[i] + off, 0);
-        figure_samples_add(&noise, off, 0);
+        metric_sample_list_add(&least, real->items[i] - off, 0);
+        metric_sample_list_add(&greatest, real->items[i] + off, 0);
+        metric_sample_list_add(&noise, off, 0);
     }
     metric_sample_list_sort(&least);
     metric_sample_list_sort(&greatest);
@@ -167,16 +169,16 @@ static void account_for_noise(struct distance *distance, const struct figure_sam
         worst_ks > distance->critical ||
         distance->noise > fmax(tolerance.slack, NOISY_SHARE * quantile_or_mean(simulated, 50));
     distance->noisy = !distance->differs && (apart || (may_hide && !tolerance.counts));
-    figure_samples_close(&least);
-    figure_samples_close(&greatest);
-    figure_samples_close(&noise);
+    metric_sample_list_close(&least);
+    metric_sample_list_close(&greatest);
+    metric_sample_list_close(&noise);
 }
 
 /* Returns the smallest shift that the Kolmogorov-Smirnov (KS) test would detect. If a distribution
  * is shifted by d, its KS distance from the original is the largest fraction of samples in any
  * range of width d. So the result is the width of the narrowest range that holds more than the
  * fraction `critical` of the samples. */
-static double min_detectable_shift(const struct figure_samples *samples, double critical)
+static double min_detectable_shift(const struct metric_sample_list *samples, double critical)
 {
     size_t span = (size_t)(critical * (double)samples->count);
     double least = INFINITY;
@@ -186,9 +188,9 @@ static double min_detectable_shift(const struct figure_samples *samples, double 
 }
 
 /* Tests whether a metric's real samples differ from its simulated ones, and by how much. */
-struct distance figure_distance(const struct figure_samples *real,
-                                const struct figure_samples *simulated,
-                                struct figure_tolerance tolerance)
+struct distance compare_real_with_simulated(const struct metric_sample_list *real,
+                                            const struct metric_sample_list *simulated,
+                                            struct live_metric_tolerance tolerance)
 {
     const double one_percent = 1.6276; /* sqrt(-ln(0.01 / 2) / 2) */
     double slack = tolerance.slack, far_slack = outlier_tolerance(tolerance);

@@ -9,7 +9,7 @@
 
 /* The tolerances for comparing the real and simulated samples of a metric. A machine stall is a
  * period in which the machine that runs the real servers was too busy to schedule processes. */
-struct figure_tolerance {
+struct live_metric_tolerance {
     double slack; /* values that are closer count as equal */
     /* The base for relative differences. If the metric is one phase of a failover, this is the
      * simulated median of the whole failover. If 0, the base is the metric's own simulated
@@ -51,8 +51,8 @@ struct distance {
 /* Tests whether a metric's real samples differ significantly from its simulated ones, and returns
  * the test results and the size of the difference. `tolerance` says which differences are too small
  * to count. Both lists must be sorted and not empty. */
-struct distance figure_distance(const struct figure_samples *real,
-                                const struct figure_samples *simulated,
-                                struct figure_tolerance tolerance);
+struct distance compare_real_with_simulated(const struct metric_sample_list *real,
+                                            const struct metric_sample_list *simulated,
+                                            struct live_metric_tolerance tolerance);
 
 #endif

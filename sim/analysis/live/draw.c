@@ -16,18 +16,18 @@ static size_t chart_priority(const struct live_study *study, size_t at)
 }
 
 /* Returns the index of the metric to chart, or LIVE_METRICS if there is nothing to draw. */
-size_t live_study_chart_figure(const struct live_study *study)
+size_t live_study_pick_chart_metric(const struct live_study *study)
 {
-    size_t best = FIGURES;
-    for (size_t i = 0; i < FIGURES; i++)
+    size_t best = LIVE_METRICS;
+    for (size_t i = 0; i < LIVE_METRICS; i++)
         if (live_study_is_metric_judged(study, i) && isfinite(study->real[i].items[0]) &&
             isfinite(study->simulated[i].items[0]) &&
-            (best == FIGURES || chart_priority(study, i) > chart_priority(study, best)))
+            (best == LIVE_METRICS || chart_priority(study, i) > chart_priority(study, best)))
             best = i;
     return best;
 }
 
-static struct drawn_samples finite_samples(const struct figure_samples *samples)
+static struct drawn_samples finite_samples(const struct metric_sample_list *samples)
 {
     struct drawn_samples drawn = {.items = samples->items, .all = samples->count};
     while (drawn.count < drawn.all && isfinite(drawn.items[drawn.count]))
@@ -40,7 +40,7 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
                            struct error *error)
 {
     const struct live_study *study = of;
-    size_t at = live_study_chart_figure(study);
+    size_t at = live_study_pick_chart_metric(study);
     const struct live_metric *metric = live_metric_at(at);
     struct drawn_samples real = finite_samples(&study->real[at]),
                          simulated = finite_samples(&study->simulated[at]);

@@ -139,7 +139,7 @@ static void add_membership_change_sample(const struct sample_source *source)
     for (uint32_t id = 1; id <= run->scenario->node_count; id++)
         count += raft_set_has(&first->voters, id) != raft_set_has(&last->voters, id) ||
                  raft_set_has(&first->learners, id) != raft_set_has(&last->learners, id);
-    if (scenario_has_effect(run->scenario, EFFECTS_ON_MEMBERS))
+    if (scenario_has_action_with_effect(run->scenario, EFFECTS_ON_MEMBERS))
         add_sample(source, count, 0);
 }
 
@@ -170,7 +170,7 @@ static bool has_frequent_writer(const struct run *run, uint64_t at_ns)
     for (uint32_t i = 0; i < run->scenario->client_count; i++) {
         const struct client_plan *client = &run->scenario->clients[i];
         if (client->kind == CLIENT_PROPOSES && distribution_median(&client->every) <= soon_ns &&
-            client->from_ns <= at_ns + soon_ns && at_ns < client_stops_ns(client))
+            client->from_ns <= at_ns + soon_ns && at_ns < client_stop_time_ns(client))
             return true;
     }
     return false;
@@ -235,16 +235,16 @@ static const struct live_metric compared_metrics[] = {
     {"unseen_stalls", "unseen stalls", NULL, LIVE_METRIC_COUNTER, USE_NEVER,
      .add_samples = add_undetected_stall_sample},
 };
-_Static_assert(countof(compared_metrics) == FIGURES, "FIGURES counts the rows");
+_Static_assert(countof(compared_metrics) == LIVE_METRICS, "LIVE_METRICS counts the rows");
 
 /* Returns the definition of a metric that real and simulated runs are compared by. */
 const struct live_metric *live_metric_at(size_t index)
 {
-    must(index < FIGURES);
+    must(index < LIVE_METRICS);
     return &compared_metrics[index];
 }
 
-size_t figure_index_by_name(const char *name)
+size_t live_metric_index_by_name(const char *name)
 {
     size_t at = 0;
     while (strcmp(live_metric_at(at)->name, name) != 0)
@@ -332,11 +332,11 @@ static void add_ordinary_metric_samples(const struct sample_source *source)
 }
 
 /* Appends a finished run's samples of all compared metrics to `serialised`. */
-void figures_pack(const struct run *run, const struct machine_stalls *stalls,
-                  struct bytes *serialised)
+void live_metrics_serialise_samples(const struct run *run, const struct machine_stalls *stalls,
+                                    struct bytes *serialised)
 {
     static const struct machine_stalls none = {0};
-    for (size_t i = 0; i < FIGURES; i++) {
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
         const struct sample_source source = {run, stalls ? stalls : &none, i, serialised};
         (compared_metrics[i].add_samples ? compared_metrics[i].add_samples
                                          : add_ordinary_metric_samples)(&source);
@@ -345,7 +345,7 @@ void figures_pack(const struct run *run, const struct machine_stalls *stalls,
 
 /* ---- the samples of all runs ---- */
 
-void figure_samples_add(struct figure_samples *samples, double value, double late_ms)
+void metric_sample_list_add(struct metric_sample_list *samples, double value, double late_ms)
 {
     size_t at = samples->count++;
     samples->items = make_room(samples->items, &samples->room, at + 1, sizeof value);
@@ -355,12 +355,13 @@ void figure_samples_add(struct figure_samples *samples, double value, double lat
 }
 
 /* Adds the serialised samples of one run to `samples`, which has one list per metric. */
-void figures_unpack(const struct bytes *serialised, struct figure_samples *samples)
+void live_metrics_deserialise_samples(const struct bytes *serialised,
+                                      struct metric_sample_list *samples)
 {
     struct serialised_sample sample;
     for (size_t at = 0; at < serialised->size; at += sizeof sample) {
         memcpy(&sample, serialised->data + at, sizeof sample);
-        figure_samples_add(&samples[sample.metric], sample.value, sample.late_ms);
+        metric_sample_list_add(&samples[sample.metric], sample.value, sample.late_ms);
     }
 }
 
@@ -370,7 +371,7 @@ static int compare_by_value(const void *a, const void *b)
     return (x->value > y->value) - (x->value < y->value);
 }
 
-void metric_sample_list_sort(struct figure_samples *samples)
+void metric_sample_list_sort(struct metric_sample_list *samples)
 {
     struct serialised_sample *pairs = allocate(samples->count + 1, sizeof *pairs);
     for (size_t i = 0; i < samples->count; i++)
@@ -384,7 +385,7 @@ void metric_sample_list_sort(struct figure_samples *samples)
     free(pairs);
 }
 
-void figure_samples_close(struct figure_samples *samples)
+void metric_sample_list_close(struct metric_sample_list *samples)
 {
     free(samples->items);
     free(samples->late_ms);
@@ -393,7 +394,8 @@ void figure_samples_close(struct figure_samples *samples)
 /* ---- statistics ---- */
 
 /* Returns a percentile of the sorted samples, with its confidence interval. */
-struct metric_estimate figure_quantile(const struct figure_samples *samples, uint64_t percent)
+struct metric_estimate quantile_with_confidence(const struct metric_sample_list *samples,
+                                                uint64_t percent)
 {
     struct metric_estimate quantile = {
         samples->items[quantile_rank(samples->count, percent, 100) - 1], {NAN, NAN}};
@@ -404,7 +406,7 @@ struct metric_estimate figure_quantile(const struct figure_samples *samples, uin
 }
 
 /* Returns the mean of the samples, with its confidence interval. */
-struct metric_estimate mean_with_confidence(const struct figure_samples *samples)
+struct metric_estimate mean_with_confidence(const struct metric_sample_list *samples)
 {
     double count = (double)samples->count, sum = 0, squares = 0;
     for (size_t i = 0; i < samples->count; i++)

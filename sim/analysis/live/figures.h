@@ -47,12 +47,12 @@ struct live_metric {
     void (*add_samples)(const struct sample_source *source);
 };
 
-enum { FIGURES = 27 };
+enum { LIVE_METRICS = 27 };
 const struct live_metric *live_metric_at(size_t index);
-size_t figure_index_by_name(const char *name);
+size_t live_metric_index_by_name(const char *name);
 
 /* The samples of one metric. A zeroed struct is empty. */
-struct figure_samples {
+struct metric_sample_list {
     double *items; /* INFINITY stands for an outage that did not end */
     /* late_ms[i] is how long the machine was stalled during the measurement of items[i]. Timers may
      * have fired that much too late. */
@@ -60,16 +60,17 @@ struct figure_samples {
     size_t count, room, late_room;
 };
 
-void figure_samples_add(struct figure_samples *samples, double value, double late_ms);
-void metric_sample_list_sort(struct figure_samples *samples);
-void figure_samples_close(struct figure_samples *samples);
+void metric_sample_list_add(struct metric_sample_list *samples, double value, double late_ms);
+void metric_sample_list_sort(struct metric_sample_list *samples);
+void metric_sample_list_close(struct metric_sample_list *samples);
 
 /* Appends a finished run's samples of all compared metrics to `serialised`. `stalls` is NULL for a
  * simulated run. */
-void figures_pack(const struct run *run, const struct machine_stalls *stalls,
-                  struct bytes *serialised);
+void live_metrics_serialise_samples(const struct run *run, const struct machine_stalls *stalls,
+                                    struct bytes *serialised);
 /* Adds the serialised samples of one run to `samples`, an array with one list per metric. */
-void figures_unpack(const struct bytes *serialised, struct figure_samples *samples);
+void live_metrics_deserialise_samples(const struct bytes *serialised,
+                                      struct metric_sample_list *samples);
 
 /* A median, a p90 or a mean, with its confidence interval. The interval is NAN if there are too few
  * samples. */
@@ -77,8 +78,10 @@ struct metric_estimate {
     double value;
     struct confidence interval;
 };
-/* Both functions need at least one sample. figure_quantile also needs the samples sorted. */
-struct metric_estimate figure_quantile(const struct figure_samples *samples, uint64_t percent);
-struct metric_estimate mean_with_confidence(const struct figure_samples *samples);
+/* Both functions need at least one sample. quantile_with_confidence also needs the samples sorted.
+ */
+struct metric_estimate quantile_with_confidence(const struct metric_sample_list *samples,
+                                                uint64_t percent);
+struct metric_estimate mean_with_confidence(const struct metric_sample_list *samples);
 
 #endif

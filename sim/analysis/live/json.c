@@ -15,13 +15,13 @@ static void add_value_with_interval(cJSON *object, const char *name, struct metr
 }
 
 static cJSON *add_sample_summary(cJSON *object, const char *name,
-                                 const struct figure_samples *samples)
+                                 const struct metric_sample_list *samples)
 {
     cJSON *summary = cJSON_AddObjectToObject(object, name);
     tree_add_count(summary, "count", samples->count);
     add_value_with_interval(summary, "mean", mean_with_confidence(samples));
-    add_value_with_interval(summary, "p50", figure_quantile(samples, 50));
-    add_value_with_interval(summary, "p90", figure_quantile(samples, 90));
+    add_value_with_interval(summary, "p50", quantile_with_confidence(samples, 50));
+    add_value_with_interval(summary, "p90", quantile_with_confidence(samples, 90));
     return summary;
 }
 
@@ -62,7 +62,7 @@ static void add_number_array(cJSON *object, const char *name, const double *numb
 
 static cJSON *metric_comparison_to_json(const struct live_study *study, size_t at)
 {
-    const struct figure_samples *real = &study->real[at];
+    const struct metric_sample_list *real = &study->real[at];
     cJSON *object = cJSON_CreateObject();
     tree_add_number(object, "ks", study->distances[at].ks);
     tree_add_number(object, "ks_limit", study->distances[at].critical);
@@ -100,18 +100,18 @@ static void add_run_statistics(cJSON *object, const struct live_study *study)
 }
 
 /* Prints the comparison of real and simulated runs to `out`, as JSON. */
-void live_study_json(const struct live_study *study, FILE *out)
+void live_study_print_json(const struct live_study *study, FILE *out)
 {
     struct text reason = {0};
     cJSON *object = cJSON_CreateObject();
-    live_study_reason(study, &reason);
+    live_study_describe_verdict(study, &reason);
     tree_add_text(object, "schema", "raftsim-live/1");
     tree_add_text(object, "scenario", study->scenario->given_name);
     tree_add_text(object, "preset", study->scenario->preset);
     cJSON_AddItemToObject(object, "server", server_to_json(study->plan.server));
-    tree_add_text(object, "verdict", agreement_name(study->agreement));
-    cJSON_AddNumberToObject(object, "exit_status", agreement_status(study->agreement));
-    sweep_add_harms(object, &study->all, agreement_status(study->agreement));
+    tree_add_text(object, "verdict", live_verdict_name(study->agreement));
+    cJSON_AddNumberToObject(object, "exit_status", live_verdict_exit_status(study->agreement));
+    sweep_add_harms_to_json(object, &study->all, live_verdict_exit_status(study->agreement));
     tree_add_unchecked_harms(object, study->unchecked_harms);
     objectives_add_json(object, &study->all.objectives);
     notes_add_json(object, study->scenario);
@@ -120,7 +120,7 @@ void live_study_json(const struct live_study *study, FILE *out)
                   study->agreement == AGREEMENT_DIFFERS ? live_metric_at(study->culprit)->name
                                                         : NULL);
     tree_add_text(object, "phase",
-                  study->phase < FIGURES ? live_metric_at(study->phase)->name : NULL);
+                  study->phase < LIVE_METRICS ? live_metric_at(study->phase)->name : NULL);
     tree_add_text(object, "size",
                   difference_size_name(study->agreement == AGREEMENT_DIFFERS, !study->slight));
     cJSON_AddBoolToObject(object, "outages_compared", study->unseen_stalls == 0);
@@ -130,8 +130,8 @@ void live_study_json(const struct live_study *study, FILE *out)
     add_run_statistics(object, study);
     times_add_json(&study->times, object);
     cJSON *metrics = cJSON_AddObjectToObject(object, "figures");
-    for (size_t i = 0; i < FIGURES; i++)
-        if (live_study_has_figure(study, i))
+    for (size_t i = 0; i < LIVE_METRICS; i++)
+        if (live_study_can_compare_metric(study, i))
             cJSON_AddItemToObject(metrics, live_metric_at(i)->name,
                                   metric_comparison_to_json(study, i));
     tree_print(object, out);

@@ -12,7 +12,7 @@ enum { FAULTS_FILE, TRACE_FILE, FIRST_LOG };
 /* Registers the names of the files that `live --keep` writes, so that `folder` knows which files
  * belong to raftsim and may be replaced. If a node's name must be altered to form a file name, its
  * id is appended, so that two nodes cannot share a file. */
-void keep_declare_files(struct out_folder *folder, const struct scenario *scenario)
+void kept_files_declare_names(struct out_folder *folder, const struct scenario *scenario)
 {
     out_folder_declare(folder, "faults.tsv");
     out_folder_declare(folder, "trace.jsonl");
@@ -31,7 +31,7 @@ bool kept_files_open(struct kept_files *kept_files, const char *folder,
                      const struct scenario *scenario, struct error *error)
 {
     *kept_files = (struct kept_files){.scenario = scenario, .folder = {.path = folder}};
-    keep_declare_files(&kept_files->folder, scenario);
+    kept_files_declare_names(&kept_files->folder, scenario);
     char *const *names = kept_files->folder.declared.items;
     const char *stage = out_folder_begin(&kept_files->folder, error);
     bool ok =

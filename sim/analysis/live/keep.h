@@ -18,7 +18,7 @@ struct kept_files {
 };
 
 /* Registers with `folder` the names of the files that one run writes. */
-void keep_declare_files(struct out_folder *folder, const struct scenario *scenario);
+void kept_files_declare_names(struct out_folder *folder, const struct scenario *scenario);
 /* Creates and locks the folder. Call kept_files_close afterwards, even if this fails. */
 bool kept_files_open(struct kept_files *kept_files, const char *folder,
                      const struct scenario *scenario, struct error *error);

@@ -4,17 +4,17 @@ enum { FIRST_RUNS_PER_PROCESSOR = 4 };
 #define MEMORY_RESERVE (UINT64_C(1) << 30)
 
 /* Returns the initial limit on concurrent real runs, which is at most `jobs`. */
-struct live_pace live_pace_open(uint32_t jobs, uint32_t processors)
+struct concurrency_limit concurrency_limit_initial(uint32_t jobs, uint32_t processors)
 {
     uint32_t first = FIRST_RUNS_PER_PROCESSOR * processors;
-    return (struct live_pace){.limit = first < jobs ? first : jobs, .jobs = jobs};
+    return (struct concurrency_limit){.limit = first < jobs ? first : jobs, .jobs = jobs};
 }
 
 /* Returns true if another real run may start. Fewer than pace->limit runs must be running, memory
  * must be free, and more than half of the CPU time must be spare. Not all idle time counts as
  * spare: the hypervisor is assumed to steal the same fraction of it as it steals of busy time. */
-bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
-                          struct system_load now)
+bool concurrency_limit_allows_run(const struct concurrency_limit *pace, uint32_t running,
+                                  struct system_load before, struct system_load now)
 {
     uint64_t all = now.ticks - before.ticks, idle = now.idle_ticks - before.idle_ticks;
     uint64_t stolen = now.steal_ticks - before.steal_ticks;
@@ -24,7 +24,8 @@ bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct
 
 /* Adapts the limit on concurrent runs after a run ends. If machine load disturbed the run, the
  * limit drops to half of `running`. Otherwise it grows by one. */
-void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed)
+void concurrency_limit_update(struct concurrency_limit *pace, uint64_t number, uint32_t running,
+                              bool disturbed)
 {
     if (number < pace->lowered_at) /* ignore runs that began before the limit was last lowered */
         return;

@@ -7,19 +7,20 @@
 
 #include "sim/base/system.h"
 
-struct live_pace {
+struct concurrency_limit {
     uint32_t limit, jobs; /* the current limit on concurrent runs, and its maximum (--jobs) */
     uint64_t begun;       /* how many runs have begun so far */
     uint64_t lowered_at;  /* `begun` when the limit was last lowered */
 };
 
-struct live_pace live_pace_open(uint32_t jobs, uint32_t processors);
+struct concurrency_limit concurrency_limit_initial(uint32_t jobs, uint32_t processors);
 /* Returns true if one more run may begin. `before` and `now` are two readings of the machine's
  * load. */
-bool live_pace_allows_run(const struct live_pace *pace, uint32_t running, struct system_load before,
-                          struct system_load now);
+bool concurrency_limit_allows_run(const struct concurrency_limit *pace, uint32_t running,
+                                  struct system_load before, struct system_load now);
 /* Adapts the limit after a run has ended. `number` is the value of `begun` when that run began.
  * `running` still includes the run. */
-void live_pace_update(struct live_pace *pace, uint64_t number, uint32_t running, bool disturbed);
+void concurrency_limit_update(struct concurrency_limit *pace, uint64_t number, uint32_t running,
+                              bool disturbed);
 
 #endif

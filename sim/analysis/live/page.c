@@ -18,11 +18,11 @@ static struct short_text format_metric_value(const struct live_metric *metric, d
 }
 
 static struct metric_estimate quantile_or_mean(const struct live_metric *metric,
-                                               const struct figure_samples *samples,
+                                               const struct metric_sample_list *samples,
                                                uint64_t percent)
 {
     return metric->kind == LIVE_METRIC_COUNTER ? mean_with_confidence(samples)
-                                               : figure_quantile(samples, percent);
+                                               : quantile_with_confidence(samples, percent);
 }
 
 /* ---- the verdict ---- */
@@ -82,7 +82,7 @@ static void describe_main_difference(const struct live_study *study, struct text
         describe_differing_statistic(metric, distance, text);
     if (study->slight)
         text_add(text, "; no figure differs by %.0f %% or more", 100 * SLIGHT_SHARE);
-    if (study->phase < FIGURES)
+    if (study->phase < LIVE_METRICS)
         text_add(text, "; the \"%s\" phase differs most", live_metric_at(study->phase)->words);
 }
 
@@ -107,11 +107,12 @@ static void describe_noise_verdict(const struct live_study *study, struct text *
 static void add_detectable_difference(const struct live_study *study, struct text *text)
 {
     bool any = false;
-    for (size_t i = 0; i < FIGURES; i++) {
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
         const struct live_metric *metric = live_metric_at(i);
         double resolution = study->distances[i].resolution;
         if (!live_study_is_metric_judged(study, i) || isinf(resolution) ||
-            (metric->kind != LIVE_METRIC_FAILOVER && i != figure_index_by_name("client.outage_ms")))
+            (metric->kind != LIVE_METRIC_FAILOVER &&
+             i != live_metric_index_by_name("client.outage_ms")))
             continue;
         text_add(text, "%s %s in %s",
                  any ? " or" : "these runs could have detected a difference of",
@@ -123,7 +124,7 @@ static void add_detectable_difference(const struct live_study *study, struct tex
 }
 
 /* Appends the reason for the verdict, such as which metric differs and by how much. */
-void live_study_reason(const struct live_study *study, struct text *text)
+void live_study_describe_verdict(const struct live_study *study, struct text *text)
 {
     switch (study->agreement) {
     case AGREEMENT_UNSAFE:
@@ -199,10 +200,10 @@ static void add_comparison_table(const struct live_study *study, struct doc *doc
     doc_print(doc, "\n");
     doc_table(doc, columns);
     bool whole_differs = false;
-    for (size_t i = 0; i < FIGURES; i++) {
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
         bool phase = live_metric_at(i)->kind == LIVE_METRIC_PHASE;
         whole_differs = phase ? whole_differs : study->distances[i].differs;
-        if (phase ? whole_differs && live_study_has_figure(study, i)
+        if (phase ? whole_differs && live_study_can_compare_metric(study, i)
                   : live_study_is_metric_judged(study, i))
             add_metric_row(study, i, doc);
     }
@@ -244,13 +245,14 @@ static void add_run_summary(const struct live_study *study, struct text *text)
  * status 0 the harms are an amber warning; otherwise (red) they get their own paragraph. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
-    enum light light = sweep_light(&study->all, agreement_status(study->agreement));
+    enum light light = sweep_light(&study->all, live_verdict_exit_status(study->agreement));
     doc_print(doc, "\n%s%s%s%s", doc_colour(doc, light_paint(light)),
               live_verdict_headline(study->agreement), study->slight ? " SLIGHTLY" : "",
               doc_colour(doc, PAINT_NONE));
     if (light == LIGHT_AMBER)
-        sweep_amber_text(&study->all, doc_paragraph(doc, sweep_amber_separator(&study->all), 0));
-    live_study_reason(
+        sweep_describe_pass_warning(&study->all,
+                                    doc_paragraph(doc, sweep_pass_warning_prefix(&study->all), 0));
+    live_study_describe_verdict(
         study, doc_paragraph(doc, light == LIGHT_AMBER ? "" : "   ", light == LIGHT_AMBER ? 4 : 0));
     if (light == LIGHT_RED && study->agreement != AGREEMENT_HARM)
         sweep_harms_text(&study->all, doc_paragraph(doc, "harms in the real runs: ", 0));
@@ -270,7 +272,7 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
 }
 
 /* Writes the text report that compares the real runs with the simulated ones. */
-void live_study_page(const struct live_study *study, struct doc *doc)
+void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "", 0);
     text_add(text, "%s: %s", study->scenario->name, short_count(study->done).text);

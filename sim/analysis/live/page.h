@@ -7,13 +7,13 @@
 #include "sim/show/gnuplot/draw.h"
 
 /* Writes the text report that compares the real runs with the simulated ones. */
-void live_study_page(const struct live_study *study, struct doc *doc);
+void live_study_write_report(const struct live_study *study, struct doc *doc);
 /* Appends the reason for the verdict, such as which metric differs and by how much. */
-void live_study_reason(const struct live_study *study, struct text *text);
+void live_study_describe_verdict(const struct live_study *study, struct text *text);
 /* Prints the study as JSON with the schema raftsim-live/1. */
-void live_study_json(const struct live_study *study, FILE *out);
+void live_study_print_json(const struct live_study *study, FILE *out);
 /* Returns the index of the metric to chart, or LIVE_METRICS if there is nothing to draw. */
-size_t live_study_chart_figure(const struct live_study *study);
+size_t live_study_pick_chart_metric(const struct live_study *study);
 /* Draws one metric's real and simulated distributions into `folder`. `study` is a struct
  * live_study; it is a void pointer so that the chart writer (sim/show/gnuplot/draw.h) can use this
  * function as a callback. */

@@ -61,7 +61,7 @@ struct pool {
     struct child *children;
     struct pollfd *polled;
     uint32_t count;
-    struct live_pace pace;
+    struct concurrency_limit pace;
     uint64_t *seeds; /* indexed by run number: the requested seeds, then those to repeat */
     uint64_t seed_count, load_read_ns;
     /* Until gathers_until_ns, the current batch of runs takes new clusters. released_ns is when a
@@ -86,8 +86,8 @@ static void serialise_run_result(const struct live_study *study, struct live_tri
         outcome.lateness = trial->facts->lateness;
         outcome.times = trial->facts->times;
         outcome.spoiled = trial->facts->spoiled;
-        for (size_t i = 0; i < trial->facts->incident_count; i++)
-            outcome.has_unexpected_event |= !trial->facts->incidents[i].peer;
+        for (size_t i = 0; i < trial->facts->unexpected_count; i++)
+            outcome.has_unexpected_event |= !trial->facts->unexpected_events[i].peer;
         outcome.unchecked_harms = harms_not_checked(trial->run->cluster);
         columns_pack(&study->columns, trial->run, &row);
         if (outcome.verdict == VERDICT_SAFETY)
@@ -100,7 +100,7 @@ static void serialise_run_result(const struct live_study *study, struct live_tri
     if (end != LIVE_RAN)
         return;
     bytes_add(packed, row.data, row.size);
-    figures_pack(trial->run, &trial->facts->stalls, packed);
+    live_metrics_serialise_samples(trial->run, &trial->facts->stalls, packed);
     free(row.data);
 }
 
@@ -193,7 +193,8 @@ static bool can_start_run(struct pool *pool)
     struct system_load before = pool->load;
     pool->load = system_load();
     pool->load_read_ns = wall_ns();
-    return pool->count == 0 || live_pace_allows_run(&pool->pace, pool->count, before, pool->load);
+    return pool->count == 0 ||
+           concurrency_limit_allows_run(&pool->pace, pool->count, before, pool->load);
 }
 
 /* For servers that start slowly, runs are grouped into batches. This starts the batch's next
@@ -234,12 +235,12 @@ static bool was_run_disturbed_by_load(const struct live_study *study,
      * concurrent. */
     if (study->plan.server->system->starts_slowly)
         return outcome->spoiled;
-    size_t calm = figure_index_by_name("calm_wait_ms");
+    size_t calm = live_metric_index_by_name("calm_wait_ms");
     double noise_ms = value_ms(outcome->lateness.max_ns).number;
     if (study->real[calm].count > calm_before && study->simulated[calm].count)
         noise_ms = fmax(noise_ms, study->real[calm].items[calm_before] -
-                                      figure_quantile(&study->simulated[calm], 99).value);
-    return outcome->spoiled || noise_ms > criterion_min_change_ms("client.wait_ms", 0, 0);
+                                      quantile_with_confidence(&study->simulated[calm], 99).value);
+    return outcome->spoiled || noise_ms > smallest_relevant_change_ms("client.wait_ms", 0, 0);
 }
 
 /* Adds a real run's results to the study. If the machine's scheduling delays were too long,
@@ -250,7 +251,7 @@ static void add_finished_run(struct pool *pool, const struct child *child,
     struct live_study *study = pool->study;
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
-    size_t calm_before = study->real[figure_index_by_name("calm_wait_ms")].count;
+    size_t calm_before = study->real[live_metric_index_by_name("calm_wait_ms")].count;
     size_t row_at = sizeof *outcome + outcome->text_size, samples_at = row_at + outcome->row_size;
     const struct bytes packed = {.data = child->sent.data + row_at, .size = outcome->row_size};
     const struct bytes samples = {.data = child->sent.data + samples_at,
@@ -272,10 +273,10 @@ static void add_finished_run(struct pool *pool, const struct child *child,
         packed_results_add(&pool->results, &packed);
         packed_objectives_add(&pool->objectives, &study->columns, &packed);
         times_merge(&study->times, &outcome->times);
-        figures_unpack(&samples, study->real);
+        live_metrics_deserialise_samples(&samples, study->real);
     }
-    live_pace_update(&pool->pace, child->number, pool->count + 1,
-                     was_run_disturbed_by_load(study, outcome, calm_before));
+    concurrency_limit_update(&pool->pace, child->number, pool->count + 1,
+                             was_run_disturbed_by_load(study, outcome, calm_before));
 }
 
 /* Adds an exited child's result to the study. Stops all runs if the child failed. */
@@ -345,7 +346,7 @@ enum live_end live_study_run_real(struct live_study *study)
                         .totals = totals_new(&study->columns, &range),
                         .children = allocate(study->jobs, sizeof *pool.children),
                         .polled = allocate(study->jobs, sizeof *pool.polled),
-                        .pace = live_pace_open(study->jobs, system_processors()),
+                        .pace = concurrency_limit_initial(study->jobs, system_processors()),
                         .seeds = allocate((size_t)(study->runs + live_study_max_repeats(study)),
                                           sizeof *pool.seeds)};
     for (; pool.seed_count < study->runs; pool.seed_count++)

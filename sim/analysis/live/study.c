@@ -24,7 +24,7 @@ static const struct {
 #undef X
 
 /* Returns the JSON name of a verdict on real against simulated runs, such as "agrees". */
-const char *agreement_name(enum agreement agreement)
+const char *live_verdict_name(enum agreement agreement)
 {
     return agreements[agreement].name;
 }
@@ -35,7 +35,7 @@ const char *live_verdict_headline(enum agreement agreement)
     return agreements[agreement].headline;
 }
 
-int agreement_status(enum agreement agreement)
+int live_verdict_exit_status(enum agreement agreement)
 {
     return agreements[agreement].status;
 }
@@ -46,14 +46,14 @@ static void simulate_one_seed(void *context, struct run **worlds, uint64_t job,
     const struct live_study *study = context;
     run_execute(worlds[0], study->scenario, study->first_seed + job,
                 &(struct run_options){.stops_at_duration = true});
-    figures_pack(worlds[0], NULL, result);
+    live_metrics_serialise_samples(worlds[0], NULL, result);
 }
 
 static bool add_simulated_run(void *context, uint64_t job, const struct bytes *result)
 {
     struct live_study *study = context;
     (void)job;
-    figures_unpack(result, study->simulated);
+    live_metrics_deserialise_samples(result, study->simulated);
     study->simulated_runs++;
     return true;
 }
@@ -67,7 +67,7 @@ enum live_end live_study_run(struct live_study *study)
                                            .context = study,
                                            .work = simulate_one_seed,
                                            .take = add_simulated_run});
-    metric_sample_list_sort(&study->simulated[figure_index_by_name("calm_wait_ms")]);
+    metric_sample_list_sort(&study->simulated[live_metric_index_by_name("calm_wait_ms")]);
     return live_study_run_real(study);
 }
 
@@ -83,10 +83,10 @@ static bool is_observable_on_real_servers(const struct live_study *study, enum l
 }
 
 /* Returns true if metric `at` has real and simulated samples that can be compared. */
-bool live_study_has_figure(const struct live_study *study, size_t at)
+bool live_study_can_compare_metric(const struct live_study *study, size_t at)
 {
     const struct live_metric *metric = live_metric_at(at);
-    const struct figure_samples *real = &study->real[at], *simulated = &study->simulated[at];
+    const struct metric_sample_list *real = &study->real[at], *simulated = &study->simulated[at];
     if (!real->count || !simulated->count || !is_observable_on_real_servers(study, metric->use))
         return false;
     return (metric->add_samples && metric->kind == LIVE_METRIC_COUNTER) ||
@@ -96,7 +96,7 @@ bool live_study_has_figure(const struct live_study *study, size_t at)
 /* Returns true if metric `at` can be compared and counts towards the verdict. */
 bool live_study_is_metric_judged(const struct live_study *study, size_t at)
 {
-    return live_metric_at(at)->criterion && live_study_has_figure(study, at);
+    return live_metric_at(at)->criterion && live_study_can_compare_metric(study, at);
 }
 
 /* Returns a word for how the real samples of metric `at` compare with the simulated ones. */
@@ -114,11 +114,11 @@ const char *live_study_metric_verdict(const struct live_study *study, size_t at)
  * and a high percentile is used. */
 static double extra_wait_without_faults_ms(const struct live_study *study)
 {
-    size_t at = figure_index_by_name("calm_wait_ms");
-    if (!live_study_has_figure(study, at))
+    size_t at = live_metric_index_by_name("calm_wait_ms");
+    if (!live_study_can_compare_metric(study, at))
         return 0;
-    return fmax(0, figure_quantile(&study->real[at], CALM_PERCENT).value -
-                       figure_quantile(&study->simulated[at], CALM_PERCENT).value);
+    return fmax(0, quantile_with_confidence(&study->real[at], CALM_PERCENT).value -
+                       quantile_with_confidence(&study->simulated[at], CALM_PERCENT).value);
 }
 
 /* Returns the fraction of simulated runs in which an outage begins with a stalled leader that a
@@ -126,7 +126,8 @@ static double extra_wait_without_faults_ms(const struct live_study *study)
  * nodes, which report every stall. */
 static double share_of_runs_with_unseen_stall(const struct live_study *study)
 {
-    const struct figure_samples *runs = &study->simulated[figure_index_by_name("unseen_stalls")];
+    const struct metric_sample_list *runs =
+        &study->simulated[live_metric_index_by_name("unseen_stalls")];
     double share = runs->count && !server_reports_steps(study->plan.server)
                        ? mean_with_confidence(runs).value
                        : 0;
@@ -138,9 +139,10 @@ static double share_of_runs_with_unseen_stall(const struct live_study *study)
  * difference count. Returns LIVE_METRICS if no phase counts. */
 static size_t most_different_phase(const struct live_study *study, size_t whole)
 {
-    size_t culprit = FIGURES;
+    size_t culprit = LIVE_METRICS;
     double most = 0;
-    for (size_t i = whole + 1; i < FIGURES && live_metric_at(i)->kind == LIVE_METRIC_PHASE; i++) {
+    for (size_t i = whole + 1; i < LIVE_METRICS && live_metric_at(i)->kind == LIVE_METRIC_PHASE;
+         i++) {
         if (!study->distances[i].differs ||
             (study->distances[whole].large && !study->distances[i].large))
             continue;
@@ -165,7 +167,7 @@ static double processing_allowance_ms(const struct scenario *scenario)
     return (double)timeout_ns / SLACK_DIVISOR / (double)NS_PER_MS;
 }
 
-static size_t count_finite_samples(const struct figure_samples *samples)
+static size_t count_finite_samples(const struct metric_sample_list *samples)
 {
     size_t count = 0;
     while (count < samples->count && isfinite(samples->items[count]))
@@ -178,7 +180,7 @@ static size_t count_finite_samples(const struct figure_samples *samples)
 uint64_t live_study_sample_count(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX;
-    for (size_t i = 0; i < FIGURES; i++)
+    for (size_t i = 0; i < LIVE_METRICS; i++)
         if (live_metric_at(i)->kind == LIVE_METRIC_FAILOVER &&
             live_study_is_metric_judged(study, i))
             fewest = min_u64(fewest, count_finite_samples(&study->real[i]));
@@ -193,7 +195,8 @@ static double probe_write_allowance_ms(const struct live_study *study, size_t at
     const struct scenario *scenario = study->scenario;
     if (study->plan.server->system->shows_commits || live_metric_at(at)->probed == PROBED_NEVER)
         return 0;
-    const struct figure_samples *elections = &study->real[figure_index_by_name("elections")];
+    const struct metric_sample_list *elections =
+        &study->real[live_metric_index_by_name("elections")];
     const struct raft_set *voters = &scenario->members.voters;
     uint64_t probe_ns = 2 * (quorum_trip_ns(scenario, voters, raft_set_next(voters, 0)) +
                              distribution_median(&scenario->fsync));
@@ -204,25 +207,25 @@ static double probe_write_allowance_ms(const struct live_study *study, size_t at
 static double simulated_median(const struct live_study *study, size_t at)
 {
     double median =
-        study->simulated[at].count ? figure_quantile(&study->simulated[at], 50).value : 0;
+        study->simulated[at].count ? quantile_with_confidence(&study->simulated[at], 50).value : 0;
     return isfinite(median) ? median : 0;
 }
 
 /* Returns how far a metric's real and simulated values may differ. A difference matters only if it
  * would fail a baseline check and is larger than the measurement error. */
-static struct figure_tolerance tolerance_of(const struct live_study *study, size_t at)
+static struct live_metric_tolerance tolerance_of(const struct live_study *study, size_t at)
 {
     const struct live_metric *metric = live_metric_at(at);
     if (metric->kind == LIVE_METRIC_COUNTER)
-        return (struct figure_tolerance){.counts = true, .stall_ms = study->slack_ms};
+        return (struct live_metric_tolerance){.counts = true, .stall_ms = study->slack_ms};
     size_t whole = at;
     while (live_metric_at(whole)->kind == LIVE_METRIC_PHASE)
         whole--;
-    double least_ms = metric->criterion
-                          ? criterion_min_change_ms(metric->criterion, simulated_median(study, at),
-                                                    BASELINE_TOLERANCE)
-                          : 0;
-    return (struct figure_tolerance){
+    double least_ms = metric->criterion ? smallest_relevant_change_ms(metric->criterion,
+                                                                      simulated_median(study, at),
+                                                                      BASELINE_TOLERANCE)
+                                        : 0;
+    return (struct live_metric_tolerance){
         .slack = fmax(least_ms, study->slack_ms + probe_write_allowance_ms(study, at)),
         .whole = whole < at ? simulated_median(study, whole) : 0,
         .calm_noise_ms = study->calm_noise_ms};
@@ -232,9 +235,9 @@ static struct figure_tolerance tolerance_of(const struct live_study *study, size
  * all agree. A tie goes to a failover time, because its phases can explain the difference. */
 static size_t most_different_metric(const struct live_study *study)
 {
-    size_t culprit = FIGURES;
+    size_t culprit = LIVE_METRICS;
     int worst = 0;
-    for (size_t i = 0; i < FIGURES; i++) {
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
         const struct distance *distance = &study->distances[i];
         int rank = distance->large ? 3 : distance->differs ? 2 : distance->noisy;
         if (rank && live_study_is_metric_judged(study, i) &&
@@ -258,7 +261,7 @@ static enum agreement decide_live_verdict(const struct live_study *study)
         return AGREEMENT_OBJECTIVE;
     if (study->scenario->strict && sweep_unexpected_harms(&study->all))
         return AGREEMENT_HARM;
-    if (study->culprit < FIGURES)
+    if (study->culprit < LIVE_METRICS)
         return study->distances[study->culprit].differs ? AGREEMENT_DIFFERS : AGREEMENT_NOISY;
     if (too_few)
         return study->spoiled > live_study_max_repeats(study) ? AGREEMENT_LATE : AGREEMENT_TOO_FEW;
@@ -268,31 +271,32 @@ static enum agreement decide_live_verdict(const struct live_study *study)
 /* Compares the real and simulated samples of each metric, and sets the overall verdict. */
 void live_study_judge(struct live_study *study)
 {
-    for (size_t i = 0; i < FIGURES; i++) {
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
         metric_sample_list_sort(&study->real[i]);
         metric_sample_list_sort(&study->simulated[i]);
     }
     study->slack_ms = processing_allowance_ms(study->scenario);
     study->unseen_stalls = share_of_runs_with_unseen_stall(study);
     study->calm_noise_ms = extra_wait_without_faults_ms(study);
-    for (size_t i = 0; i < FIGURES; i++)
+    for (size_t i = 0; i < LIVE_METRICS; i++)
         study->distances[i] =
-            live_study_has_figure(study, i)
-                ? figure_distance(&study->real[i], &study->simulated[i], tolerance_of(study, i))
+            live_study_can_compare_metric(study, i)
+                ? compare_real_with_simulated(&study->real[i], &study->simulated[i],
+                                              tolerance_of(study, i))
                 : (struct distance){0};
     study->culprit = most_different_metric(study);
     study->agreement = decide_live_verdict(study);
     bool differs = study->agreement == AGREEMENT_DIFFERS;
-    study->phase = differs ? most_different_phase(study, study->culprit) : FIGURES;
+    study->phase = differs ? most_different_phase(study, study->culprit) : LIVE_METRICS;
     study->slight = differs && live_study_sample_count(study) >= SAMPLES_ENOUGH &&
                     !study->distances[study->culprit].large;
 }
 
 void live_study_close(struct live_study *study)
 {
-    for (size_t i = 0; i < FIGURES; i++) {
-        figure_samples_close(&study->real[i]);
-        figure_samples_close(&study->simulated[i]);
+    for (size_t i = 0; i < LIVE_METRICS; i++) {
+        metric_sample_list_close(&study->real[i]);
+        metric_sample_list_close(&study->simulated[i]);
     }
     sweep_close(&study->all);
     columns_close(&study->columns);

@@ -55,9 +55,9 @@ struct live_study {
     struct text trouble;        /* the error message if the runs did not end with LIVE_RAN */
     struct process_times times; /* excludes runs with too long scheduling delays */
     uint64_t simulated_runs;
-    struct figure_samples real[FIGURES], simulated[FIGURES];
+    struct metric_sample_list real[LIVE_METRICS], simulated[LIVE_METRICS];
     /* live_study_judge sets the remaining fields. */
-    struct distance distances[FIGURES];
+    struct distance distances[LIVE_METRICS];
     double slack_ms;      /* times that differ by less count as equal */
     double calm_noise_ms; /* how much longer real clients wait, without faults */
     /* The fraction of simulated runs in which an outage begins because the leader stalls (stops
@@ -85,7 +85,7 @@ void live_study_judge(struct live_study *study);
 /* Returns true if the metric has real and simulated samples that can be compared. A metric whose
  * samples are all 0 is not compared. The exceptions are the counts that figures.c computes itself,
  * such as terms per run. */
-bool live_study_has_figure(const struct live_study *study, size_t metric);
+bool live_study_can_compare_metric(const struct live_study *study, size_t metric);
 /* Returns true if the metric has comparable samples and counts towards the verdict. */
 bool live_study_is_metric_judged(const struct live_study *study, size_t metric);
 /* Returns "agrees", "differs", "cannot tell" or "too few". */
@@ -96,9 +96,9 @@ const char *live_study_metric_verdict(const struct live_study *study, size_t met
 uint64_t live_study_sample_count(const struct live_study *study);
 void live_study_close(struct live_study *study);
 
-const char *agreement_name(enum agreement agreement);
+const char *live_verdict_name(enum agreement agreement);
 const char *live_verdict_headline(enum agreement agreement);
-int agreement_status(enum agreement agreement);
+int live_verdict_exit_status(enum agreement agreement);
 
 /* ---- runs.c ---- */
 

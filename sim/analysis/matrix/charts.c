@@ -108,12 +108,12 @@ static struct axis metric_axis(struct canvas *canvas, const struct metric_series
     bool open = false, bounded = false, unbounded = false,
          tails[2] = {false, false}; /* [0]: some p99 is missing; [1]: some p99 is known */
     for (size_t i = 0; i < canvas->matrix->table.count; i++)
-        for (const struct table_figure *one = &metric->values[i][first];
+        for (const struct table_statistic *one = &metric->values[i][first];
              one <= &metric->values[i][last]; one++) {
             open |= one->at_least;
             bounded |= one->known && one->bounds.known;
             unbounded |= one->known && !one->at_least && !one->bounds.known;
-            if (one == &metric->values[i][FIGURE_TAIL] && one[-1].known)
+            if (one == &metric->values[i][STATISTIC_TAIL] && one[-1].known)
                 tails[one->known] = true;
             extend_to_include(&extent, one->known ? one->value : (double)NAN);
             extend_to_include(&extent,
@@ -194,8 +194,8 @@ static struct line line_starting_at_row(const struct canvas *canvas, uint32_t fi
             continue;
         text_add(&line.name, "%s", line.name.count ? ", " : "");
         struct text label = {0};
-        parameter_label(&report->axes[i], matrix_row_variant(canvas->matrix, first)->values[i],
-                        &label);
+        parameter_label_text(&report->axes[i], matrix_row_variant(canvas->matrix, first)->values[i],
+                             &label);
         text_shortened(&line.name, text_of(&label), NAME_COLUMNS);
         text_close(&label);
     }
@@ -214,7 +214,7 @@ struct point {
     double x, y, low, high; /* low and high: y's confidence interval, or NaN if it has none */
 };
 
-static struct point chart_point_with_interval(struct table_figure estimate, double x)
+static struct point chart_point_with_interval(struct table_statistic estimate, double x)
 {
     return (struct point){x, estimate.value,
                           estimate.bounds.known ? estimate.bounds.low : (double)NAN,
@@ -256,7 +256,7 @@ static void add_line_with_confidence_band(struct canvas *canvas, const struct li
     struct series *floors = NULL;
     size_t count = 0;
     for (uint32_t i = 0; i < line->count; i++) {
-        struct table_figure estimate = stroke.metric->values[line->rows[i]][stroke.statistic];
+        struct table_statistic estimate = stroke.metric->values[line->rows[i]][stroke.statistic];
         struct point point =
             chart_point_with_interval(estimate, x_position_of_row(canvas, line->rows[i]));
         if (estimate.at_least) {
@@ -322,7 +322,7 @@ static void add_bars(struct canvas *canvas, const struct metric_series *metric, 
     uint32_t rows = (uint32_t)canvas->matrix->table.count;
     struct series *series = NULL;
     for (uint32_t row = 0; row < rows; row++) {
-        struct table_figure one = metric->values[row][statistic];
+        struct table_statistic one = metric->values[row][statistic];
         struct point point = chart_point_with_interval(one, rows - row - .56 - .22 * statistic);
         double right = isnan(point.high) ? point.y : fmin(point.high, diagram->x.to);
         if (!one.known || one.at_least != at_least)
@@ -351,10 +351,10 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
             has_harm_or_failure(canvas, row) &&
             text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
-    diagram->x = metric_axis(canvas, metric, FIGURE_TYPICAL, FIGURE_TAIL);
+    diagram->x = metric_axis(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
     text_add(&diagram->y.ticks, "'' 0");
-    for (int statistic = 0; statistic < TABLE_FIGURES; statistic++) {
+    for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
         add_bars(canvas, metric, statistic, false);
         add_bars(canvas, metric, statistic, true);
     }
@@ -402,13 +402,13 @@ static void draw_metric_charts(struct canvas *canvas, const struct metric_series
     bool has_lanes = canvas->along == NO_AXIS;
     bool apart = !has_lanes && canvas->report->axis_count > 1;
     struct text suffix = {0};
-    for (int statistic = 0; statistic < (apart ? TABLE_FIGURES : 1) && metric->names[statistic];
+    for (int statistic = 0; statistic < (apart ? TABLE_STATISTICS : 1) && metric->names[statistic];
          statistic++) {
         set_title(canvas, metric->title, apart ? metric->names[statistic] : "");
         if (has_lanes)
             fill_lane_chart(canvas, metric);
         else
-            fill_line_chart(canvas, metric, statistic, apart ? statistic : FIGURE_TAIL);
+            fill_line_chart(canvas, metric, statistic, apart ? statistic : STATISTIC_TAIL);
         text_clear(&suffix);
         text_add(&suffix, "%s%s%s", is_main ? "" : key, statistic && !is_main ? "-" : "",
                  statistic ? metric->names[statistic] : "");
@@ -466,11 +466,11 @@ static size_t set_up_heat_map_axis(struct axis *axis, const struct parameter *pa
     *axis = (struct axis){.lanes = true, .from = -.5, .to = parameter->count - .5};
     for (uint32_t i = 0; i < parameter->count; i++) {
         struct text name = {0}, value = {0};
-        parameter_plain_value(parameter_value(parameter, i), &value);
+        parameter_plain_value_text(parameter_value(parameter, i), &value);
         text_shortened(&name, text_of(&value), columns);
         text_close(&value);
         widest = max_u64(widest, text_width(text_of(&name)));
-        axis_name_tick(axis, i, text_of(&name));
+        axis_add_named_tick(axis, i, text_of(&name));
         text_close(&name);
     }
     return widest;
@@ -491,7 +491,7 @@ static void add_heat_map_cells(struct canvas *canvas, const struct metric_series
                                uint32_t across)
 {
     struct diagram *diagram = &canvas->diagram;
-    struct axis values = metric_axis(canvas, metric, FIGURE_TYPICAL, FIGURE_TYPICAL);
+    struct axis values = metric_axis(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TYPICAL);
     double unit = metric->is_time && values.to > 1000 ? 1000 : 1;
     bool crowded = canvas->report->axes[across].count > 4;
     struct series *frames = NULL;
@@ -502,7 +502,7 @@ static void add_heat_map_cells(struct canvas *canvas, const struct metric_series
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
     diagram_add(diagram, SERIES_LABELS, BLACK, NULL);
     for (uint32_t row = 0; row < canvas->matrix->table.count; row++) {
-        struct table_figure estimate = metric->values[row][FIGURE_TYPICAL];
+        struct table_statistic estimate = metric->values[row][STATISTIC_TYPICAL];
         double shown = estimate.value / unit;
         double cell[] = {parameter_value_index(canvas->report, row, across),
                          parameter_value_index(canvas->report, row, !across), estimate.value,
@@ -544,7 +544,7 @@ static void draw_heat_map(struct canvas *canvas, const struct metric_series *met
                          max_u64(width / axes[across].count / CHARACTER_PIXELS, 3));
     diagram->x.label = table_key_title(&canvas->matrix->table, across);
     diagram->y.label = table_key_title(&canvas->matrix->table, !across);
-    set_title(canvas, metric->title, metric->names[FIGURE_TYPICAL]);
+    set_title(canvas, metric->title, metric->names[STATISTIC_TYPICAL]);
     add_heat_map_cells(canvas, metric, across);
     draw_chart_into_page(canvas, "map", "Darker cells have higher values.");
 }
@@ -571,7 +571,7 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     for (uint32_t row = 0; row < matrix->table.count; row++)
         missed |=
             objectives_find(&matrix_row_variant(matrix, row)->objectives, OBJECTIVE_MISSED) != NULL;
-    if (missed && !compare_draw_objectives(matrix->report, folder, name, page, error))
+    if (missed && !draw_comparison_objectives(matrix->report, folder, name, page, error))
         return DRAWN_FAILED;
     doc_print(page, "<div class=\"figures\">\n");
     if (matrix->main_metric)
@@ -586,7 +586,7 @@ enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const ch
     draw_distributions(&canvas);
     doc_print(page, "</div>\n");
     bool drawn = canvas.drawn != DRAWN_FAILED &&
-                 (missed || compare_draw_objectives(matrix->report, folder, name, page, error));
+                 (missed || draw_comparison_objectives(matrix->report, folder, name, page, error));
     return drawn ? canvas.drawn : DRAWN_FAILED;
 }
 
@@ -617,7 +617,7 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
     declare_chart_file_names(&folder->declared, name, "headline", "p99");
     for (enum quantity quantity = 0; quantity < QUANTITIES; quantity++)
         declare_chart_file_names(&folder->declared, name, quantity_key(quantity),
-                                 figure_name(quantity, FIGURE_TAIL));
+                                 table_statistic_name(quantity, STATISTIC_TAIL));
     for (uint32_t i = 0; i < metric_count; i++)
         declare_chart_file_names(&folder->declared, name, metrics[i], "p99");
 }

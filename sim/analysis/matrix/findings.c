@@ -23,7 +23,7 @@ static void add_nth_lowest_value_label(const struct matrix *matrix, uint32_t axi
     while (matrix->scales[axis].ranks[index] != rank)
         index++;
     const struct parameter *parameter = &matrix->report->axes[axis];
-    parameter_label(parameter, parameter_value(parameter, index), text);
+    parameter_label_text(parameter, parameter_value(parameter, index), text);
 }
 
 /* Returns true if the parameter's name must be written before its value. The name is omitted if the
@@ -33,7 +33,7 @@ static bool needs_parameter_name(const struct matrix *matrix, uint32_t axis,
                                  const struct text *text)
 {
     const struct parameter *parameter = &matrix->report->axes[axis];
-    return !parameter_labels_include_name(parameter) &&
+    return !is_parameter_named_in_labels(parameter) &&
            (matrix->report->axis_count > 1 || !strstr(text_of(text), text_of(&parameter->title)));
 }
 
@@ -113,7 +113,7 @@ static void add_metric_name(const struct metric_series *metric, struct text *tex
 /* Formats the value before the change (`index` 0) or after it (`index` 1). */
 static struct short_text format_delta_value(const struct metric_delta *delta, int index)
 {
-    return figure_text(delta->values[index], delta->metric->is_time);
+    return table_format_statistic(delta->values[index], delta->metric->is_time);
 }
 
 /* Appends a clause such as "client wait p50 rises from 17 s to 32 s". */
@@ -136,9 +136,9 @@ static void add_bare_value(const struct matrix *matrix, uint32_t axis, const cha
                            struct text *text)
 {
     if (parameter_is_boolean(value))
-        parameter_plain_value(value, text);
+        parameter_plain_value_text(value, text);
     else
-        parameter_label(&matrix->report->axes[axis], value, text);
+        parameter_label_text(&matrix->report->axes[axis], value, text);
 }
 
 /* Appends the values that combination `own` has for all parameters except `axis`, such as
@@ -292,14 +292,14 @@ static void describe_metric_range(const struct matrix *matrix, struct text *text
     struct metric_delta range = {.metric = metric};
     bool has_gaps = false;
     for (uint32_t row = 0; row < matrix->table.count; row++) {
-        struct table_figure estimate = metric->values[row][FIGURE_TYPICAL];
+        struct table_statistic estimate = metric->values[row][STATISTIC_TYPICAL];
         has_gaps |= !estimate.known;
         for (int most = 0; most < 2 && estimate.known; most++)
             if (!range.values[most].known || (estimate.value > range.values[most].value) == most)
                 range.values[most] = estimate;
     }
     add_metric_name(metric, text);
-    text_add(text, ": %s is ", metric->names[FIGURE_TYPICAL]);
+    text_add(text, ": %s is ", metric->names[STATISTIC_TYPICAL]);
     if (strcmp(format_delta_value(&range, 0).text, format_delta_value(&range, 1).text) != 0)
         text_add(text, "between %s and ", format_delta_value(&range, 0).text);
     text_add(text, "%s%s.", format_delta_value(&range, 1).text,
@@ -443,8 +443,8 @@ static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, boo
     const struct metric_series *main_metric = matrix->main_metric;
     uint32_t found = first_row_in_set(rows);
     for (; rows; rows &= rows - 1) {
-        struct table_figure one = main_metric->values[first_row_in_set(rows)][FIGURE_TYPICAL];
-        double gap = one.value - main_metric->values[found][FIGURE_TYPICAL].value;
+        struct table_statistic one = main_metric->values[first_row_in_set(rows)][STATISTIC_TYPICAL];
+        double gap = one.value - main_metric->values[found][STATISTIC_TYPICAL].value;
         if (one.known && (worst || !one.at_least) &&
             ((main_metric->worse == WORSE_LOWER) != worst ? gap > 0 : gap < 0))
             found = first_row_in_set(rows);

@@ -60,8 +60,10 @@ static void describe_undecided_rows(const struct matrix *matrix, struct text *te
     uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_UNDECIDED, &first);
     if (!rows)
         return;
-    text_add(text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
-             runs_subject(matrix->outcomes[first].failure.runs, matrix->report->runs->done).text);
+    text_add(
+        text, "At %s, %s ended undecided", matrix_row_name(matrix, first).text,
+        format_runs_out_of_total(matrix->outcomes[first].failure.runs, matrix->report->runs->done)
+            .text);
     if (rows > 1)
         text_add(text, ", as did some runs in %s", short_counted(rows - 1, "other row").text);
     text_add(text, ". ");
@@ -136,7 +138,7 @@ static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct
         text_add(text, "up to %s of %s", short_count(most).text,
                  short_counted(runs->done, "run").text);
     else
-        text_add(text, "%s", runs_subject(most, runs->done).text);
+        text_add(text, "%s", format_runs_out_of_total(most, runs->done).text);
     text_add(text, " %s", harm_summary_phrase(harm, runs_failed_library(runs)));
     if (rows != matrix->harmed) {
         text_add(text, " (");

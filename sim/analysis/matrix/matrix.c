@@ -180,10 +180,11 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
     outcome->misses = *variant->missed.name != 0;
     fill_row_from_outcome(row, outcome, report, side);
     mark_row_if_requirement_unmet(row, outcome, report, side);
-    outcome->timeout_too_short =
-        base ? shorter_is_ruled_out(base, &variant->scenario,
-                                    matrix->timeout_warning.count ? NULL : &matrix->timeout_warning)
-             : variant->change.veto.count > 0;
+    outcome->timeout_too_short = base ? shorter_timeout_is_ruled_out(base, &variant->scenario,
+                                                                     matrix->timeout_warning.count
+                                                                         ? NULL
+                                                                         : &matrix->timeout_warning)
+                                      : variant->change.veto.count > 0;
     if (!base && side > 0)
         text_add(&row->change, "%s", comparison_label_of(&variant->change));
     else if (outcome->timeout_too_short)
@@ -229,17 +230,18 @@ static struct scale parameter_scale(const struct parameter *axis)
 /* Selects the metrics by which parameter combinations are compared: `metrics`, or else the
  * defaults. The default metrics measure failovers of one cause, such as a crash. That cause is
  * taken from the first combination that loses a leader, so that it matches the table. */
-void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count)
+void matrix_select_metrics(struct compare_report *report, const char *const *metrics,
+                           uint32_t count)
 {
     struct runs *runs = report->runs;
     for (uint32_t i = 0; i < count; i++)
         criteria_add_named(&report->criteria, runs, metrics[i]);
     for (uint32_t side = 0; !report->criteria.count; side++) {
-        struct usual_episodes usual =
+        struct typical_failover_metrics usual =
             typical_failover_metrics_find(runs->sides[side].plan, runs->first);
         if (usual.partitions.count || starts_with(text_of(&usual.raft), "failover") ||
             side + 1 == runs->side_count)
-            criteria_add_table(&report->criteria, runs, &usual);
+            criteria_add_defaults_for_cause(&report->criteria, runs, &usual);
         typical_failover_metrics_close(&usual);
     }
 }
@@ -357,7 +359,7 @@ enum verdict matrix_verdict(const struct matrix *matrix)
 enum light matrix_light(const struct matrix *matrix)
 {
     const struct compare_report *report = matrix->report;
-    enum light light = report->judged ? compare_light(report) : LIGHT_GREEN;
+    enum light light = report->judged ? comparison_traffic_light(report) : LIGHT_GREEN;
     if (light == LIGHT_RED && !report->is_gate)
         light = LIGHT_AMBER;
     for (size_t row = 0; row < matrix->table.count; row++)

@@ -40,13 +40,13 @@ enum judged_by {
 
 /* The values of one metric, such as failover time, for all parameter combinations. */
 struct metric_series {
-    const char *key, *names[TABLE_FIGURES];
+    const char *key, *names[TABLE_STATISTICS];
     char title[128];
     enum judged_by source;
     uint32_t index;                /* which criterion or harm, depending on `source` */
     bool is_time, named, in_table; /* named: the user chose the metric with --metric */
     enum worse worse;
-    struct table_figure values[SIDES_MAX][TABLE_FIGURES];
+    struct table_statistic values[SIDES_MAX][TABLE_STATISTICS];
 };
 
 /* The positions of a parameter's values on an axis. `at` holds the numbers if all values are
@@ -66,9 +66,9 @@ struct metric_delta {
     const char *statistic;
     enum rating rating;
     uint32_t rows[2];
-    struct table_figure values[2];
+    struct table_statistic values[2];
 };
-enum { STATISTIC_P90 = TABLE_FIGURES, STATISTIC_MEAN, STATISTIC_COUNT };
+enum { STATISTIC_P90 = TABLE_STATISTICS, STATISTIC_MEAN, STATISTIC_COUNT };
 
 /* Returns true if the statistic is higher in the second parameter combination. */
 static inline bool is_increase(const struct metric_delta *delta)
@@ -142,7 +142,8 @@ struct matrix {
 /* Selects the metrics to record in each run and to compare the combinations by: `metrics`, or the
  * defaults if `count` is 0. Call it before the runs. `raftsim compare` does not call it, because
  * that command selects its own metrics. */
-void matrix_add_criteria(struct compare_report *report, const char *const *metrics, uint32_t count);
+void matrix_select_metrics(struct compare_report *report, const char *const *metrics,
+                           uint32_t count);
 /* Analyses the finished runs of all parameter combinations. `base` is the original scenario without
  * the varied parameters. `base` must be NULL if report->judged is set: the first scenario in
  * `report` is then the reference (A) that the others are compared with. */
@@ -251,13 +252,13 @@ void matrix_declare_files(struct out_folder *folder, const char *name, const cha
 /* ---- page.c ---- */
 
 void matrix_print(const struct matrix *matrix, struct doc *doc);
-void matrix_markdown(const struct matrix *matrix, FILE *out);
+void matrix_print_markdown(const struct matrix *matrix, FILE *out);
 /* Returns the summary and the results of all parameter combinations as JSON, which the caller
  * owns. */
 struct cJSON *matrix_to_json(const struct matrix *matrix);
 /* Writes index.html, the charts, results.csv and results.json. `matrix` points to a struct matrix.
  * Returns how completely the charts were drawn, or DRAWN_FAILED on any error. */
-enum drawn matrix_web(const void *matrix, const char *folder, const char *name,
-                      struct error *error);
+enum drawn matrix_write_html_report(const void *matrix, const char *folder, const char *name,
+                                    struct error *error);
 
 #endif

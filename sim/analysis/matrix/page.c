@@ -57,7 +57,7 @@ static void print_objective(const struct matrix *matrix, uint32_t first,
     if (rows > ROWS_NAMED)
         text_add(text, ", and in %s", short_counted(rows - ROWS_NAMED, "more row").text);
     text_add(text, "%s%s.", *answer->reason ? ": " : "", answer->reason);
-    doc_paint(doc, objective_paint(answer));
+    doc_paint(doc, objective_result_colour(answer));
 }
 
 static void print_objectives(const struct matrix *matrix, struct doc *doc)
@@ -105,7 +105,7 @@ static void print_gate_result(const struct compare_report *report, struct doc *d
     if (report->is_gate && change_gate(&report->variants[first->side].change) != VERDICT_PASS) {
         struct text *text = doc_paragraph(doc, "", 0);
         text_add(text, "The gate fails at %s (side B). ", side_name(report, first->side).text);
-        finding_sentence(report, first, text);
+        describe_comparison_finding(report, first, text);
         doc_paint(doc, PAINT_BAD);
     }
     free(findings.items);
@@ -119,7 +119,7 @@ static void print_metric_table(const struct matrix *matrix, const struct metric_
 {
     int statistics = 1;
     for (uint32_t row = 0; row < matrix->table.count; row++)
-        statistics = metric->values[row][FIGURE_TAIL].known ? TABLE_FIGURES : statistics;
+        statistics = metric->values[row][STATISTIC_TAIL].known ? TABLE_STATISTICS : statistics;
     const struct doc_column columns[] = {
         {metric->title, .heading = true},
         {metric->names[0], .at = 44, .right = true},
@@ -130,7 +130,7 @@ static void print_metric_table(const struct matrix *matrix, const struct metric_
     for (uint32_t row = 0; row < matrix->table.count; row++) {
         doc_row(doc, matrix_row_name(matrix, row).text);
         for (int statistic = 0; statistic < statistics; statistic++)
-            figure_cell(metric->values[row][statistic], metric->is_time, doc);
+            table_add_statistic_cell(metric->values[row][statistic], metric->is_time, doc);
     }
 }
 
@@ -195,8 +195,8 @@ static void print_results_table(const struct matrix *matrix, struct doc *doc)
             table.rows[row].change = advice;
         for (uint32_t i = 0; i < table.key_count; i++) {
             table.rows[row].keys[i] = (struct text){0};
-            parameter_plain_value(matrix_row_variant(matrix, row)->values[i],
-                                  &table.rows[row].keys[i]);
+            parameter_plain_value_text(matrix_row_variant(matrix, row)->values[i],
+                                       &table.rows[row].keys[i]);
         }
     }
     table_print(&table, 0, table.count, doc);
@@ -262,15 +262,15 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
         compare_warnings(matrix->report, doc_paragraph(doc, "", 0));
-        comment_fold(doc, "Details");
+        pr_comment_begin_collapsed(doc, "Details");
     }
     table_legend(&matrix->table, doc);
     print_seeds_and_caveats(matrix, doc);
     if (folds)
-        comment_fold_end(doc);
+        pr_comment_end_collapsed(doc);
 }
 
-void matrix_markdown(const struct matrix *matrix, FILE *out)
+void matrix_print_markdown(const struct matrix *matrix, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
     doc_print(&doc, "## raftsim: ");
@@ -295,8 +295,8 @@ static cJSON *study_row_to_json(const struct matrix *matrix, uint32_t row)
     for (const struct metric_series *metric = matrix->metrics;
          metric < matrix->metrics + matrix->metric_count && metric->named; metric++) {
         cJSON *one = cJSON_AddObjectToObject(metrics, metric->key);
-        for (int statistic = 0; statistic < TABLE_FIGURES; statistic++)
-            tree_add_figure(one, metric->names[statistic], "", metric->values[row][statistic]);
+        for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++)
+            tree_add_statistic(one, metric->names[statistic], "", metric->values[row][statistic]);
     }
     cJSON *curve = cJSON_AddArrayToObject(object, "percentiles_ms");
     for (size_t i = 0; matrix->curves[row] && i < CURVE_POINTS; i++)
@@ -340,7 +340,7 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct me
              text_of(&matrix->report->axes[axis].title));
     struct web_tile tile = {.title = delta->metric->title, .note = text_of(&note)};
     for (int end = 0; end < 2; end++) {
-        values[end] = figure_text(delta->values[end], delta->metric->is_time);
+        values[end] = table_format_statistic(delta->values[end], delta->metric->is_time);
         uint64_t harmed = matrix->outcomes[delta->rows[end]].harmed;
         text_add(&rows[end], "%s", matrix_row_name(matrix, delta->rows[end]).text);
         if (harmed)
@@ -366,7 +366,8 @@ static void add_tiles(const struct matrix *matrix, struct doc *doc)
 
 /* Writes index.html, the charts, results.csv and results.json into the folder. `of` points to a
  * struct matrix. */
-enum drawn matrix_web(const void *of, const char *folder, const char *name, struct error *error)
+enum drawn matrix_write_html_report(const void *of, const char *folder, const char *name,
+                                    struct error *error)
 {
     const struct matrix *matrix = of;
     const struct compare_report *report = matrix->report;
@@ -374,7 +375,7 @@ enum drawn matrix_web(const void *of, const char *folder, const char *name, stru
     struct doc doc = {.format = DOC_HTML};
     struct text words = {0};
     matrix_headline(matrix, &words);
-    web_sentence(&doc, matrix_light(matrix), text_of(&words));
+    web_add_verdict_box(&doc, matrix_light(matrix), text_of(&words));
     add_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
     print_gate_result(report, &doc);

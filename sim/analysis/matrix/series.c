@@ -20,7 +20,7 @@ static struct metric_series *begin_series(struct matrix *matrix, const char *tit
 static void keep_series_if_any_value(struct matrix *matrix)
 {
     for (size_t row = 0; row < matrix->table.count; row++)
-        if (matrix->metrics[matrix->metric_count].values[row][FIGURE_TYPICAL].known) {
+        if (matrix->metrics[matrix->metric_count].values[row][STATISTIC_TYPICAL].known) {
             matrix->metric_count++;
             return;
         }
@@ -39,25 +39,25 @@ static void add_column_series(struct matrix *matrix, enum quantity quantity, enu
     metric->key = quantity_key(quantity);
     metric->is_time = quantity != QUANTITY_CHURN;
     metric->in_table = true;
-    for (int statistic = 0; statistic < TABLE_FIGURES; statistic++) {
-        metric->names[statistic] = figure_name(quantity, statistic);
+    for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
+        metric->names[statistic] = table_statistic_name(quantity, statistic);
         for (size_t row = 0; row < matrix->table.count; row++)
             metric->values[row][statistic] = matrix->table.rows[row].figures[quantity][statistic];
     }
     keep_series_if_any_value(matrix);
 }
 
-static struct table_figure percentile_with_interval(const struct drawn_samples *samples,
-                                                    uint64_t percent)
+static struct table_statistic percentile_with_interval(const struct drawn_samples *samples,
+                                                       uint64_t percent)
 {
     uint64_t rank = quantile_rank(samples->all, percent, 100);
     if (!rank || rank > samples->count || (percent > 50 && samples->all < RESULT_P99_SAMPLES))
-        return (struct table_figure){.known = false};
+        return (struct table_statistic){.known = false};
     const struct sorted_values sorted = {samples->items, samples->count, samples->all};
-    return (struct table_figure){.known = true,
-                                 .value = samples->items[rank - 1],
-                                 .bounds =
-                                     result_quantile_bounds(sorted, samples->independent, percent)};
+    return (struct table_statistic){
+        .known = true,
+        .value = samples->items[rank - 1],
+        .bounds = result_quantile_bounds(sorted, samples->independent, percent)};
 }
 
 static void fill_series_from_metric(struct matrix *matrix, struct metric_series *metric,
@@ -67,20 +67,21 @@ static void fill_series_from_metric(struct matrix *matrix, struct metric_series 
     const struct asked_metric *recorded = &report->runs->metrics[position];
     bool by_mean = metric->source == JUDGED_BY_OUTAGES;
     metric->key = recorded->name;
-    metric->names[FIGURE_TYPICAL] = by_mean ? "mean" : "p50";
-    metric->names[FIGURE_TAIL] = by_mean ? NULL : "p99";
+    metric->names[STATISTIC_TYPICAL] = by_mean ? "mean" : "p50";
+    metric->names[STATISTIC_TAIL] = by_mean ? NULL : "p99";
     metric->is_time = recorded->ref.metric->unit == UNIT_MS;
     metric->worse = recorded->ref.metric->worse;
     for (uint32_t side = report->first_row; side < report->side_count; side++) {
-        struct table_figure *values = metric->values[side - report->first_row];
+        struct table_statistic *values = metric->values[side - report->first_row];
         struct comparison own;
         compare_pairs(&own, report->runs, position, side, side);
         struct drawn_samples samples = samples_to_draw(own.samples);
         if (!by_mean) {
-            values[FIGURE_TYPICAL] = percentile_with_interval(&samples, 50);
-            values[FIGURE_TAIL] = percentile_with_interval(&samples, 99);
+            values[STATISTIC_TYPICAL] = percentile_with_interval(&samples, 50);
+            values[STATISTIC_TAIL] = percentile_with_interval(&samples, 99);
         } else if (samples.count) {
-            values[FIGURE_TYPICAL] = (struct table_figure){true, .value = sample_mean(own.samples)};
+            values[STATISTIC_TYPICAL] =
+                (struct table_statistic){true, .value = sample_mean(own.samples)};
         }
         free(samples.items);
         compare_close(&own);
@@ -151,9 +152,9 @@ static void add_all_criterion_series(struct matrix *matrix)
     for (int late = 0; late < 2; late++)
         for (uint32_t i = 0; i < criteria->count; i++) {
             const struct criterion *criterion = criteria->items[i].row;
-            enum episode_set outages = criterion ? criterion->episodes : EPISODES_NONE;
+            enum outage_set outages = criterion ? criterion->episodes : OUTAGES_NONE;
             if (late ==
-                (outages == EPISODES_OF_START || (outages != EPISODES_NONE && !all_fail_over)))
+                (outages == OUTAGES_OF_START || (outages != OUTAGES_NONE && !all_fail_over)))
                 add_criterion_series(matrix, i);
             if (!late && criterion && criterion->with_churn)
                 add_outages_and_churn(matrix, i);
@@ -173,11 +174,11 @@ static void add_harm_series(struct matrix *matrix, bool irreversible)
         snprintf(metric->title, sizeof metric->title, "number of runs that %s",
                  harm_summary_phrase(id, runs_failed_library(matrix->report->runs)));
         metric->key = harm_at(id)->name;
-        metric->names[FIGURE_TYPICAL] = "count";
+        metric->names[STATISTIC_TYPICAL] = "count";
         for (size_t row = 0; row < matrix->table.count; row++) {
             uint64_t runs = matrix->outcomes[row].with_harm[id].runs;
-            metric->values[row][FIGURE_TYPICAL] =
-                (struct table_figure){true, .value = (double)runs};
+            metric->values[row][STATISTIC_TYPICAL] =
+                (struct table_statistic){true, .value = (double)runs};
             occurs |= runs > 0;
         }
         matrix->metric_count += occurs;

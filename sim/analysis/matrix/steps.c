@@ -13,14 +13,14 @@
 static void store_change_if_visible(struct metric_delta *slot, struct metric_delta delta)
 {
     const struct metric_series *metric = delta.metric;
-    const struct table_figure *ends = delta.values;
+    const struct table_statistic *ends = delta.values;
     bool rises = is_increase(&delta);
     enum rating seen = metric->worse == WORSE_NEITHER             ? RATING_DIFFERS
                        : rises == (metric->worse == WORSE_HIGHER) ? RATING_WORSE
                                                                   : RATING_BETTER;
     if (ends[0].known && ends[1].known && delta.rating == seen &&
-        strcmp(figure_text(ends[0], metric->is_time).text,
-               figure_text(ends[1], metric->is_time).text) != 0)
+        strcmp(table_format_statistic(ends[0], metric->is_time).text,
+               table_format_statistic(ends[1], metric->is_time).text) != 0)
         *slot = delta;
 }
 
@@ -43,8 +43,8 @@ static void store_p90_or_mean_change(struct metric_delta *slot, struct metric_de
 {
     delta.rating = change->judged;
     delta.statistic = change->name;
-    delta.values[0] = (struct table_figure){change->a.known, .value = change->a.number};
-    delta.values[1] = (struct table_figure){change->b.known, .value = change->b.number};
+    delta.values[0] = (struct table_statistic){change->a.known, .value = change->a.number};
+    delta.values[1] = (struct table_statistic){change->b.known, .value = change->b.number};
     store_change_if_visible(slot, delta);
 }
 
@@ -56,12 +56,12 @@ static void store_percentile_and_mean_changes(struct metric_delta *deltas,
 {
     const struct change *changes = c->changes;
     enum rating typical = changes[changes[CHANGE_P50].bounded ? CHANGE_P50 : CHANGE_SEED].judged;
-    bool is_open = delta.metric->values[delta.rows[0]][FIGURE_TYPICAL].at_least !=
-                   delta.metric->values[delta.rows[1]][FIGURE_TYPICAL].at_least;
+    bool is_open = delta.metric->values[delta.rows[0]][STATISTIC_TYPICAL].at_least !=
+                   delta.metric->values[delta.rows[1]][STATISTIC_TYPICAL].at_least;
     if (c->verdict == RATING_UNSAFE || (c->by_outages && !is_open))
         return;
-    store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL, is_open ? c->verdict : typical);
-    store_typical_or_p99_change(deltas, delta, FIGURE_TAIL, changes[CHANGE_P99].judged);
+    store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL, is_open ? c->verdict : typical);
+    store_typical_or_p99_change(deltas, delta, STATISTIC_TAIL, changes[CHANGE_P99].judged);
     store_p90_or_mean_change(&deltas[STATISTIC_P90], delta, &changes[CHANGE_P90]);
     store_p90_or_mean_change(&deltas[STATISTIC_MEAN], delta, &changes[CHANGE_MEAN]);
 }
@@ -77,16 +77,17 @@ static void store_changes_of_metric(struct metric_delta *deltas, struct metric_d
         store_percentile_and_mean_changes(deltas, delta, &verdict->comparisons[at]);
         break;
     case JUDGED_BY_OUTAGES:
-        store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL,
+        store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
                                     verdict->comparisons[at].outage.judged);
         break;
     case JUDGED_BY_CHURN:
         for (int rate = RATE_TERMS; rate <= RATE_DISRUPTED; rate++)
-            store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL,
+            store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
                                         verdict->comparisons[at].rates[rate].judged);
         break;
     case JUDGED_BY_HARM:
-        store_typical_or_p99_change(deltas, delta, FIGURE_TYPICAL, verdict->harms.rows[at].rating);
+        store_typical_or_p99_change(deltas, delta, STATISTIC_TYPICAL,
+                                    verdict->harms.rows[at].rating);
         break;
     case JUDGED_BY_NOTHING:
         break;
@@ -105,7 +106,7 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
         allocate(1, sizeof *change + matrix->metric_count * sizeof *change->deltas);
     if (from == to)
         return change;
-    struct change_verdict verdict = change_judge_combinations(
+    struct change_verdict verdict = judge_study_combinations(
         report->runs, &report->criteria, report->first_row + from, report->first_row + to,
         report->judged ? report->variants[1].change.deciding->tolerance.share : 0);
     change_weigh_objectives(&verdict, &matrix_row_variant(matrix, from)->objectives,

@@ -4,15 +4,16 @@
 
 #include "sim/scenario/system_tools.h"
 
-struct text *add_recovery_step(struct ladder *recovery, enum recovery_kind kind, const char *what)
+struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
+                               const char *what)
 {
     must(recovery->count < STEPS_MAX);
-    recovery->steps[recovery->count] = (struct step){.rung = kind, .what = what};
+    recovery->steps[recovery->count] = (struct step){.kind = kind, .what = what};
     return &recovery->steps[recovery->count++].text;
 }
 
 /* Marks the last step as one that can lose data. */
-static void add_data_loss_warning(struct ladder *recovery, const char *loses)
+static void add_data_loss_warning(struct recovery_steps *recovery, const char *loses)
 {
     struct step *step = &recovery->steps[recovery->count - 1];
     step->loses = loses;
@@ -49,13 +50,15 @@ static void add_sentence(struct text *text, const char *sentence)
 /* ---- steps that lose nothing ---- */
 
 /* Adds the recovery step that says to start or reconnect the absent voters. */
-static void add_restore_absent_voters_step(struct ladder *recovery, const struct trouble *trouble)
+static void add_restore_absent_voters_step(struct recovery_steps *recovery,
+                                           const struct trouble *trouble)
 {
     uint32_t needed = trouble->voters / 2 + 1,
              present = trouble->voters - trouble->absent_count - trouble->erased_count;
     bool counts = trouble->voters && present < needed, is_cut = trouble->absence == ABSENT_CUT_OFF;
     bool is_down = trouble->absence == ABSENT_DOWN || trouble->absence == ABSENT_FAILED;
-    struct text *text = add_recovery_step(recovery, is_cut ? RUNG_NETWORK : RUNG_START, "return");
+    struct text *text =
+        add_recovery_step(recovery, is_cut ? RECOVERY_NETWORK : RECOVERY_START, "return");
     if (trouble->absence == ABSENT_FAILED)
         text_add(text, "Fix the error that made the process exit. ");
     text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
@@ -83,10 +86,10 @@ static bool too_few_voters_have_data(const struct trouble *trouble)
 }
 
 /* Adds a warning not to restart voters that lost their disks under their old identities. */
-static void add_lost_disk_step(struct ladder *recovery, const struct trouble *trouble)
+static void add_lost_disk_step(struct recovery_steps *recovery, const struct trouble *trouble)
 {
     bool one = trouble->erased_count == 1;
-    struct text *text = add_recovery_step(recovery, RUNG_LOOK, "lost");
+    struct text *text = add_recovery_step(recovery, RECOVERY_LOOK, "lost");
     text_add(text, "%s lost %s. ", trouble->erased, one ? "its disk" : "their disks");
     text_add(text,
              "Do not start %s without data under the old %s, because an empty voter can help elect "
@@ -97,11 +100,11 @@ static void add_lost_disk_step(struct ladder *recovery, const struct trouble *tr
 }
 
 /* Adds the steps that get stopped members running again, depending on why they failed. */
-static void add_start_steps(struct ladder *recovery, const struct advice_context *advice)
+static void add_start_steps(struct recovery_steps *recovery, const struct advice_context *advice)
 {
     const struct trouble *trouble = advice->trouble;
     if (trouble->reason == REASON_DATA || trouble->damaged)
-        text_add(add_recovery_step(recovery, RUNG_START, "volume"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "volume"),
                  "The data may be intact elsewhere. Check the data path in %s, and use `findmnt -T "
                  "DIRECTORY` to check that the right volume is mounted. If either is wrong, fix "
                  "only that and start the member.",
@@ -109,12 +112,12 @@ static void add_start_steps(struct ladder *recovery, const struct advice_context
     switch ((int)trouble->reason) {
     case REASON_OTHER:
         if (trouble->majority != MAJORITY_UNKNOWN && !trouble->absent_count)
-            text_add(add_recovery_step(recovery, RUNG_START, "start"),
+            text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
                      "Check that the unresponsive members are running and reachable. Start any "
                      "that are down, keeping their data.");
         break;
     case REASON_NAME:
-        text_add(add_recovery_step(recovery, RUNG_START, "start"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
                  "Check that these members are running. A stopped container or pod has no "
                  "DNS entry. Start any that are down, keeping their data.");
         break;
@@ -124,17 +127,17 @@ static void add_start_steps(struct ladder *recovery, const struct advice_context
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(add_recovery_step(recovery, RUNG_START, "start"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "start"),
                  "Check that the unreachable members and their hosts are running. Start any that "
                  "are down, keeping their data.");
         break;
     case REASON_DISK_FULL:
-        text_add(add_recovery_step(recovery, RUNG_START, "disk"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "disk"),
                  "Free space on that disk, but do not delete anything in the data directory. Then "
                  "start the member.");
         break;
     case REASON_PORT_TAKEN:
-        text_add(add_recovery_step(recovery, RUNG_START, "port"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "port"),
                  "Run `ss -ltnp` to find the process that is using the port; it may be an old "
                  "instance of this member. Stop it, then start the member.");
         break;
@@ -145,12 +148,13 @@ static void add_start_steps(struct ladder *recovery, const struct advice_context
 
 /* Adds the recovery step that tells the operator how to repair the connections between members,
  * such as by checking DNS, firewalls or TLS. Adds nothing if the trouble has another reason. */
-static void add_network_repair_advice(struct ladder *recovery, const struct advice_context *advice)
+static void add_network_repair_advice(struct recovery_steps *recovery,
+                                      const struct advice_context *advice)
 {
     const char *const *phrases = advice->phrases;
     switch ((int)advice->trouble->reason) {
     case REASON_NAME:
-        text_add(add_recovery_step(recovery, RUNG_NETWORK, "names"),
+        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "names"),
                  "If the members are running, try `getent hosts HOST` on the host that cannot "
                  "reach them. Fix the DNS records or the names in %s.",
                  phrases[HOW_PEERS]);
@@ -158,7 +162,7 @@ static void add_network_repair_advice(struct ladder *recovery, const struct advi
     case REASON_REFUSED:
     case REASON_FAILED:
     case REASON_GONE:
-        text_add(add_recovery_step(recovery, RUNG_NETWORK, "ports"),
+        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "ports"),
                  "If the members are running, use `ss -ltn` to check that each listens on the "
                  "address and port that the others dial. Compare %s with %s. %s",
                  phrases[HOW_LISTEN], phrases[HOW_PEERS], phrases[HOW_MOVED]);
@@ -166,25 +170,25 @@ static void add_network_repair_advice(struct ladder *recovery, const struct advi
     case REASON_NO_ROUTE:
     case REASON_SILENT:
     case REASON_TIMEOUT:
-        text_add(add_recovery_step(recovery, RUNG_NETWORK, "network"),
+        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "network"),
                  "If the members are running, try `nc -vz -w 3 HOST PORT` between them to see "
                  "whether a firewall blocks the port. %s",
                  phrases[HOW_MOVED]);
         break;
     case REASON_CERTIFICATE:
-        text_add(add_recovery_step(recovery, RUNG_NETWORK, "TLS"),
+        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "TLS"),
                  "Each certificate must be unexpired, signed by a CA that the other members trust, "
                  "and valid for %s. Inspect it with `openssl x509 -noout -text -in CERTIFICATE`, "
                  "and check %s.",
                  phrases[HOW_CERTIFIED], phrases[HOW_TLS]);
         break;
     case REASON_PLAINTEXT:
-        text_add(add_recovery_step(recovery, RUNG_NETWORK, "TLS"),
+        text_add(add_recovery_step(recovery, RECOVERY_NETWORK, "TLS"),
                  "Turn TLS on for all members or for none. Check %s.", phrases[HOW_TLS]);
         break;
     case REASON_LOGIN:
     case REASON_FORBIDDEN:
-        add_sentence(add_recovery_step(recovery, RUNG_NETWORK, "login"), phrases[HOW_LOGIN]);
+        add_sentence(add_recovery_step(recovery, RECOVERY_NETWORK, "login"), phrases[HOW_LOGIN]);
         break;
     default:
         break;
@@ -193,11 +197,11 @@ static void add_network_repair_advice(struct ladder *recovery, const struct advi
 
 /* ---- membership changes ---- */
 
-static void add_replace_member_steps(struct ladder *recovery, const struct advice_context *advice,
-                                     const char *which)
+static void add_replace_member_steps(struct recovery_steps *recovery,
+                                     const struct advice_context *advice, const char *which)
 {
     if (advice->trouble->too_few_left) {
-        text_add(add_recovery_step(recovery, RUNG_MEMBERS, "check"),
+        text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "check"),
                  "Do not replace %s yet. It would need a leader to copy the data from, and too few "
                  "other voters are up to elect one. Start the voters that are down, then run "
                  "diagnose on the new logs.",
@@ -205,40 +209,41 @@ static void add_replace_member_steps(struct ladder *recovery, const struct advic
         return;
     }
     text_add(
-        add_recovery_step(recovery, RUNG_MEMBERS, "check"),
+        add_recovery_step(recovery, RECOVERY_MEMBERS, "check"),
         "Continue only if the other members hold your data and have elected a leader without %s.",
         which);
-    text_add(add_recovery_step(recovery, RUNG_MEMBERS, "replace"),
+    text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "replace"),
              "Stop only that member and move its data directory aside. %s",
              advice->phrases[HOW_REPLACE]);
     add_data_loss_warning(recovery, "This loses any data that exists only on this member.");
 }
 
-static void add_membership_steps(struct ladder *recovery, const struct advice_context *advice)
+static void add_membership_steps(struct recovery_steps *recovery,
+                                 const struct advice_context *advice)
 {
     const struct trouble *trouble = advice->trouble;
     const char *const *phrases = advice->phrases;
     if (trouble->reason == REASON_DATA && trouble->majority != MAJORITY_LOST) {
         add_replace_member_steps(recovery, advice, "the damaged member");
     } else if (trouble->reason == REASON_CLUSTER) {
-        text_add(add_recovery_step(recovery, RUNG_MEMBERS, "compare"),
+        text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "compare"),
                  "%s If a member uses the wrong data directory or connects to another cluster, fix "
                  "only that.",
                  phrases[HOW_IDS]);
         add_replace_member_steps(recovery, advice, "the mismatched member");
         if (!trouble->has_leader && phrases[HOW_BOOTSTRAP]) {
-            text_add(add_recovery_step(recovery, RUNG_MEMBERS, "anew"),
+            text_add(add_recovery_step(recovery, RECOVERY_MEMBERS, "anew"),
                      "Use this alternative only if the cluster is new and has never stored "
                      "anything. Stop all members and move their data directories aside. %s",
                      phrases[HOW_BOOTSTRAP]);
             add_data_loss_warning(recovery, "This loses all data in the cluster.");
         }
     } else if (trouble->reason == REASON_STRANGER) {
-        add_sentence(add_recovery_step(recovery, RUNG_MEMBERS, "compare"), phrases[HOW_LISTS]);
+        add_sentence(add_recovery_step(recovery, RECOVERY_MEMBERS, "compare"), phrases[HOW_LISTS]);
     }
     if (!trouble->stays_away || trouble->voters == 1 || too_few_voters_have_data(trouble))
         return;
-    struct text *text = add_recovery_step(recovery, RUNG_MEMBERS, "remove");
+    struct text *text = add_recovery_step(recovery, RECOVERY_MEMBERS, "remove");
     const char *command = system_commands(trouble->system).remove;
     text_add(text, "Voters that are permanently gone still count towards the quorum size. Once "
                    "there is a leader, remove those voters");
@@ -251,12 +256,12 @@ static void add_membership_steps(struct ladder *recovery, const struct advice_co
 /* ---- a new cluster ---- */
 
 /* Adds the recovery steps to restore a snapshot, for when no voter has usable data. With several
- * voters, a restore is the last resort (RUNG_FORCE). With a single voter, it only replaces that
- * member's data, so it is listed like the replacement of a member (RUNG_MEMBERS). */
-static void add_restore_steps(struct ladder *recovery, const struct advice_context *advice)
+ * voters, a restore is the last resort (RECOVERY_FORCE). With a single voter, it only replaces that
+ * member's data, so it is listed like the replacement of a member (RECOVERY_MEMBERS). */
+static void add_restore_steps(struct recovery_steps *recovery, const struct advice_context *advice)
 {
     bool is_alone = advice->trouble->voters == 1;
-    enum recovery_kind kind = is_alone ? RUNG_MEMBERS : RUNG_FORCE;
+    enum recovery_kind kind = is_alone ? RECOVERY_MEMBERS : RECOVERY_FORCE;
     const char *how = advice->phrases[HOW_RESTORE];
     text_add(add_recovery_step(recovery, kind, "check"), "%s",
              is_alone
@@ -271,7 +276,8 @@ static void add_restore_steps(struct ladder *recovery, const struct advice_conte
 
 /* Adds the last-resort steps for a lost majority: forcing a new cluster, or restoring a
  * snapshot. */
-static void add_force_cluster_steps(struct ladder *recovery, const struct advice_context *advice)
+static void add_force_cluster_steps(struct recovery_steps *recovery,
+                                    const struct advice_context *advice)
 {
     const char *const *phrases = advice->phrases;
     const struct trouble *trouble = advice->trouble;
@@ -281,34 +287,35 @@ static void add_force_cluster_steps(struct ladder *recovery, const struct advice
         return;
     }
     if (!phrases[HOW_FORCE]) {
-        text_add(add_recovery_step(recovery, RUNG_FORCE, "do not"),
+        text_add(add_recovery_step(recovery, RECOVERY_FORCE, "do not"),
                  "Do not replace a majority with empty members, because they can elect a leader "
                  "that has none of the data.");
         return;
     }
     text_add(
-        add_recovery_step(recovery, RUNG_FORCE, "check"),
+        add_recovery_step(recovery, RECOVERY_FORCE, "check"),
         "Continue only if no member has a leader and you cannot recover a majority of the voters "
         "with their data. Make sure that the missing members are stopped and stay stopped, or you "
         "will have two clusters. Copy every remaining data directory.%s",
         trouble->damaged ? " A damaged member counts as missing." : "");
-    add_sentence(add_recovery_step(recovery, RUNG_FORCE, "force"), phrases[HOW_FORCE]);
+    add_sentence(add_recovery_step(recovery, RECOVERY_FORCE, "force"), phrases[HOW_FORCE]);
     add_data_loss_warning(
         recovery,
         "This can lose acknowledged writes. Any write that the remaining members have not "
         "committed may be lost.");
     if (!phrases[HOW_RESTORE])
         return;
-    text_add(add_recovery_step(recovery, RUNG_FORCE, "restore"),
+    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "restore"),
              "Restore a snapshot only if no member's data is intact. To do so, %s",
              phrases[HOW_RESTORE]);
     add_data_loss_warning(recovery, "This loses all writes since the snapshot.");
 }
 
 /* Adds a warning not to force a new cluster, for when the majority may still return. */
-static void add_do_not_force_step(struct ladder *recovery, const struct advice_context *advice)
+static void add_do_not_force_step(struct recovery_steps *recovery,
+                                  const struct advice_context *advice)
 {
-    struct text *text = add_recovery_step(recovery, RUNG_FORCE, "not yet");
+    struct text *text = add_recovery_step(recovery, RECOVERY_FORCE, "not yet");
     const char *tool = advice->phrases[HOW_FORCE_NAME];
     text_add(text, "Do not force a new cluster");
     if (tool)
@@ -317,7 +324,7 @@ static void add_do_not_force_step(struct ladder *recovery, const struct advice_c
     add_sentence(text, advice->trouble->unsure);
 }
 
-void add_cluster_recovery_steps(struct ladder *recovery, const struct trouble *trouble)
+void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct trouble *trouble)
 {
     struct advice_context advice = {.trouble = trouble};
     for (enum how how = 0; how < HOW_COUNT; how++) {
@@ -327,10 +334,10 @@ void add_cluster_recovery_steps(struct ladder *recovery, const struct trouble *t
     bool is_healthy =
         trouble->has_leader && trouble->reason == REASON_OTHER && !trouble->absent_count;
     if (!trouble->is_simulated && !is_healthy && advice.phrases[HOW_STATUS])
-        text_add(add_recovery_step(recovery, RUNG_LOOK, "look"), "Check for a leader: %s",
+        text_add(add_recovery_step(recovery, RECOVERY_LOOK, "look"), "Check for a leader: %s",
                  advice.phrases[HOW_STATUS]);
     else if (!is_healthy && trouble->product && !trouble->system)
-        text_add(add_recovery_step(recovery, RUNG_LOOK, "look"),
+        text_add(add_recovery_step(recovery, RECOVERY_LOOK, "look"),
                  "raftsim has no commands for %s, so see that product's manual.", trouble->product);
     if (trouble->erased_count)
         add_lost_disk_step(recovery, trouble);
@@ -348,10 +355,10 @@ void add_cluster_recovery_steps(struct ladder *recovery, const struct trouble *t
 
 /* ---- partitions ---- */
 
-static void add_unclean_election_step(struct ladder *recovery,
+static void add_unclean_election_step(struct recovery_steps *recovery,
                                       const struct offline_partitions *offline)
 {
-    struct text *text = add_recovery_step(recovery, RUNG_FORCE, "unclean");
+    struct text *text = add_recovery_step(recovery, RECOVERY_FORCE, "unclean");
     text_add(text, "%s %s %s, which %s not in sync",
              offline->in_sync_count ? "If that is not possible," : "Then",
              offline->others_run ? "use" : "start", offline->others,
@@ -371,15 +378,16 @@ static void add_unclean_election_step(struct ladder *recovery,
         "replicas return later.");
 }
 
-void add_partition_recovery_steps(struct ladder *recovery, const struct offline_partitions *offline)
+void add_partition_recovery_steps(struct recovery_steps *recovery,
+                                  const struct offline_partitions *offline)
 {
     if (offline->erased)
         text_add(
-            add_recovery_step(recovery, RUNG_LOOK, "lost"),
+            add_recovery_step(recovery, RECOVERY_LOOK, "lost"),
             "The records on %s were lost with the disk, and a restart will not bring them back.",
             offline->erased);
     if (offline->in_sync_count)
-        text_add(add_recovery_step(recovery, RUNG_START, "in sync"),
+        text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
                  "For %s, first %s %s with %s intact. A clean election needs a replica that was "
                  "last in sync. %s",
                  offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
@@ -387,11 +395,11 @@ void add_partition_recovery_steps(struct ladder *recovery, const struct offline_
                  offline->lost_cache ? "This loses only the records that were still in the page "
                                        "cache when the power failed."
                                      : "This loses no records.");
-    text_add(add_recovery_step(recovery, RUNG_FORCE, "check"),
+    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "check"),
              "Continue only if no replica that was in sync can return with its disk.");
     if (offline->other_count)
         add_unclean_election_step(recovery, offline);
-    text_add(add_recovery_step(recovery, RUNG_FORCE, "empty"),
+    text_add(add_recovery_step(recovery, RECOVERY_FORCE, "empty"),
              "Do this only if every replica's disk is lost. Start a broker with an empty disk and "
              "a lost broker's id, and request an unclean election if it does not become leader.");
     add_data_loss_warning(recovery, "This loses all records in the partition.");
@@ -412,19 +420,19 @@ static cJSON *backquoted_commands_json(const char *text)
     return list;
 }
 
-cJSON *recovery_steps_json(const struct ladder *recovery)
+cJSON *recovery_steps_json(const struct recovery_steps *recovery)
 {
-    static const char *const kind_names[] = {[RUNG_LOOK] = "look",
-                                             [RUNG_START] = "start",
-                                             [RUNG_NETWORK] = "network",
-                                             [RUNG_MEMBERS] = "members",
-                                             [RUNG_FORCE] = "force"};
+    static const char *const kind_names[] = {[RECOVERY_LOOK] = "look",
+                                             [RECOVERY_START] = "start",
+                                             [RECOVERY_NETWORK] = "network",
+                                             [RECOVERY_MEMBERS] = "members",
+                                             [RECOVERY_FORCE] = "force"};
     cJSON *list = cJSON_CreateArray();
     for (const struct step *step = recovery->steps; step < recovery->steps + recovery->count;
          step++) {
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", step->what);
-        cJSON_AddStringToObject(item, "rung", kind_names[step->rung]);
+        cJSON_AddStringToObject(item, "rung", kind_names[step->kind]);
         cJSON_AddBoolToObject(item, "destructive", step->loses != NULL);
         cJSON_AddStringToObject(item, "text", text_of(&step->text));
         cJSON_AddItemToObject(item, "commands", backquoted_commands_json(text_of(&step->text)));
@@ -434,7 +442,7 @@ cJSON *recovery_steps_json(const struct ladder *recovery)
 }
 
 /* Frees the list of recovery steps. */
-void ladder_close(struct ladder *recovery)
+void recovery_steps_close(struct recovery_steps *recovery)
 {
     for (uint32_t i = 0; i < recovery->count; i++)
         text_close(&recovery->steps[i].text);

@@ -12,16 +12,16 @@
 
 /* The kinds of recovery step, from the safest to the most dangerous. */
 enum recovery_kind {
-    RUNG_LOOK,    /* inspect the cluster, and change nothing */
-    RUNG_START,   /* start the members that are down */
-    RUNG_NETWORK, /* repair the connections between members */
-    RUNG_MEMBERS, /* replace or remove members */
-    RUNG_FORCE    /* the last resort, such as forcing a new cluster or an unclean election */
+    RECOVERY_LOOK,    /* inspect the cluster, and change nothing */
+    RECOVERY_START,   /* start the members that are down */
+    RECOVERY_NETWORK, /* repair the connections between members */
+    RECOVERY_MEMBERS, /* replace or remove members */
+    RECOVERY_FORCE    /* the last resort, such as forcing a new cluster or an unclean election */
 };
 
 /* One instruction for getting a failed cluster or partition to work again. */
 struct step {
-    enum recovery_kind rung; /* JSON output calls this "rung" */
+    enum recovery_kind kind; /* JSON output calls this "rung" */
     const char *what;        /* the step's short label */
     struct text text;        /* the instruction, with commands in backquotes */
     const char *loses; /* the data-loss warning that ends `text`, or NULL if the step is safe */
@@ -31,7 +31,7 @@ enum { STEPS_MAX = 16 };
 
 /* The steps that an operator should try, safest first, to get a failed cluster or partition to work
  * again. Initialize it with {0}. */
-struct ladder {
+struct recovery_steps {
     struct step steps[STEPS_MAX];
     uint32_t count;
 };
@@ -65,7 +65,7 @@ struct trouble {
     bool stays_away;    /* some voters may never come back */
     const char *unsure; /* a sentence on why no steps for a lost majority are offered, or NULL */
 };
-void add_cluster_recovery_steps(struct ladder *recovery, const struct trouble *trouble);
+void add_cluster_recovery_steps(struct recovery_steps *recovery, const struct trouble *trouble);
 
 /* Partitions that have no replica left to lead. */
 struct offline_partitions {
@@ -81,16 +81,17 @@ struct offline_partitions {
     const char *topic;
     uint32_t partition;
 };
-void add_partition_recovery_steps(struct ladder *recovery,
+void add_partition_recovery_steps(struct recovery_steps *recovery,
                                   const struct offline_partitions *offline);
 
 /* Appends a recovery step with the label `what`, and returns its text for the caller to fill. The
  * step has no data-loss warning. Steps are not sorted, so add them in the order of enum
  * recovery_kind, safest first. */
-struct text *add_recovery_step(struct ladder *recovery, enum recovery_kind kind, const char *what);
+struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
+                               const char *what);
 /* Returns the steps as a JSON array of {what, rung, destructive, text, commands}. The caller owns
  * it. */
-cJSON *recovery_steps_json(const struct ladder *recovery);
-void ladder_close(struct ladder *recovery);
+cJSON *recovery_steps_json(const struct recovery_steps *recovery);
+void recovery_steps_close(struct recovery_steps *recovery);
 
 #endif

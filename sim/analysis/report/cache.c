@@ -76,7 +76,8 @@ static enum store_end refuse_to_replace(const char *path, const char *reason, st
 static bool record_scenario_hash(struct run_cache *cache, const struct columns *columns,
                                  struct error *error)
 {
-    return out_folder_record(cache->folder, RUN_CACHE_NAME, columns->scenario->digest, error);
+    return out_folder_add_to_manifest(cache->folder, RUN_CACHE_NAME, columns->scenario->digest,
+                                      error);
 }
 
 static bool rename_old_store(const char *folder, const char *path, struct error *error)
@@ -101,7 +102,7 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
     const char *folder = cache->folder->path;
     const struct joined_path path = path_join(folder, RUN_CACHE_NAME),
                              journal = path_join(folder, RUN_CACHE_NAME "-journal");
-    if (out_folder_reserves(cache->folder, RUN_CACHE_NAME))
+    if (out_folder_is_name_reserved(cache->folder, RUN_CACHE_NAME))
         return refuse_to_replace(path.text, "this command also uses", error);
     if (is_foreign_journal(journal.text))
         return refuse_to_replace(journal.text, "raftsim did not write", error);
@@ -139,10 +140,10 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
  * report` recognises the file as its own. Errors are ignored: the manifest then keeps the
  * scenario's hash that run_cache_open recorded, which marks the file as probably written by that
  * command. */
-void run_cache_close(struct run_cache *cache)
+void run_cache_record_final_hash(struct run_cache *cache)
 {
     uint64_t hash;
     if (cache->is_own &&
         manifest_hash_file(path_join(cache->folder->path, RUN_CACHE_NAME).text, &hash))
-        out_folder_record(cache->folder, RUN_CACHE_NAME, hash, &(struct error){""});
+        out_folder_add_to_manifest(cache->folder, RUN_CACHE_NAME, hash, &(struct error){""});
 }

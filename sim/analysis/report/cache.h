@@ -22,6 +22,6 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               struct error *error);
 /* Records the finished file's hash in the folder's manifest (the list of files that raftsim wrote).
  * Call it after store_close. */
-void run_cache_close(struct run_cache *cache);
+void run_cache_record_final_hash(struct run_cache *cache);
 
 #endif

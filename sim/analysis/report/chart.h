@@ -77,6 +77,6 @@ struct scatter {
     struct axis x, y;
 };
 /* The caller frees the dots. */
-struct scatter scatter_read(const struct study *study);
+struct scatter load_scatter_plot_dots(const struct study *study);
 
 #endif

@@ -97,7 +97,7 @@ static void add_outage_length(const struct worst *worst, struct doc *doc)
 void part_runs(const struct report_page *report_page, struct doc *doc)
 {
     const struct study *study = report_page->study;
-    struct scatter scatter = scatter_read(study);
+    struct scatter scatter = load_scatter_plot_dots(study);
     bool drawn = report_page->pictures->drawn && scatter.count;
     if (drawn)
         add_run_picker(report_page, &scatter, doc);

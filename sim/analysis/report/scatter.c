@@ -74,7 +74,7 @@ static void fit_axes(struct scatter *scatter, const char *label)
 }
 
 /* Loads the scatter plot's dots, one per run, from the results file. The caller frees the dots. */
-struct scatter scatter_read(const struct study *study)
+struct scatter load_scatter_plot_dots(const struct study *study)
 {
     const struct source *own = &study->own;
     struct scatter scatter = {.count = 0};

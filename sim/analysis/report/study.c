@@ -55,12 +55,12 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
 /* The cause "crash" is every end of a process. `crash_words` fit only a real crash. */
 static const char *ending_words_of(struct study *study, bool partitions, const char *crash_words)
 {
-    uint32_t endings = possible_leader_endings(&study->own.scenario, partitions);
+    uint32_t endings = ways_leader_process_can_end(&study->own.scenario, partitions);
     struct text *words = &study->ended[partitions];
     if (endings == 1U << ENDING_CRASH)
         return crash_words;
     text_add(words, "after the leader%s ", partitions ? "'s broker" : "");
-    endings_text(endings, words);
+    describe_how_processes_ended(endings, words);
     return text_of(words);
 }
 

@@ -21,7 +21,7 @@ static void add_failures(const struct study *study, struct text *text)
                  {VERDICT_LIVENESS, "elected no leader although a healthy quorum was connected"},
                  {VERDICT_EXPECTATION, "failed a check"},
                  {VERDICT_UNDECIDED, "could not be decided"}};
-    uint64_t harmed = sweep_failed_by_harm(&study->sweep);
+    uint64_t harmed = sweep_count_strict_failures(&study->sweep);
     for (size_t i = 0; i < countof(kinds); i++) {
         uint64_t runs = study->sweep.verdicts[kinds[i].verdict] -
                         (kinds[i].verdict == VERDICT_EXPECTATION ? harmed : 0);
@@ -79,9 +79,9 @@ static enum light add_headline(const struct study *study, struct text *words)
     sweep_describe_lost_records(sweep, &lost);
     sweep_incomplete_text(sweep, &incomplete);
     bool whole = !incomplete.count, says_but = light == LIGHT_AMBER && whole;
-    (says_but ? sweep_amber_text : sweep_harms_text)(sweep, &harms);
+    (says_but ? sweep_describe_pass_warning : sweep_harms_text)(sweep, &harms);
     if (says_but)
-        text_add(words, "Passed%s%s.", sweep_amber_separator(sweep), text_of(&harms));
+        text_add(words, "Passed%s%s.", sweep_pass_warning_prefix(sweep), text_of(&harms));
     else if (light != LIGHT_RED)
         text_add(words, whole ? "Passed." : "Incomplete.");
     else
@@ -165,8 +165,8 @@ void part_verdict(const struct report_page *report_page, struct doc *doc)
 void part_limit(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
-    default_limit_print(&report_page->study->own.scenario, add_headline(report_page->study, &words),
-                        doc);
+    print_default_limit_if_green(&report_page->study->own.scenario,
+                                 add_headline(report_page->study, &words), doc);
     text_close(&words);
 }
 
@@ -195,7 +195,7 @@ static void add_missed(const struct study *study, uint64_t seed, struct doc *doc
     for (uint32_t i = 0; i < run->finding_count; i++)
         if (!run->findings[i].held)
             finding_cells(&run->findings[i], doc);
-    objectives_hint(run->findings, run->finding_count, doc);
+    suggest_objectives_if_no_failover(run->findings, run->finding_count, doc);
     run_free(run);
 }
 

@@ -44,7 +44,7 @@ static uint64_t between(struct draft *draft, uint64_t low, uint64_t high)
 
 static bool offer_option(struct draft *draft, const char *name, cJSON *value)
 {
-    return draft_offer(draft, raft_of(draft), name, value);
+    return draft_try_set(draft, raft_of(draft), name, value);
 }
 
 /* ---- backend, preset and members ---- */
@@ -122,7 +122,7 @@ static void put_options(struct draft *draft)
         if (own_dice)
             draft->dice.key = chance_draw(~before.key, i);
         if (once_in(draft, rarity))
-            draft_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
+            draft_randomise_field(draft, raft_of(draft), option_at(i), least_timeout_ns(draft));
         if (strcmp(name, "skip_first_ticks") == 0 && draft->cluster.nodes[1].backend.build)
             cJSON_DeleteItemFromObjectCaseSensitive(raft_of(draft),
                                                     name); /* its clock would jump */
@@ -182,12 +182,12 @@ static void put_snapshots(struct draft *draft)
         return;
     /* KRaft fetches a snapshot in chunks of 1 MiB. Over TCP so many packets would take too long. */
     if (scenario_is_kraft(&draft->cluster) && !draft->cluster.tcp && once_in(draft, 2))
-        draft_offer(draft, snapshot, "size", cJSON_CreateString("3MiB"));
-    draft_fields(draft, snapshot, snapshot_fields, slow_of(draft) / 4);
+        draft_try_set(draft, snapshot, "size", cJSON_CreateString("3MiB"));
+    draft_randomise_some_fields(draft, snapshot, snapshot_fields, slow_of(draft) / 4);
     if (preset.interval_ns && !json_member(snapshot, "interval"))
-        draft_offer(draft, snapshot, "interval", time_value(0));
+        draft_try_set(draft, snapshot, "interval", time_value(0));
     if (preset.hold_ns && !json_member(snapshot, "hold"))
-        draft_offer(draft, snapshot, "hold", time_value(0));
+        draft_try_set(draft, snapshot, "hold", time_value(0));
 }
 
 /* ---- around the nodes ---- */
@@ -204,13 +204,13 @@ static void put_starts(struct draft *draft)
 /* Mostly the connections of the preset's system, sometimes those of another. */
 static void put_tcp(struct draft *draft, cJSON *network)
 {
-    draft_offer(draft, network, "transport", cJSON_CreateString("tcp"));
+    draft_try_set(draft, network, "transport", cJSON_CreateString("tcp"));
     if (!once_in(draft, 3))
         return;
     size_t style = (size_t)between(draft, 0, connection_style_count() - 1);
     cJSON *connections = cJSON_CreateObject();
     cJSON_AddStringToObject(connections, "like", connection_style_at(style)->name);
-    draft_offer(draft, network, "connections", connections);
+    draft_try_set(draft, network, "connections", connections);
 }
 
 static void put_network(struct draft *draft)
@@ -251,9 +251,9 @@ static cJSON *add_client(struct draft *draft, const char *kind, cJSON *work, uin
     put_time(work, "until", NS_MAX);
     cJSON_AddItemToObject(client, kind, work);
     cJSON_AddItemToArray(clients, client);
-    if (!draft_offer(draft, draft->plan, "clients", clients))
+    if (!draft_try_set(draft, draft->plan, "clients", clients))
         return NULL;
-    draft_fields(draft, client, client_fields, swarm_timeout_ns(&draft->cluster));
+    draft_randomise_some_fields(draft, client, client_fields, swarm_timeout_ns(&draft->cluster));
     return work;
 }
 
@@ -264,7 +264,7 @@ static void put_proposer(struct draft *draft)
     uint64_t every_ns = timeout_ns * 2 / rates[between(draft, 0, countof(rates) - 1)];
     cJSON *propose = add_client(draft, "propose", cJSON_CreateObject(), every_ns);
     if (propose)
-        draft_fields(draft, propose, propose_fields, timeout_ns);
+        draft_randomise_some_fields(draft, propose, propose_fields, timeout_ns);
 }
 
 /* A safe lease ends before the least election timeout, for voters count whole ticks when they
@@ -294,7 +294,7 @@ static void put_reader(struct draft *draft)
         cJSON_AddStringToObject(read, "ask", "any");
     read = add_client(draft, "read", read, timeout_ns >> between(draft, 1, 4));
     if (read)
-        draft_fields(draft, read, read_fields, timeout_ns);
+        draft_randomise_some_fields(draft, read, read_fields, timeout_ns);
 }
 
 /* Only electors with leader epochs keep acknowledged records. Their timers follow the election
@@ -338,9 +338,9 @@ static void put_producer(struct draft *draft)
     cJSON_AddBoolToObject(topic, "flush_each_record", once_in(draft, 2));
     cJSON *topics = cJSON_CreateArray();
     cJSON_AddItemToArray(topics, topic);
-    if (!draft_offer(draft, draft->plan, "topics", topics))
+    if (!draft_try_set(draft, draft->plan, "topics", topics))
         return;
-    draft_offer(draft, draft->plan, "elector", any_elector(draft, timeout_ns));
+    draft_try_set(draft, draft->plan, "elector", any_elector(draft, timeout_ns));
     cJSON *produce = cJSON_CreateObject();
     cJSON_AddStringToObject(produce, "topic", "t");
     put_time(produce, "timeout", timeout_ns);
@@ -396,16 +396,16 @@ static bool offer_hazard(struct draft *draft, const struct hazard *hazard)
         cJSON *node = json_member(overrides, name);
         node = node ? node : cJSON_AddObjectToObject(overrides, name);
         cJSON_DeleteItemFromObjectCaseSensitive(node, hazard->option);
-        cJSON_AddItemToObject(node, hazard->option, swarm_hazard_value(hazard));
+        cJSON_AddItemToObject(node, hazard->option, unsafe_option_value(hazard));
     }
-    return draft_offer(draft, cluster_of(draft), "overrides", overrides);
+    return draft_try_set(draft, cluster_of(draft), "overrides", overrides);
 }
 
 void swarm_hosts_draw(struct draft *draft, bool own)
 {
     enum { TRIES = 4 };
-    size_t count = own ? HOST_FAULT_COUNT : swarm_hazard_count();
+    size_t count = own ? HOST_FAULT_COUNT : unsafe_option_count();
     for (int i = 0; i < TRIES; i++)
-        if (offer_hazard(draft, swarm_hazard_at((size_t)between(draft, 0, count - 1))))
+        if (offer_hazard(draft, unsafe_option_at((size_t)between(draft, 0, count - 1))))
             return;
 }

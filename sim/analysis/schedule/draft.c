@@ -27,20 +27,20 @@ static const struct hazard hazards[] = {
 };
 
 /* Returns the number of Raft options that can break safety or liveness by design. */
-size_t swarm_hazard_count(void)
+size_t unsafe_option_count(void)
 {
     return countof(hazards);
 }
 
 /* Returns the unsafe Raft option at `index` in the table above. */
-const struct hazard *swarm_hazard_at(size_t index)
+const struct hazard *unsafe_option_at(size_t index)
 {
     must(index < countof(hazards));
     return &hazards[index];
 }
 
 /* Returns the unsafe Raft option with this name, or NULL if the name is not in the table. */
-const struct hazard *swarm_hazard_find(const char *option)
+const struct hazard *unsafe_option_find(const char *option)
 {
     for (size_t i = 0; i < countof(hazards); i++)
         if (strcmp(hazards[i].option, option) == 0)
@@ -49,7 +49,7 @@ const struct hazard *swarm_hazard_find(const char *option)
 }
 
 /* Returns the option's unsafe value as JSON. */
-cJSON *swarm_hazard_value(const struct hazard *hazard)
+cJSON *unsafe_option_value(const struct hazard *hazard)
 {
     return hazard->kind == FIELD_BOOL ? cJSON_CreateBool(hazard->value != 0)
                                       : count_value(hazard->value);
@@ -112,7 +112,7 @@ static bool is_acceptable_change(const struct scenario *next, const struct scena
 
 /* Sets `key` to `value` if the cluster stays valid and usable. Otherwise restores the old value and
  * returns false. Takes ownership of `value`. */
-bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value)
+bool draft_try_set(struct draft *draft, cJSON *object, const char *key, cJSON *value)
 {
     struct scenario next;
     struct error error;
@@ -237,19 +237,22 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
 
 /* Sets the field to a random value in `object`. Changes nothing if the field is already set or is
  * an unsafe Raft option, or if the value would make the cluster invalid or unusable. */
-void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns)
+void draft_randomise_field(struct draft *draft, cJSON *object, const struct field *field,
+                           uint64_t scale_ns)
 {
-    if (json_member(object, field->name) || swarm_hazard_find(field->name))
+    if (json_member(object, field->name) || unsafe_option_find(field->name))
         return;
     cJSON *value = random_field_value(draft, field, scale_ns);
     if (value)
-        draft_offer(draft, object, field->name, value);
+        draft_try_set(draft, object, field->name, value);
 }
 
-/* Picks about a quarter of the fields, and sets each to a random value as draft_field does. */
-void draft_fields(struct draft *draft, cJSON *object, const struct field *fields, uint64_t scale_ns)
+/* Picks about a quarter of the fields, and sets each to a random value as draft_randomise_field
+ * does. */
+void draft_randomise_some_fields(struct draft *draft, cJSON *object, const struct field *fields,
+                                 uint64_t scale_ns)
 {
     for (const struct field *field = fields; field->name; field++)
         if (dice_once_in(&draft->dice, 4))
-            draft_field(draft, object, field, scale_ns);
+            draft_randomise_field(draft, object, field, scale_ns);
 }

@@ -67,16 +67,17 @@ struct draft {
 
 /* Sets a key of an object of the plan, unless the reader would refuse the plan, the nodes would run
  * another core or ignore the key, or their timers could not keep a leader. Takes the value. */
-bool draft_offer(struct draft *draft, cJSON *object, const char *key, cJSON *value);
+bool draft_try_set(struct draft *draft, cJSON *object, const char *key, cJSON *value);
 /* Replaces the draft's plan and cluster by what the settings make of them. False: they do not fit.
  */
 bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error);
 /* Offers an edge value for the field, unless the object has it or it is a hazard. Times are drawn
  * from 0 to four times `scale_ns`. */
-void draft_field(struct draft *draft, cJSON *object, const struct field *field, uint64_t scale_ns);
+void draft_randomise_field(struct draft *draft, cJSON *object, const struct field *field,
+                           uint64_t scale_ns);
 /* The same for a quarter of the rows of a table. */
-void draft_fields(struct draft *draft, cJSON *object, const struct field *fields,
-                  uint64_t scale_ns);
+void draft_randomise_some_fields(struct draft *draft, cJSON *object, const struct field *fields,
+                                 uint64_t scale_ns);
 
 /* A raft option with a value that breaks safety or liveness by design; drawn only with `hosts`. */
 struct hazard {
@@ -87,13 +88,13 @@ struct hazard {
 };
 
 /* The first HOST_FAULT_COUNT are the faults of hosts. */
-size_t swarm_hazard_count(void);
-const struct hazard *swarm_hazard_at(size_t index);
+size_t unsafe_option_count(void);
+const struct hazard *unsafe_option_at(size_t index);
 /* NULL: every value of that option is safe. */
-const struct hazard *swarm_hazard_find(const char *option);
+const struct hazard *unsafe_option_find(const char *option);
 
 /* JSON values, which the caller owns. Times have three digits. */
-cJSON *swarm_hazard_value(const struct hazard *hazard);
+cJSON *unsafe_option_value(const struct hazard *hazard);
 cJSON *count_value(uint64_t count);
 cJSON *time_value(uint64_t ns);
 

@@ -7,10 +7,10 @@
 #include "sim/observe/run/verdict.h"
 
 /* Returns true if some client keeps sending requests until the run ends. */
-bool schedule_clients_send_to_end(const struct scenario *scenario)
+bool clients_send_until_run_ends(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
-        if (client_stops_ns(&scenario->clients[i]) >= scenario->duration_ns)
+        if (client_stop_time_ns(&scenario->clients[i]) >= scenario->duration_ns)
             return true;
     return false;
 }
@@ -114,13 +114,13 @@ bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
 {
     return is_always_excused(id) ||
            (harm_ends_with_its_fault(cluster, id) && is_leaderless_after_late_fault(cluster)) ||
-           (id == HARM_clients_unserved && !schedule_clients_send_to_end(cluster->scenario)) ||
+           (id == HARM_clients_unserved && !clients_send_until_run_ends(cluster->scenario)) ||
            (id == HARM_followers_behind && do_faults_explain_lag(cluster, sign));
 }
 
 /* Returns the set of the run's harms that its random scenario does not explain. These harms point
  * to a bug in the code under test. */
-uint32_t schedule_unexcused_harms(const struct run *run)
+uint32_t harms_not_explained_by_faults(const struct run *run)
 {
     uint32_t harms = run->account.harms;
     bool leaderless =

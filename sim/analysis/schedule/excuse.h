@@ -11,7 +11,7 @@
 bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign);
 /* Returns the set of the run's harms that its random scenario does not explain. */
-uint32_t schedule_unexcused_harms(const struct run *run);
+uint32_t harms_not_explained_by_faults(const struct run *run);
 /* Sets "expected_harms" in a generated fault scenario, so that it can be replayed like any other
  * scenario. The list holds `harms` and the harms that random faults may always cause. The harm
  * clients-unserved is listed because the clients stop sending early. The harm followers-behind is
@@ -19,6 +19,6 @@ uint32_t schedule_unexcused_harms(const struct run *run);
 void set_expected_harms(cJSON *plan, uint32_t harms);
 
 /* Returns true if some client keeps sending until the run ends. */
-bool schedule_clients_send_to_end(const struct scenario *scenario);
+bool clients_send_until_run_ends(const struct scenario *scenario);
 
 #endif

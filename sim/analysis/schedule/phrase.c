@@ -127,5 +127,5 @@ void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
     cJSON *value = template_expand_value(
         draft, (struct json_template){.text = template_choose_random(draft, group)});
     if (value)
-        draft_offer(draft, object, key, value);
+        draft_try_set(draft, object, key, value);
 }

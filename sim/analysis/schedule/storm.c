@@ -68,7 +68,7 @@ static bool entry_has_effect(const cJSON *entry, uint64_t effects)
     return action_does(action_find(json_member(entry, "do")->valuestring), effects);
 }
 
-static bool scenario_has_effect(const cJSON *plan, uint64_t effects)
+static bool scenario_has_action_with_effect(const cJSON *plan, uint64_t effects)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     for (size_t i = 0; i < countof(lists); i++)
@@ -133,8 +133,8 @@ static void end_timeline_before_chaos(const struct schedule *schedule)
 static void stop_removed_nodes(struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    schedule->stopped =
-        !has_pre_vote(cluster) && scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
+    schedule->stopped = !has_pre_vote(cluster) &&
+                        scenario_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
     for (uint32_t id = schedule->permanent_voters + 1;
          schedule->stopped && id <= cluster->node_count; id++)
         if (id != find_joining_node(cluster))
@@ -148,7 +148,7 @@ static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
 {
     struct draft *draft = schedule->draft;
     bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
-                          scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER));
+                          scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER));
     schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
                             !find_joining_node(&draft->cluster) && draft->cluster.node_count > 2;
     if (schedule->loses_nodes)
@@ -250,7 +250,7 @@ static void add_recovery_requests(struct schedule *schedule, bool silent)
 static void add_proposals_for_learners(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
-        scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
+        scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
         append_entries_from_template(
             schedule, "chaos", "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
@@ -275,7 +275,7 @@ static void vary_snapshots(struct draft *draft)
         tree_add_count(snapshot, "keep", kept[dice_between(&draft->dice, 0, countof(kept) - 1)]);
         put_value(node ? node : cJSON_AddObjectToObject(overrides, name), "snapshot", snapshot);
     }
-    draft_offer(draft, cluster, "overrides", overrides);
+    draft_try_set(draft, cluster, "overrides", overrides);
 }
 
 /* Applies only those of the user's settings that may change Raft's timeouts. They must be applied
@@ -333,13 +333,13 @@ static bool can_non_member_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     return has_non_member_node(cluster) &&
-           scenario_has_effect(schedule->plan, EFFECT(ADDS_MEMBER)) && !has_pre_vote(cluster) &&
-           !schedule->stopped;
+           scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)) &&
+           !has_pre_vote(cluster) && !schedule->stopped;
 }
 
 static bool may_remove_member(const struct schedule *schedule)
 {
-    return scenario_has_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
+    return scenario_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
            can_auto_remove_members(&schedule->draft->cluster);
 }
 
@@ -372,7 +372,7 @@ static bool must_recover(const struct schedule *schedule)
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool changes = scenario_has_effect(schedule->plan, EFFECTS_ON_MEMBERS);
+    bool changes = scenario_has_action_with_effect(schedule->plan, EFFECTS_ON_MEMBERS);
     if (can_auto_remove_members(cluster) || can_non_member_disrupt(schedule))
         return false;
     if (schedule->loses_nodes)
@@ -578,13 +578,14 @@ static cJSON *generate_from_user_scenario(const struct swarm *swarm, uint64_t se
 }
 
 /* Returns true if this seed's random scenario has Kafka topics, and so elects partition leaders. */
-bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed)
+bool random_scenario_has_topics(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && (swarm->elector || (!swarm->backend && seed % 5 == 0));
 }
 
 /* Returns this seed's random fault scenario, or NULL if no random cluster accepts the settings. */
-cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error)
+cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool brief,
+                                struct error *error)
 {
     const struct settings *settings = swarm->settings ? swarm->settings : &(struct settings){0};
     const char *core = swarm->core ? swarm->core : seed % 5 == 1 ? raft_kraft.name : raft_core.name;
@@ -597,7 +598,7 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
             core = raft_core.name; /* the user's settings may need an option that KRaft lacks */
         struct draft draft = {.dice = {chance_draw(chance_draw(seed, 0), attempt), 0},
                               .file = swarm->file};
-        if (storm_tests_partitions(swarm, seed))
+        if (random_scenario_has_topics(swarm, seed))
             plan = generate_scenario_with_topics(&draft, swarm, seed, error);
         else if (generate_cluster(&draft, swarm->backend ? swarm->backend : core, small, settings,
                                   error) &&
@@ -615,9 +616,9 @@ cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, stru
 
 /* Returns true if this seed may first get a brief run, which ends soon after the faults. If the
  * brief run passes, the full run is skipped. */
-bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed)
+bool random_scenario_allows_brief_run(const struct swarm *swarm, uint64_t seed)
 {
-    return !swarm->base && !storm_tests_partitions(swarm, seed) && seed % FULL_EVERY != 0;
+    return !swarm->base && !random_scenario_has_topics(swarm, seed) && seed % FULL_EVERY != 0;
 }
 
 /* Returns true if the timeline entry has a duration ("for") and is not a membership change. */

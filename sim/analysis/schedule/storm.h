@@ -9,13 +9,14 @@
  * cluster accepts the user's settings. With `brief`, the run ends soon after the faults and must
  * have recovered by then. If the brief run passes, the full run can be skipped. If it fails, the
  * full run decides. */
-cJSON *storm_generate(const struct swarm *swarm, uint64_t seed, bool brief, struct error *error);
+cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool brief,
+                                struct error *error);
 /* Returns true if this seed may first get a brief run, which ends soon after the faults. If the
  * brief run passes, the full run is skipped. */
-bool storm_allows_brief_run(const struct swarm *swarm, uint64_t seed);
+bool random_scenario_allows_brief_run(const struct swarm *swarm, uint64_t seed);
 /* Returns true if this seed's scenario has topics, and so tests the election of partition
  * leaders. */
-bool storm_tests_partitions(const struct swarm *swarm, uint64_t seed);
+bool random_scenario_has_topics(const struct swarm *swarm, uint64_t seed);
 /* Returns true if the timeline entry is a fault that ends by itself. Only such entries may be
  * removed when shrinking a run that did not recover. Without the "heal" action or the requests
  * after it, even a correct cluster would fail the recovery checks. */

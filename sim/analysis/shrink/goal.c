@@ -1,7 +1,7 @@
 #include "sim/analysis/shrink/goal.h"
 
 /* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
-enum verdict shrink_failure_kind(const struct shrink_trial *trial)
+enum verdict failure_kind_of_trial(const struct shrink_trial *trial)
 {
     if (*trial->rule)
         return VERDICT_SAFETY;
@@ -47,15 +47,15 @@ bool reproduces_original_failure(const struct shrink *shrink, const struct shrin
                           outcome->simulated_ns < first->simulated_ns ||
                           harms_have(first->harms & ~outcome->harms, HARM_fault_not_fired)))
         return false;
-    if (first->of_objective && shrink_failure_kind(first) == VERDICT_EXPECTATION &&
+    if (first->of_objective && failure_kind_of_trial(first) == VERDICT_EXPECTATION &&
         !ends_with_same_outages(first, outcome))
         return false;
-    if (outcome->ends_well || (shrink_failure_kind(first) == VERDICT_LIVENESS &&
+    if (outcome->ends_well || (failure_kind_of_trial(first) == VERDICT_LIVENESS &&
                                outcome->absent_late && !shrink->may_be_late))
         return false;
     if (shrink->harm < HARM_COUNT && !still_has_original_harm(shrink, outcome))
         return false;
-    if (shrink_failure_kind(first) == VERDICT_UNDECIDED)
+    if (failure_kind_of_trial(first) == VERDICT_UNDECIDED)
         return outcome->verdict == VERDICT_UNDECIDED && outcome->end == first->end &&
                outcome->missed == first->missed &&
                (first->end != RUN_DURATION ||

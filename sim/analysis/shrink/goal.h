@@ -5,7 +5,7 @@
 #include "sim/analysis/shrink/state.h"
 
 /* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
-enum verdict shrink_failure_kind(const struct shrink_trial *trial);
+enum verdict failure_kind_of_trial(const struct shrink_trial *trial);
 /* Returns true if the smaller scenario's run failed in the same way as the original. */
 bool reproduces_original_failure(const struct shrink *shrink, const struct shrink_trial *outcome);
 /* Returns the run's most serious unexpected harm. If all harms are expected, returns the most

@@ -37,16 +37,16 @@ static void expect_failure(struct shrink *shrink)
         tree_put(expect, "safety", text_of(&broken));
     if (first->absent)
         tree_put(expect, "liveness", absent_word(shrink->plan));
-    if (shrink_failure_kind(first) == VERDICT_EXPECTATION)
+    if (failure_kind_of_trial(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->turned);
     text_close(&broken);
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "sweep");
     cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, STRICT_KEY);
-    if (shrink_failure_kind(first) != VERDICT_PASS) /* they decide which waits are harms */
+    if (failure_kind_of_trial(first) != VERDICT_PASS) /* they decide which waits are harms */
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, OBJECTIVES_KEY);
     if (shrink->harm < HARM_COUNT)
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expected_harms");
-    if (!expect->child || shrink_failure_kind(first) == VERDICT_UNDECIDED) {
+    if (!expect->child || failure_kind_of_trial(first) == VERDICT_UNDECIDED) {
         cJSON_Delete(expect);
         cJSON_DeleteItemFromObjectCaseSensitive(shrink->plan, "expect");
         return;
@@ -117,9 +117,9 @@ static struct shrink_trial probe_plan(struct shrink *shrink)
 static bool is_wanting(struct shrink *shrink)
 {
     if (shrink_main_harm(&shrink->first) == HARM_fault_not_fired &&
-        (shrink->harm < HARM_COUNT || shrink_failure_kind(&shrink->first) == VERDICT_UNDECIDED))
+        (shrink->harm < HARM_COUNT || failure_kind_of_trial(&shrink->first) == VERDICT_UNDECIDED))
         return true;
-    if (shrink_failure_kind(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
+    if (failure_kind_of_trial(&shrink->first) != VERDICT_EXPECTATION || !shrink->first.below ||
         items_count(shrink->plan) == 0)
         return false;
     cJSON *plan = shrink->plan;
@@ -175,12 +175,12 @@ static bool set_goal(struct shrink *shrink, struct error *error)
         return refuse(error,
                       "%.300s: raftsim crashed on seed %" PRIu64 "; use raftsim run for details",
                       shrink->file, shrink->seed);
-    if (shrink_failure_kind(first) == VERDICT_PASS && !first->harms)
+    if (failure_kind_of_trial(first) == VERDICT_PASS && !first->harms)
         return refuse(error,
                       "%.300s: nothing fails with seed %" PRIu64 ", so there is nothing to shrink",
                       shrink->file, shrink->seed);
-    if (shrink_failure_kind(first) == VERDICT_PASS ||
-        (shrink_failure_kind(first) == VERDICT_EXPECTATION && first->strict_missed))
+    if (failure_kind_of_trial(first) == VERDICT_PASS ||
+        (failure_kind_of_trial(first) == VERDICT_EXPECTATION && first->strict_missed))
         shrink->harm = shrink_main_harm(first);
     schedule_write_ids(shrink->plan);
     expect_failure(shrink);
@@ -195,7 +195,7 @@ static bool set_goal(struct shrink *shrink, struct error *error)
         return refuse(
             error, "%.300s: the failure of seed %" PRIu64 " cannot be expressed as an expectation",
             shrink->file, shrink->seed);
-    if (shrink_failure_kind(first) != VERDICT_UNDECIDED)
+    if (failure_kind_of_trial(first) != VERDICT_UNDECIDED)
         shrink->state->event_limit = shrink->outcome.popped * TIMES + SLACK;
     shrink->keeps = is_wanting(shrink);
     return true;
@@ -313,7 +313,7 @@ static void add_sentence(const struct shrink *shrink, struct text *text)
 {
     const struct shrink_trial *first = &shrink->first;
     text_add(text, SHRUNK_MARK "%" PRIu64 ": ", shrink->seed);
-    switch (shrink_failure_kind(first)) {
+    switch (failure_kind_of_trial(first)) {
     case VERDICT_SAFETY:
         text_add(text, "%s is broken.", first->rule);
         break;
@@ -364,7 +364,7 @@ char *shrink_failing_text(const struct shrink *shrink)
         tree_put(expect, "safety", "holds");
     if (first->absent)
         tree_put(expect, "liveness", strchr(absent_word(plan), ':') ? "holds:outsiders" : "holds");
-    if (shrink_failure_kind(first) == VERDICT_EXPECTATION)
+    if (failure_kind_of_trial(first) == VERDICT_EXPECTATION)
         tree_put(expect, first->key, first->wanted);
     cJSON_DeleteItemFromObjectCaseSensitive(plan, "description");
     tree_write_plan(plan, &text);
@@ -395,7 +395,7 @@ bool shrink_finish(struct shrink *shrink)
     const struct shrink_trial last = shrink->outcome;
     bool needs_harms =
         shrink->harm < HARM_COUNT || (last.harms && last.verdict == VERDICT_UNDECIDED &&
-                                      shrink_failure_kind(&shrink->first) != VERDICT_UNDECIDED);
+                                      failure_kind_of_trial(&shrink->first) != VERDICT_UNDECIDED);
     shrink->lists_harms = needs_harms && expect_harms(shrink);
     if (shrink->lists_harms)
         return true;

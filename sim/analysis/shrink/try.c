@@ -90,7 +90,7 @@ static const struct judge *aimed_break(const struct run *run)
     const struct stream *stream = run->cluster->stream;
     const struct expectation *safety = expectation_find(run->scenario, "safety");
     const char *colon = safety ? strchr(safety->word, ':') : NULL;
-    const struct judge *expected = colon ? stream_find_break(stream, colon + 1) : NULL;
+    const struct judge *expected = colon ? stream_find_violation(stream, colon + 1) : NULL;
     return expected ? expected : &stream->judge;
 }
 
@@ -178,7 +178,7 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
         run_execute(run, &scenario, scenario.seed, &options);
         outcome.refused = options.event_limit && run->cluster->popped >= options.event_limit;
         note(run, &outcome);
-        if (shrink_failure_kind(&trials->shrink->first) == VERDICT_EXPECTATION &&
+        if (failure_kind_of_trial(&trials->shrink->first) == VERDICT_EXPECTATION &&
             outcome.all_held && run->account.open_at_end)
             outcome.ends_well = meets_original(trials, text, run);
     }

@@ -83,11 +83,11 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
         const struct standard_row *row = &standard->rows[i];
         if (!row->test_case)
             continue;
-        struct table_figure wait = longest_client_wait(row->test_case);
+        struct table_statistic wait = longest_client_wait(row->test_case);
         enum light light = standard->table.rows[i].light;
         add_bar(&diagram, standard, row,
                 (struct bar){{.known = wait.known, .number = wait.value},
-                             figure_text(wait, true).text,
+                             table_format_statistic(wait, true).text,
                              light,
                              meanings[light]});
     }

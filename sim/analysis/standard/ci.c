@@ -7,22 +7,22 @@
 #include "sim/show/comment.h"
 
 /* Writes the results of the standard faults as a Markdown summary. */
-void standard_write_markdown(const struct standard *standard, FILE *out)
+void standard_faults_write_markdown(const struct standard *standard, FILE *out)
 {
     struct doc doc = {.format = DOC_MARKDOWN};
     struct text headline = {0};
     standard_faults_headline(standard, &headline);
-    comment_headline(&doc, standard->cluster->preset->name, text_of(&headline));
+    pr_comment_add_headline(&doc, standard->cluster->preset->name, text_of(&headline));
     text_close(&headline);
     standard_faults_print_findings(standard, &doc);
-    standard_print_cluster(standard, &doc);
+    standard_faults_print_cluster(standard, &doc);
     standard_faults_print_table(standard, &doc);
     if (standard_faults_traffic_light(standard) != LIGHT_GREEN) {
-        comment_fold(&doc, "Details");
+        pr_comment_begin_collapsed(&doc, "Details");
         for (uint32_t i = 0; i < standard->count; i++)
             if (standard->rows[i].verdict < STANDARD_SURVIVED)
                 standard_faults_print_details(&standard->rows[i], &doc);
-        comment_fold_end(&doc);
+        pr_comment_end_collapsed(&doc);
     }
     doc_write(&doc, out);
 }
@@ -53,14 +53,15 @@ static void add_junit_case(const struct standard *standard, const struct standar
 }
 
 /* Writes the results of the standard faults as a JUnit report, with one test case per fault. */
-void standard_write_junit(const struct standard *standard, struct junit_times times, FILE *out)
+void standard_faults_write_junit(const struct standard *standard, struct junit_times times,
+                                 FILE *out)
 {
     struct junit junit = {0};
     struct doc screen = {.columns = COLUMNS_USUAL};
     suite_junit_properties(standard->suite, &junit);
     for (uint32_t i = 0; i < standard->count; i++)
         add_junit_case(standard, &standard->rows[i], &junit);
-    standard_print(standard, false, &screen);
+    standard_faults_print(standard, false, &screen);
     char *lines = doc_take(&screen);
     text_add(&junit.output, "%s", lines);
     free(lines);

@@ -7,11 +7,12 @@
 #include "sim/show/junit.h"
 
 /* Registers the web page's file names with the output folder. */
-void standard_declare_files(struct out_folder *folder);
+void standard_faults_declare_files(struct out_folder *folder);
 /* Writes index.html with its charts and tables, and each fault's scenario and animation into
  * runs/. On failure, prints the reason and returns false. */
-bool standard_write_page(struct standard *standard, struct out_folder *folder);
-void standard_write_markdown(const struct standard *standard, FILE *out);
-void standard_write_junit(const struct standard *standard, struct junit_times times, FILE *out);
+bool standard_faults_write_page(struct standard *standard, struct out_folder *folder);
+void standard_faults_write_markdown(const struct standard *standard, FILE *out);
+void standard_faults_write_junit(const struct standard *standard, struct junit_times times,
+                                 FILE *out);
 
 #endif

@@ -18,7 +18,7 @@ struct faults_page {
 
 /* Registers the web page's file names with the output folder, which uses them to delete stale
  * output. */
-void standard_declare_files(struct out_folder *folder)
+void standard_faults_declare_files(struct out_folder *folder)
 {
     out_folder_declare(folder, "index.html");
     out_folder_declare(folder, "runs/fault-*.json");
@@ -129,17 +129,18 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     web_table_links(&doc);
     enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
     web_section(&doc, "cluster", "The cluster");
-    standard_print_cluster(standard, &doc);
+    standard_faults_print_cluster(standard, &doc);
     add_details_section(standard, &doc);
     text_add(&path, "%s/index.html", folder);
     const struct web_page head = {text_of(&path), "test", name, "raftsim " RAFTSIM_VERSION};
-    bool ok = web_write(&head, &doc, error) &&
-              web_write_table(folder, &standard->table, standard_results_json(standard), error);
+    bool ok =
+        web_write(&head, &doc, error) &&
+        web_write_table(folder, &standard->table, standard_faults_results_json(standard), error);
     text_close(&path);
     return ok ? drawn : DRAWN_FAILED;
 }
 
-bool standard_write_page(struct standard *standard, struct out_folder *folder)
+bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
 {
     const struct faults_page page = {standard, folder->path};
     struct text title = {0};

@@ -18,11 +18,11 @@ static inline bool has_finished_all_runs(const struct suite_case *test_case)
     return test_case->over && test_case->ended == test_case->jobs;
 }
 
-static inline struct table_figure longest_client_wait(const struct suite_case *test_case)
+static inline struct table_statistic longest_client_wait(const struct suite_case *test_case)
 {
     struct result_time wait = test_case->results.waits.longest;
-    return (struct table_figure){wait.known && has_finished_all_runs(test_case), wait.at_least,
-                                 .value = wait.ms};
+    return (struct table_statistic){wait.known && has_finished_all_runs(test_case), wait.at_least,
+                                    .value = wait.ms};
 }
 
 /* ---- judge.c ---- */

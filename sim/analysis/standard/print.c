@@ -29,29 +29,29 @@ static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 /* ---- the verdict ---- */
 
 static void add_count_with_noun(struct text *text, uint64_t count, const char *noun,
-                                struct starter_origin origin)
+                                struct spec_origin origin)
 {
-    text_add(text, "%" PRIu64 " %s%s%s", count, origin.kind == STARTER_ASSUMED ? "assumed " : "",
-             noun, count == 1 ? "" : "s");
+    text_add(text, "%" PRIu64 " %s%s%s", count, origin.kind == SPEC_ASSUMED ? "assumed " : "", noun,
+             count == 1 ? "" : "s");
 }
 
-static void add_cluster_size(const struct starter *cluster, struct text *text)
+static void add_cluster_size(const struct cluster_spec *cluster, struct text *text)
 {
     if (cluster->brokers) {
-        add_count_with_noun(text, cluster->brokers, "broker", cluster->origins[STARTER_BROKERS]);
+        add_count_with_noun(text, cluster->brokers, "broker", cluster->origins[SPEC_BROKERS]);
         text_add(text, ", ");
-        add_count_with_noun(text, cluster->replicas, "replica", cluster->origins[STARTER_REPLICAS]);
+        add_count_with_noun(text, cluster->replicas, "replica", cluster->origins[SPEC_REPLICAS]);
         text_add(text, " and ");
     }
     add_count_with_noun(text, cluster->nodes, cluster->brokers ? "controller" : "voter",
-                        cluster->origins[STARTER_VOTERS]);
+                        cluster->origins[SPEC_VOTERS]);
     text_add(text, "%s", cluster->combined ? " on the brokers" : "");
 }
 
 /* Adds the one-sentence verdict over all standard faults to `text`. */
 void standard_faults_headline(const struct standard *standard, struct text *text)
 {
-    const struct starter *cluster = standard->cluster;
+    const struct cluster_spec *cluster = standard->cluster;
     uint32_t tested = standard->suite->count;
     uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
     uint32_t undecided = count_faults_with_verdict(standard, STANDARD_UNDECIDED);
@@ -131,22 +131,22 @@ static void print_objectives(const struct suite *suite, struct doc *doc)
 
 /* Warns about cluster properties that the settings file lacks, because the user may believe that
  * every property came from that file. */
-static void print_assumed_properties(const struct starter *cluster, struct doc *doc)
+static void print_assumed_properties(const struct cluster_spec *cluster, struct doc *doc)
 {
     const struct {
-        enum starter_property property;
+        enum spec_property property;
         bool applies;
         const char *words;
-    } parts[] = {{STARTER_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
-                 {STARTER_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
-                 {STARTER_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
-                 {STARTER_ZONES, cluster->origins[STARTER_ZONES].unclear != NULL,
+    } parts[] = {{SPEC_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
+                 {SPEC_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
+                 {SPEC_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
+                 {SPEC_ZONES, cluster->origins[SPEC_ZONES].unclear != NULL,
                   "zones that raftsim can simulate (--zones)"},
-                 {STARTER_REPLICAS, cluster->brokers > 0,
+                 {SPEC_REPLICAS, cluster->brokers > 0,
                   "your topics' replication factor (--replicas; Kafka's default is 1)"}};
     struct text *text = NULL;
     for (size_t i = 0; cluster->file && i < countof(parts); i++) {
-        if (!parts[i].applies || cluster->origins[parts[i].property].kind != STARTER_ASSUMED)
+        if (!parts[i].applies || cluster->origins[parts[i].property].kind != SPEC_ASSUMED)
             continue;
         const char *before = text ? ", nor " : "The settings file does not give ";
         text = text ? text : begin_labelled_paragraph(doc, "Check");
@@ -169,12 +169,12 @@ void standard_faults_print_findings(const struct standard *standard, struct doc 
 
 /* ---- the cluster ---- */
 
-static void print_properties_by_origin(const struct starter *cluster, unsigned kind,
+static void print_properties_by_origin(const struct cluster_spec *cluster, unsigned kind,
                                        const char *label, struct doc *doc)
 {
-    struct starter_fact properties[STARTER_PROPERTIES];
+    struct spec_value properties[SPEC_PROPERTIES];
     struct text *text = NULL;
-    for (size_t i = 0, count = starter_list_properties(cluster, properties); i < count; i++) {
+    for (size_t i = 0, count = list_spec_properties(cluster, properties); i < count; i++) {
         /* Skip values from the settings file, because its summary already lists them. */
         if (properties[i].origin.kind != kind ||
             (cluster->file && properties[i].origin.source == cluster->file))
@@ -184,24 +184,24 @@ static void print_properties_by_origin(const struct starter *cluster, unsigned k
         else
             text = begin_labelled_paragraph(doc, label);
         text_add(text, "%s: %s", properties[i].name, properties[i].value);
-        if (kind != STARTER_FROM_FILE)
+        if (kind != SPEC_FROM_FILE)
             continue;
         text_add(text, " (");
-        starter_add_origin(text, &properties[i].origin);
+        append_spec_origin(text, &properties[i].origin);
         text_add(text, ")");
     }
 }
 
 /* Prints the tested cluster: which of its properties were read from files, given by flags or
  * assumed. Also lists the faults that could not be tested. */
-void standard_print_cluster(const struct standard *standard, struct doc *doc)
+void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
-    const struct starter *cluster = standard->cluster;
+    const struct cluster_spec *cluster = standard->cluster;
     if (cluster->settings_summary)
         text_add(begin_labelled_paragraph(doc, "Read"), "%s", cluster->settings_summary);
-    print_properties_by_origin(cluster, STARTER_FROM_FILE, "Measured", doc);
-    print_properties_by_origin(cluster, STARTER_FROM_FLAG, "Given", doc);
-    print_properties_by_origin(cluster, STARTER_ASSUMED, "Assumed", doc);
+    print_properties_by_origin(cluster, SPEC_FROM_FILE, "Measured", doc);
+    print_properties_by_origin(cluster, SPEC_FROM_FLAG, "Given", doc);
+    print_properties_by_origin(cluster, SPEC_ASSUMED, "Assumed", doc);
     if (standard->change_flags.count)
         text_add(begin_labelled_paragraph(doc, "Changed by"), "%s",
                  text_of(&standard->change_flags) + 1);
@@ -224,10 +224,14 @@ static void print_fault_row(const struct standard_row *row, const struct table_r
     doc_cell(doc, row->verdict == STANDARD_FAILED ? "FAILED" : text_of(&line->verdict));
     doc_paint(doc, light_paint(line->light));
     doc_link(doc, text_of(&line->link));
-    doc_cell(doc, figure_text(line->figures[QUANTITY_FAILOVER][FIGURE_TYPICAL], true).text);
-    doc_cell(doc, figure_text(line->figures[QUANTITY_CONVERGENCE][FIGURE_TYPICAL], true).text);
+    doc_cell(
+        doc,
+        table_format_statistic(line->figures[QUANTITY_FAILOVER][STATISTIC_TYPICAL], true).text);
+    doc_cell(
+        doc,
+        table_format_statistic(line->figures[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL], true).text);
     doc_cell(doc, line->runs ? short_number(line->figures[QUANTITY_CHURN]->value, 1).text : "-");
-    doc_cell(doc, figure_text(longest_client_wait(row->test_case), true).text);
+    doc_cell(doc, table_format_statistic(longest_client_wait(row->test_case), true).text);
     doc_cell(doc, loses_data(row->test_case) ? "LOST" : line->runs ? "kept" : "-");
 }
 
@@ -309,13 +313,13 @@ void standard_faults_print_details(const struct standard_row *row, struct doc *d
 }
 
 /* Prints the whole report on the standard faults for the terminal. */
-void standard_print(const struct standard *standard, bool verbose, struct doc *doc)
+void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc)
 {
     standard_faults_headline(standard, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(standard_faults_traffic_light(standard)));
     standard_faults_print_findings(standard, doc);
     doc_print(doc, "\n");
-    standard_print_cluster(standard, doc);
+    standard_faults_print_cluster(standard, doc);
     doc_print(doc, "\n");
     standard_faults_print_table(standard, doc);
     if (standard_faults_traffic_light(standard) != LIGHT_RED)
@@ -332,12 +336,12 @@ void standard_print(const struct standard *standard, bool verbose, struct doc *d
 
 /* ---- JSON ---- */
 
-static void add_cluster_properties_json(cJSON *list, const struct starter *cluster)
+static void add_cluster_properties_json(cJSON *list, const struct cluster_spec *cluster)
 {
     static const char *const origins[] = {
-        [STARTER_ASSUMED] = "assumed", [STARTER_FROM_FLAG] = "flag", [STARTER_FROM_FILE] = "file"};
-    struct starter_fact properties[STARTER_PROPERTIES];
-    for (size_t i = 0, count = starter_list_properties(cluster, properties); i < count; i++) {
+        [SPEC_ASSUMED] = "assumed", [SPEC_FROM_FLAG] = "flag", [SPEC_FROM_FILE] = "file"};
+    struct spec_value properties[SPEC_PROPERTIES];
+    for (size_t i = 0, count = list_spec_properties(cluster, properties); i < count; i++) {
         cJSON *property = cJSON_CreateObject();
         tree_add_text(property, "name", properties[i].name);
         tree_add_text(property, "value", properties[i].value);
@@ -367,7 +371,7 @@ static void add_run_results_json(cJSON *object, const struct standard_row *row)
         tree_add_results(object, &test_case->results);
 }
 
-cJSON *standard_results_json(const struct standard *standard)
+cJSON *standard_faults_results_json(const struct standard *standard)
 {
     cJSON *object = cJSON_CreateObject();
     struct text headline = {0};

@@ -12,15 +12,15 @@ void standard_faults_headline(const struct standard *standard, struct text *text
  * raftsim had to assume because the settings file lacks them. */
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc);
 /* Prints which properties of the cluster were read, given or assumed, and what was not tested. */
-void standard_print_cluster(const struct standard *standard, struct doc *doc);
+void standard_faults_print_cluster(const struct standard *standard, struct doc *doc);
 /* Prints a table of the tested faults, and its legend. In HTML, each verdict links to an
  * animation of a run. */
 void standard_faults_print_table(const struct standard *standard, struct doc *doc);
 /* Prints the verdict's reason, the objectives and the replay command for one tested fault. */
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc);
 /* Prints the whole report for the terminal. */
-void standard_print(const struct standard *standard, bool verbose, struct doc *doc);
+void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc);
 /* Returns the results as JSON, which the caller owns. */
-struct cJSON *standard_results_json(const struct standard *standard);
+struct cJSON *standard_faults_results_json(const struct standard *standard);
 
 #endif

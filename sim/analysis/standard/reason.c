@@ -109,10 +109,10 @@ void find_reason_for_verdict(struct standard_row *row)
 
 /* ---- flaws of the cluster ---- */
 
-static void describe_quorum_flaw(const struct starter *cluster, struct text *text)
+static void describe_quorum_flaw(const struct cluster_spec *cluster, struct text *text)
 {
     const char *voter = cluster->brokers ? "controller" : "voter";
-    uint64_t in_zone = starter_zone_voters(cluster, 0);
+    uint64_t in_zone = count_voters_in_zone(cluster, 0);
     if (cluster->nodes < 3)
         text_add(begin_sentence(text), "With %s, no quorum is left when one fails: run at least 3.",
                  short_counted(cluster->nodes, voter).text);
@@ -122,10 +122,10 @@ static void describe_quorum_flaw(const struct starter *cluster, struct text *tex
                  cluster->zones.names[0], in_zone, short_counted(cluster->nodes, voter).text);
 }
 
-static void describe_replica_flaws(const struct starter *cluster, struct text *text)
+static void describe_replica_flaws(const struct cluster_spec *cluster, struct text *text)
 {
-    const struct starter_origin *origin = &cluster->origins[STARTER_REPLICAS];
-    bool is_default = origin->kind == STARTER_FROM_FILE && !origin->line;
+    const struct spec_origin *origin = &cluster->origins[SPEC_REPLICAS];
+    bool is_default = origin->kind == SPEC_FROM_FILE && !origin->line;
     if (cluster->replicas <= cluster->min_isr)
         text_add(begin_sentence(text),
                  "With replication factor %" PRIu64 " and min ISR %" PRIu64
@@ -135,13 +135,13 @@ static void describe_replica_flaws(const struct starter *cluster, struct text *t
         text_add(text,
                  " That factor is Kafka's default; if your topics have another, pass --replicas.");
     if (cluster->offsets_replicas <= cluster->min_isr &&
-        cluster->origins[STARTER_OFFSETS_REPLICAS].kind != STARTER_ASSUMED)
+        cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED)
         text_add(begin_sentence(text),
                  "The offsets topic has %s, so consumers cannot commit when one is down.",
                  short_counted(cluster->offsets_replicas, "replica").text);
 }
 
-static void describe_timeout_flaw(const struct starter *cluster, struct text *text)
+static void describe_timeout_flaw(const struct cluster_spec *cluster, struct text *text)
 {
     const struct raft_options *options = &cluster->setup.options.raft;
     uint64_t timeout_ns = options->election_base * timer_unit_ns(options);

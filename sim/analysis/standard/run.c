@@ -73,31 +73,31 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
 }
 
 /* Initialises `standard`, and adds a scenario for each standard fault to the empty suite. */
-bool standard_open(struct standard *standard, const struct starter *cluster, struct suite *suite,
-                   struct error *error)
+bool standard_faults_open(struct standard *standard, const struct cluster_spec *cluster,
+                          struct suite *suite, struct error *error)
 {
     *standard = (struct standard){
         .cluster = cluster, .suite = suite, .table = {.keys = {"fault"}, .key_count = 1}};
-    standard->count = (uint32_t)starter_list_faults(cluster, standard->faults);
+    standard->count = (uint32_t)list_standard_faults(cluster, standard->faults);
     standard->rows = allocate(standard->count, sizeof *standard->rows);
     if (!collect_setting_overrides(standard, error))
         return false;
     for (uint32_t i = 0; i < standard->count; i++) {
-        const struct starter_row *fault = &standard->faults[i];
+        const struct cluster_fault *fault = &standard->faults[i];
         struct standard_row *row = &standard->rows[i];
         *row = (struct standard_row){fault->name, fault->title, .verdict = STANDARD_NOT_TESTED,
                                      .cause = fault->why_not};
         if (fault->why_not)
             text_add(&row->reason, "%s", fault->why_not);
-        else if (!starter_write(&row->scenario, cluster, fault, STARTER_TO_TEST, error) ||
+        else if (!write_fault_scenario(&row->scenario, cluster, fault, SCENARIO_TO_TEST, error) ||
                  !suite_add_text(suite, fault->name, text_of(&row->scenario),
-                                 starter_seeds_per_fault(cluster), error))
+                                 default_seeds_per_fault(cluster), error))
             return false;
     }
     for (uint32_t i = 0, next = 0; i < standard->count; i++)
         if (!standard->faults[i].why_not)
             standard->rows[i].test_case = &suite->cases[next++];
-    objectives_note_runs(&suite->cases->scenario, suite->cases->seeds);
+    objectives_warn_of_too_few_runs(&suite->cases->scenario, suite->cases->seeds);
     return true;
 }
 
@@ -128,7 +128,7 @@ struct reference_runs {
 static const struct suite_case *run_on_reference_cluster(struct reference_runs *reference_runs,
                                                          const struct standard *standard,
                                                          uint32_t number,
-                                                         const struct starter *cluster,
+                                                         const struct cluster_spec *cluster,
                                                          const struct suite_plan *plan)
 {
     const struct standard_row *row = &standard->rows[number];
@@ -137,8 +137,8 @@ static const struct suite_case *run_on_reference_cluster(struct reference_runs *
                                            .settings = &reference_runs->unchanged,
                                            .first_seed = row->test_case->scenario.sweep_first,
                                            .runs = reference_seed_count(row->test_case)};
-    if (!starter_write(&reference_runs->scenario, cluster, &standard->faults[number],
-                       STARTER_TO_TEST, &error))
+    if (!write_fault_scenario(&reference_runs->scenario, cluster, &standard->faults[number],
+                              SCENARIO_TO_TEST, &error))
         return NULL;
     const char *text = text_of(&reference_runs->scenario);
     if (!standard->changes.count && strcmp(text, text_of(&row->scenario)) == 0)
@@ -159,14 +159,14 @@ static void reference_runs_close(struct reference_runs *reference_runs)
 static void judge_fault(struct standard *standard, uint32_t number, const struct suite_plan *plan)
 {
     struct standard_row *row = &standard->rows[number];
-    const struct starter redundant = reference_cluster_for(standard->cluster);
+    const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct reference_runs usual = {0};
     struct reference_runs reshaped = {0};
     struct reference_results references = {0};
     if (!standard->strict && may_be_system_weakness(row->test_case))
         references.usual = run_on_reference_cluster(&usual, standard, number, &redundant, plan);
     if (references.usual && cluster_lacks_redundancy(standard->cluster)) {
-        struct starter larger = cluster_with_sizes_of(standard->cluster, &redundant);
+        struct cluster_spec larger = cluster_with_sizes_of(standard->cluster, &redundant);
         references.larger = run_on_reference_cluster(&reshaped, standard, number, &larger, plan);
     }
     judge_standard_fault(row, references);
@@ -178,7 +178,8 @@ static void build_explain_command(struct standard *standard, uint32_t number)
 {
     struct standard_row *row = &standard->rows[number];
     const char *program = standard->suite->program;
-    starter_add_command(&row->command, program, standard->cluster, &standard->faults[number]);
+    append_raftsim_new_command(&row->command, program, standard->cluster,
+                               &standard->faults[number]);
     text_add(&row->command, " | ");
     text_shell(&row->command, program);
     text_add(&row->command, " explain - --seed %" PRIu64, row->seed);
@@ -204,10 +205,10 @@ static void add_results_table_row(struct results_table *table, const struct stan
 }
 
 /* Runs every standard fault and decides its verdict. */
-void standard_run(struct standard *standard, const struct suite_plan *plan)
+void standard_faults_run(struct standard *standard, const struct suite_plan *plan)
 {
     suite_run(standard->suite, plan);
-    struct objective_answers *answers[STARTER_ROWS_MAX];
+    struct objective_answers *answers[CLUSTER_FAULTS_MAX];
     for (uint32_t i = 0; i < standard->suite->count; i++)
         answers[i] = &standard->suite->cases[i].objectives;
     pass_objectives_of_rare_events(answers, standard->suite->count);
@@ -222,7 +223,7 @@ void standard_run(struct standard *standard, const struct suite_plan *plan)
     }
 }
 
-void standard_close(struct standard *standard)
+void standard_faults_close(struct standard *standard)
 {
     for (uint32_t i = 0; i < standard->count; i++) {
         text_close(&standard->rows[i].scenario);

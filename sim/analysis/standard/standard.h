@@ -34,12 +34,12 @@ struct standard_row {
 
 /* A test of one cluster against all standard faults. */
 struct standard {
-    const struct starter *cluster;
+    const struct cluster_spec *cluster;
     struct suite *suite;
     struct standard_row *rows; /* in the order of the table of faults */
     uint32_t count;
     struct results_table table; /* one table row per fault, with statistics and colour */
-    struct starter_row faults[STARTER_ROWS_MAX];
+    struct cluster_fault faults[CLUSTER_FAULTS_MAX];
     bool strict;             /* a weakness fails too */
     struct settings changes; /* overrides such as --set, applied to each scenario */
     const char **change_items;

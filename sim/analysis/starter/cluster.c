@@ -5,7 +5,7 @@
 #include "sim/scenario/bind.h"
 
 /* Returns the number of voters in a zone. Voters are spread evenly, starting with zone 0. */
-uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
+uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone)
 {
     uint64_t zones = given->zones.count;
     return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
@@ -13,18 +13,18 @@ uint64_t starter_zone_voters(const struct starter *given, uint64_t zone)
 
 /* Returns a cluster of the same system with default settings, and with enough voters and replicas
  * to survive the loss of one node or zone. */
-struct starter reference_cluster_for(const struct starter *given)
+struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
 {
-    struct starter reference = {
+    struct cluster_spec reference = {
         .preset = given->preset,
         .nodes = max_u64(given->nodes, 3),
-        .zones = {.shortest_ns = STARTER_RTT_NS, .longest_ns = STARTER_RTT_NS},
+        .zones = {.shortest_ns = SPEC_DEFAULT_RTT_NS, .longest_ns = SPEC_DEFAULT_RTT_NS},
         .setup.options = preset_options(given->preset),
         .flags = "",
     };
     if (given->zones.count)
         zones_set_count(&reference.zones, max_u64(given->zones.count, 3));
-    while (2 * starter_zone_voters(&reference, 0) >= reference.nodes)
+    while (2 * count_voters_in_zone(&reference, 0) >= reference.nodes)
         reference.nodes++;
     if (given->brokers) {
         reference.brokers = max_u64(given->brokers, 3);
@@ -37,9 +37,9 @@ struct starter reference_cluster_for(const struct starter *given)
 
 /* Returns true if the cluster has fewer voters, brokers or replicas than its reference cluster,
  * which can survive the loss of one node or zone. */
-bool cluster_lacks_redundancy(const struct starter *given)
+bool cluster_lacks_redundancy(const struct cluster_spec *given)
 {
-    const struct starter reference = reference_cluster_for(given);
+    const struct cluster_spec reference = reference_cluster_for(given);
     return given->nodes < reference.nodes || given->brokers < reference.brokers ||
            given->replicas < reference.replicas ||
            given->offsets_replicas < reference.offsets_replicas;
@@ -47,9 +47,10 @@ bool cluster_lacks_redundancy(const struct starter *given)
 
 /* Returns a copy of the cluster `given`, with the node counts, replica counts and min ISR of
  * `shape`. */
-struct starter cluster_with_sizes_of(const struct starter *given, const struct starter *shape)
+struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
+                                          const struct cluster_spec *shape)
 {
-    struct starter reshaped = *given;
+    struct cluster_spec reshaped = *given;
     reshaped.nodes = shape->nodes;
     reshaped.brokers = shape->brokers;
     reshaped.replicas = shape->replicas;
@@ -66,7 +67,7 @@ static void describe_zones(struct text *text, const struct zones *zones)
         text_add(text, "none");
 }
 
-static void describe_round_trip(struct text *text, const struct starter *given)
+static void describe_round_trip(struct text *text, const struct cluster_spec *given)
 {
     const struct zones *zones = &given->zones;
     if (zones->shortest_ns < zones->longest_ns)
@@ -74,48 +75,48 @@ static void describe_round_trip(struct text *text, const struct starter *given)
     text_add(text, "%s", given->rtt ? "as measured" : short_duration(zones->longest_ns).text);
 }
 
-static void describe_timers(struct text *text, const struct starter *given)
+static void describe_timers(struct text *text, const struct cluster_spec *given)
 {
-    if (given->origins[STARTER_TIMERS].kind != STARTER_ASSUMED)
+    if (given->origins[SPEC_TIMERS].kind != SPEC_ASSUMED)
         system_describe_changes(given->preset->name, NULL, &given->setup.options, text);
     if (!text->count)
         text_add(text, "the defaults of %s", given->preset->name);
 }
 
-size_t starter_list_properties(const struct starter *given,
-                               struct starter_fact properties[STARTER_PROPERTIES])
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES])
 {
     struct {
         const char *name;
         uint64_t number;
         struct text value;
-    } all[STARTER_PROPERTIES] = {
-        [STARTER_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
-        [STARTER_BROKERS] = {"brokers", .number = given->brokers},
-        [STARTER_REPLICAS] = {"replicas", .number = given->replicas},
-        [STARTER_MIN_ISR] = {"min ISR", .number = given->min_isr},
-        [STARTER_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
-        [STARTER_ZONES] = {.name = "zones"},
-        [STARTER_RTT] = {.name = "round trip"},
-        [STARTER_DISK] = {.name = "disk sync"},
-        [STARTER_TIMERS] = {.name = "timers"},
+    } all[SPEC_PROPERTIES] = {
+        [SPEC_VOTERS] = {given->brokers ? "controllers" : "voters", .number = given->nodes},
+        [SPEC_BROKERS] = {"brokers", .number = given->brokers},
+        [SPEC_REPLICAS] = {"replicas", .number = given->replicas},
+        [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
+        [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
+        [SPEC_ZONES] = {.name = "zones"},
+        [SPEC_RTT] = {.name = "round trip"},
+        [SPEC_DISK] = {.name = "disk sync"},
+        [SPEC_TIMERS] = {.name = "timers"},
     };
-    if (given->elector && given->origins[STARTER_TIMERS].kind == STARTER_ASSUMED)
-        all[STARTER_TIMERS].name = "other timers";
+    if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
+        all[SPEC_TIMERS].name = "other timers";
     if (given->combined)
-        all[STARTER_VOTERS].name = "combined controllers";
-    describe_zones(&all[STARTER_ZONES].value, &given->zones);
-    describe_round_trip(&all[STARTER_RTT].value, given);
-    text_add(&all[STARTER_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
-    describe_timers(&all[STARTER_TIMERS].value, given);
+        all[SPEC_VOTERS].name = "combined controllers";
+    describe_zones(&all[SPEC_ZONES].value, &given->zones);
+    describe_round_trip(&all[SPEC_RTT].value, given);
+    text_add(&all[SPEC_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
+    describe_timers(&all[SPEC_TIMERS].value, given);
     size_t count = 0;
-    for (enum starter_property i = 0; i < STARTER_PROPERTIES; i++) {
+    for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
         if (all[i].number)
             text_add(&all[i].value, "%" PRIu64, all[i].number);
         if (!all[i].value.count)
             continue;
-        struct starter_fact *fact = &properties[count++];
-        *fact = (struct starter_fact){i, all[i].name, .origin = given->origins[i]};
+        struct spec_value *fact = &properties[count++];
+        *fact = (struct spec_value){i, all[i].name, .origin = given->origins[i]};
         snprintf(fact->value, sizeof fact->value, "%s", text_of(&all[i].value));
         text_close(&all[i].value);
     }
@@ -123,12 +124,12 @@ size_t starter_list_properties(const struct starter *given,
 }
 
 /* Adds where a setting's value came from, such as "etcd.yaml:3", "--nodes" or "assumed". */
-void starter_add_origin(struct text *text, const struct starter_origin *origin)
+void append_spec_origin(struct text *text, const struct spec_origin *origin)
 {
-    text_escape(text, origin->kind == STARTER_ASSUMED ? "assumed" : origin->source);
+    text_escape(text, origin->kind == SPEC_ASSUMED ? "assumed" : origin->source);
     if (origin->line)
         text_add(text, ":%u", origin->line);
-    const struct shape_fact *fact = origin->unclear;
+    const struct shape_count *fact = origin->unclear;
     if (!fact)
         return;
     text_add(text, ": ");

@@ -39,7 +39,7 @@ struct kafka_times {
 
 /* Returns true if this cluster, or the one it is compared with, has nodes that are both broker
  * and controller. */
-static bool has_combined_nodes(const struct starter *given)
+static bool has_combined_nodes(const struct cluster_spec *given)
 {
     return given->combined || (given->other && given->other->combined);
 }
@@ -71,7 +71,7 @@ static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
 #define BROKER "\"partition-leader:orders/0\""
 
 /* Returns the first partition of the offsets topic that the first broker leads. */
-static uint32_t offsets_partition_led_by_b1(const struct starter *given)
+static uint32_t offsets_partition_led_by_b1(const struct cluster_spec *given)
 {
     enum { OFFSETS_POSITION = 1 };
     struct scenario cluster = {.elector = &elector_kraft,
@@ -103,15 +103,15 @@ static struct short_text group_name_for_partition(uint32_t partition, uint64_t p
 }
 
 static void add_topic(struct fault_plan *plan, const char *name, uint64_t partitions,
-                      enum starter_property replicas)
+                      enum spec_property replicas)
 {
-    const struct starter *given = plan->given;
+    const struct cluster_spec *given = plan->given;
     struct text *text = &plan->keys;
     text_add(text, "    {\"name\": \"%s\", \"partitions\": %" PRIu64, name, partitions);
     if (must_inline_value(given, replicas))
         text_add(text, ", \"replication_factor\": %" PRIu64,
-                 replicas == STARTER_REPLICAS ? given->replicas : given->offsets_replicas);
-    if (must_inline_value(given, STARTER_MIN_ISR))
+                 replicas == SPEC_REPLICAS ? given->replicas : given->offsets_replicas);
+    if (must_inline_value(given, SPEC_MIN_ISR))
         text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
     if (given->topic && !given->follows)
         append_extra_json_members(text,
@@ -123,16 +123,16 @@ static void add_topic(struct fault_plan *plan, const char *name, uint64_t partit
 static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan,
                                                          const char *consumer_keys)
 {
-    const struct starter *given = plan->given;
+    const struct cluster_spec *given = plan->given;
     struct text *text = &plan->keys;
     struct kafka_times at = compute_scenario_times(plan);
     uint32_t coordinated = offsets_partition_led_by_b1(given);
     uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
     uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
     text_add(text, "  \"topics\": [\n");
-    add_topic(plan, "orders", partitions, STARTER_REPLICAS);
+    add_topic(plan, "orders", partitions, SPEC_REPLICAS);
     text_add(text, "},\n");
-    add_topic(plan, OFFSETS_TOPIC, offsets_partitions, STARTER_OFFSETS_REPLICAS);
+    add_topic(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
     text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
     append_extra_json_members(text,
                               given->elector && !given->follows ? given->elector->child : NULL);
@@ -297,7 +297,7 @@ static void plan_zone_failure(struct fault_plan *plan)
     finish_fault_plan(plan, at.with_controller_ns, at.silent_ns);
 }
 
-static uint64_t node_count(const struct starter *given)
+static uint64_t node_count(const struct cluster_spec *given)
 {
     return given->combined ? max_u64(given->brokers, given->nodes) : given->brokers + given->nodes;
 }
@@ -312,7 +312,7 @@ static void plan_rolling_restart(struct fault_plan *plan)
              "\"for\": \"%s\"}\n  ],\n",
              duration_write(at.begin_ns).text, duration_write(turn_ns).text,
              duration_write(RESTART_NS).text);
-    const struct starter *other = plan->given->other ? plan->given->other : plan->given;
+    const struct cluster_spec *other = plan->given->other ? plan->given->other : plan->given;
     plan->end_ns = at.begin_ns + max_u64(node_count(plan->given), node_count(other)) * turn_ns;
     plan->limits.wait_ns = at.calm_ns;
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
@@ -320,7 +320,7 @@ static void plan_rolling_restart(struct fault_plan *plan)
 
 /* Returns the reason for skipping a network fault on a single-node cluster, or NULL if the cluster
  * has more nodes. */
-static const char *skip_reason_if_single_node(const struct starter *given)
+static const char *skip_reason_if_single_node(const struct cluster_spec *given)
 {
     return node_count(given) > 1 ? NULL : "needs a second node";
 }

@@ -34,8 +34,8 @@ struct suggested_limits {
 /* The parts of a scenario that is being generated. Each fault's `plan` function fills in the
  * fields after `timing`. */
 struct fault_plan {
-    const struct starter *given;
-    const struct starter_row *row;
+    const struct cluster_spec *given;
+    const struct cluster_fault *row;
     struct scenario_timing timing;
 
     struct text description;
@@ -51,14 +51,15 @@ struct fault_definition {
     const char *title; /* NULL if only `raftsim new` offers this fault */
     void (*plan)(struct fault_plan *plan);
     /* Returns why the fault cannot be tested on this cluster, or NULL. Optional. */
-    const char *(*why_not)(const struct starter *given);
+    const char *(*why_not)(const struct cluster_spec *given);
     /* If true, the fault is tested once for each zone. Each test is named "NAME:ZONE", and has the
      * title "zone ZONE TITLE". */
     bool per_zone;
 };
 extern const struct fault_definition raft_faults[], kafka_faults[];
 
-struct fault_plan plan_standard_fault(const struct starter *given, const struct starter_row *row);
+struct fault_plan plan_standard_fault(const struct cluster_spec *given,
+                                      const struct cluster_fault *row);
 void fault_plan_close(struct fault_plan *plan);
 /* Plans a run without faults, to check whether the simulated cluster changes leader as often as a
  * real cluster did. */
@@ -66,10 +67,10 @@ void plan_long_run(struct fault_plan *plan);
 
 /* Returns true if the value must be written into the scenario. Returns false if the scenario
  * will read it from the settings file. */
-static inline bool must_inline_value(const struct starter *given, enum starter_property property)
+static inline bool must_inline_value(const struct cluster_spec *given, enum spec_property property)
 {
-    const struct starter_origin *origin = &given->origins[property];
-    return !given->follows || origin->kind != STARTER_FROM_FILE || !origin->line;
+    const struct spec_origin *origin = &given->origins[property];
+    return !given->follows || origin->kind != SPEC_FROM_FILE || !origin->line;
 }
 
 /* Rounds up to a whole number of seconds. The result is in ns. */

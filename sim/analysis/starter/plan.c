@@ -4,7 +4,8 @@
 
 /* Returns the duration that the user's settings give for the elector option `key`, such as
  * "timeout", or else `default_ns`. */
-static uint64_t elector_option_ns(const struct starter *given, const char *key, uint64_t default_ns)
+static uint64_t elector_option_ns(const struct cluster_spec *given, const char *key,
+                                  uint64_t default_ns)
 {
     const char *time = cJSON_GetStringValue(json_member(given->elector, key));
     uint64_t ns;
@@ -17,7 +18,8 @@ static void raise_to_at_least(uint64_t *value, uint64_t least)
 }
 
 /* Raises each value of `timing` to at least what this cluster needs. */
-static void extend_timing_for_cluster(struct scenario_timing *timing, const struct starter *given)
+static void extend_timing_for_cluster(struct scenario_timing *timing,
+                                      const struct cluster_spec *given)
 {
     const struct node_options *options = &given->setup.options;
     const struct elector_options *kafka = &elector_kraft.options;
@@ -53,7 +55,8 @@ void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t fir
 }
 
 /* Works out the timeline, duration and seeds of one standard fault on this cluster. */
-struct fault_plan plan_standard_fault(const struct starter *given, const struct starter_row *row)
+struct fault_plan plan_standard_fault(const struct cluster_spec *given,
+                                      const struct cluster_fault *row)
 {
     struct fault_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
     extend_timing_for_cluster(&plan.timing, given);

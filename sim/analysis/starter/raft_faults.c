@@ -168,8 +168,8 @@ static void plan_slow_disk(struct fault_plan *plan)
  * is no such zone either, the leader's zone fails, so that every run has a failover. */
 static void plan_zone_failure(struct fault_plan *plan)
 {
-    const struct starter *given = plan->given;
-    uint64_t voters = starter_zone_voters(given, plan->row->zone);
+    const struct cluster_spec *given = plan->given;
+    uint64_t voters = count_voters_in_zone(given, plan->row->zone);
     bool named = plan->row->fault->per_zone || 2 * voters >= given->nodes;
     const char *zone = named ? given->zones.names[plan->row->zone] : "leader";
     text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
@@ -237,7 +237,7 @@ static void plan_member_replacement(struct fault_plan *plan)
 
 /* Returns the reason for skipping a fault on a single-node cluster, or NULL if the cluster has more
  * nodes. */
-static const char *skip_reason_if_single_node(const struct starter *given)
+static const char *skip_reason_if_single_node(const struct cluster_spec *given)
 {
     return given->nodes < 2 ? "needs a second node" : NULL;
 }
@@ -274,7 +274,7 @@ struct long_run {
  * often as the real cluster synced its log, because any sync may be slow. The run should be long
  * enough for 30 leader changes at the measured rate. A run is limited to 3 million events (about
  * one CPU second); if that shortens it, more seeds are used. */
-static struct long_run choose_long_run_size(const struct starter *given,
+static struct long_run choose_long_run_size(const struct cluster_spec *given,
                                             const struct scenario_timing *timing)
 {
     enum { CHANGES = 30, EVENTS = 3000000, SEEDS_MIN = 10, SEEDS_MAX = 100 };

@@ -6,11 +6,11 @@
 
 /* Returns one standard fault as it applies to this cluster: its name, its title, and any reason to
  * skip it. `zone` matters only for a fault that is tested once per zone. */
-static struct starter_row describe_fault_for_cluster(const struct starter *given,
-                                                     const struct fault_definition *fault,
-                                                     uint64_t zone)
+static struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
+                                                       const struct fault_definition *fault,
+                                                       uint64_t zone)
 {
-    struct starter_row row = {.fault = fault, .zone = zone};
+    struct cluster_fault row = {.fault = fault, .zone = zone};
     const char *title = fault->title ? fault->title : "";
     if (fault->per_zone && given->zones.count) {
         snprintf(row.name, sizeof row.name, "%s:%s", fault->name, given->zones.names[zone]);
@@ -28,30 +28,31 @@ static struct starter_row describe_fault_for_cluster(const struct starter *given
 
 /* Fills `rows` with the faults for this cluster, and returns their number. `untitled_too` includes
  * the faults that only `raftsim new` offers. */
-static size_t list_cluster_faults(const struct starter *given, bool untitled_too,
-                                  struct starter_row *rows)
+static size_t list_cluster_faults(const struct cluster_spec *given, bool untitled_too,
+                                  struct cluster_fault *rows)
 {
     size_t count = 0;
     for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
          fault->name; fault++) {
         uint64_t copies = fault->per_zone ? max_u64(given->zones.count, 1) : 1;
         for (uint64_t zone = 0; zone < copies && (fault->title || untitled_too); zone++) {
-            must(count < STARTER_ROWS_MAX);
+            must(count < CLUSTER_FAULTS_MAX);
             rows[count++] = describe_fault_for_cluster(given, fault, zone);
         }
     }
     return count;
 }
 
-size_t starter_list_faults(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX])
+size_t list_standard_faults(const struct cluster_spec *given,
+                            struct cluster_fault rows[CLUSTER_FAULTS_MAX])
 {
     return list_cluster_faults(given, false, rows);
 }
 
-bool starter_find_fault(const struct starter *given, const char *name, struct starter_row *row,
-                        struct error *error)
+bool find_standard_fault(const struct cluster_spec *given, const char *name,
+                         struct cluster_fault *row, struct error *error)
 {
-    struct starter_row rows[STARTER_ROWS_MAX];
+    struct cluster_fault rows[CLUSTER_FAULTS_MAX];
     struct suggestion nearest = {.word = name};
     for (size_t i = 0, count = list_cluster_faults(given, true, rows); i < count; i++) {
         *row = rows[i];
@@ -63,15 +64,15 @@ bool starter_find_fault(const struct starter *given, const char *name, struct st
                   name, suggest_hint(&nearest).text);
 }
 
-uint64_t starter_seeds_per_fault(const struct starter *given)
+uint64_t default_seeds_per_fault(const struct cluster_spec *given)
 {
     enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
     return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
 }
 
 /* Appends the `raftsim new` command line that prints this fault's scenario. */
-void starter_add_command(struct text *text, const char *program, const struct starter *given,
-                         const struct starter_row *row)
+void append_raftsim_new_command(struct text *text, const char *program,
+                                const struct cluster_spec *given, const struct cluster_fault *row)
 {
     text_shell(text, program);
     text_add(text, " new%s", given->flags);

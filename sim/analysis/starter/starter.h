@@ -12,33 +12,33 @@
 
 /* ---- the cluster (cluster.c) ---- */
 
-enum starter_property {
-    STARTER_VOTERS,
-    STARTER_BROKERS,
-    STARTER_REPLICAS,
-    STARTER_MIN_ISR,
-    STARTER_OFFSETS_REPLICAS,
-    STARTER_ZONES,
-    STARTER_RTT,
-    STARTER_DISK,
-    STARTER_TIMERS,
-    STARTER_PROPERTIES
+enum spec_property {
+    SPEC_VOTERS,
+    SPEC_BROKERS,
+    SPEC_REPLICAS,
+    SPEC_MIN_ISR,
+    SPEC_OFFSETS_REPLICAS,
+    SPEC_ZONES,
+    SPEC_RTT,
+    SPEC_DISK,
+    SPEC_TIMERS,
+    SPEC_PROPERTIES
 };
 
-struct starter_origin {
-    enum { STARTER_ASSUMED, STARTER_FROM_FLAG, STARTER_FROM_FILE } kind;
+struct spec_origin {
+    enum { SPEC_ASSUMED, SPEC_FROM_FLAG, SPEC_FROM_FILE } kind;
     const char *source; /* the flag or the unescaped path; NULL if assumed */
     uint32_t line;      /* 0 if the value has no single line */
     /* Set if the value is assumed because the settings file gave only a bound or an unreadable
      * value. Otherwise NULL. */
-    const struct shape_fact *unclear;
+    const struct shape_count *unclear;
 };
 
-#define STARTER_RTT_NS (2 * NS_PER_MS)
+#define SPEC_DEFAULT_RTT_NS (2 * NS_PER_MS)
 
 /* Describes the cluster for which scenarios are generated. The struct owns no memory, so it can
  * be copied. */
-struct starter {
+struct cluster_spec {
     const struct preset *preset;
     uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
     bool combined;           /* the first brokers are also the controllers */
@@ -49,13 +49,13 @@ struct starter {
     /* For Kafka: the topic and elector options from --settings, as JSON objects. May be NULL. */
     const cJSON *topic, *elector;
     const cJSON *objectives; /* from --objective, or NULL */
-    struct starter_origin origins[STARTER_PROPERTIES];
+    struct spec_origin origins[SPEC_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
     const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
     /* The cluster that this one is compared with, or NULL. Faults are timed to suit both
      * clusters. */
-    const struct starter *other;
+    const struct cluster_spec *other;
 
     /* Only `raftsim new` sets these. */
     bool follows;     /* the scenario refers to `file` instead of copying its values */
@@ -66,36 +66,37 @@ struct starter {
 };
 
 /* One property of the cluster, formatted for display. */
-struct starter_fact {
-    enum starter_property property;
+struct spec_value {
+    enum spec_property property;
     const char *name; /* for example "voters" */
     char value[200];  /* for example "3" */
-    struct starter_origin origin;
+    struct spec_origin origin;
 };
 /* Lists the cluster's properties, such as voters and zones, with their values and origins.
  * Returns their number. */
-size_t starter_list_properties(const struct starter *given,
-                               struct starter_fact properties[STARTER_PROPERTIES]);
+size_t list_spec_properties(const struct cluster_spec *given,
+                            struct spec_value properties[SPEC_PROPERTIES]);
 /* Adds where a value came from, such as "etcd.yaml:3", "--nodes" or "assumed". If the settings
  * file gave an unusable value, also adds why. */
-void starter_add_origin(struct text *text, const struct starter_origin *origin);
+void append_spec_origin(struct text *text, const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
  * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
  * `given` applies to the result too. The result's `objectives` and `flags` are empty. */
-struct starter reference_cluster_for(const struct starter *given);
+struct cluster_spec reference_cluster_for(const struct cluster_spec *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */
-bool cluster_lacks_redundancy(const struct starter *given);
+bool cluster_lacks_redundancy(const struct cluster_spec *given);
 /* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
-struct starter cluster_with_sizes_of(const struct starter *given, const struct starter *shape);
+struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
+                                          const struct cluster_spec *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */
-uint64_t starter_zone_voters(const struct starter *given, uint64_t zone);
+uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 
 /* ---- the standard faults (rows.c) ---- */
 
 /* One standard fault, as it applies to a particular cluster. */
-struct starter_row {
+struct cluster_fault {
     char name[48];       /* the argument for --fault, such as "crash" or "zone:eu" */
     char title[64];      /* for example "leader crashes" */
     const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
@@ -103,32 +104,35 @@ struct starter_row {
     uint64_t zone; /* the index of the failing zone, if the fault is tested once per zone */
 };
 
-enum { STARTER_ROWS_MAX = 24 + ZONES_MAX };
+enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX };
 /* Lists the standard faults, including those that cannot be tested on this cluster. Returns
  * their number. */
-size_t starter_list_faults(const struct starter *given, struct starter_row rows[STARTER_ROWS_MAX]);
+size_t list_standard_faults(const struct cluster_spec *given,
+                            struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
 /* Finds the fault that --fault names. Fails if it is unknown or cannot be tested on this
  * cluster. */
-bool starter_find_fault(const struct starter *given, const char *name, struct starter_row *row,
-                        struct error *error);
+bool find_standard_fault(const struct cluster_spec *given, const char *name,
+                         struct cluster_fault *row, struct error *error);
 /* Returns the default number of seeds per fault, for commands that run all standard faults. */
-uint64_t starter_seeds_per_fault(const struct starter *given);
+uint64_t default_seeds_per_fault(const struct cluster_spec *given);
 /* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
-void starter_add_command(struct text *text, const char *program, const struct starter *given,
-                         const struct starter_row *row);
+void append_raftsim_new_command(struct text *text, const char *program,
+                                const struct cluster_spec *given, const struct cluster_fault *row);
 
 /* ---- the scenario of one fault (write.c) ---- */
 
 /* What the generated scenario is for. */
 enum scenario_use {
-    STARTER_TO_TEST, /* the scenario gets only the user's objectives, and no expected harms */
-    STARTER_TO_EDIT, /* the scenario gets default objectives, and names the JSON schema */
+    SCENARIO_TO_TEST, /* the scenario gets only the user's objectives, and no expected harms */
+    SCENARIO_TO_EDIT, /* the scenario gets default objectives, and names the JSON schema */
 };
 /* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */
-bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
-                   enum scenario_use use, struct error *error);
+bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
+                          const struct cluster_fault *row, enum scenario_use use,
+                          struct error *error);
 /* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
  * if the user gave objectives, or if the fault has no such limit. */
-uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row);
+uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
+                                     const struct cluster_fault *row);
 
 #endif

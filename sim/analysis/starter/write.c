@@ -16,15 +16,15 @@ static void append_node_name(struct text *text, char letter, uint64_t id)
              id);
 }
 
-static bool is_controller_also_broker(const struct starter *given, uint64_t controller)
+static bool is_controller_also_broker(const struct cluster_spec *given, uint64_t controller)
 {
     return given->combined && controller <= given->brokers;
 }
 
 /* Adds a JSON list of Kafka node names: the brokers, then the separate controllers. From each of
  * the two groups, takes the ids `first`, `first + step`, and so on. */
-static void append_kafka_node_list(struct text *text, const struct starter *given, uint64_t first,
-                                   uint64_t step)
+static void append_kafka_node_list(struct text *text, const struct cluster_spec *given,
+                                   uint64_t first, uint64_t step)
 {
     text_add(text, "[");
     for (uint64_t id = first; id <= given->brokers; id += step)
@@ -37,10 +37,10 @@ static void append_kafka_node_list(struct text *text, const struct starter *give
 
 /* Writes the cluster's "nodes" key, and for Kafka also "controllers" and, if needed, "brokers".
  * Writes nothing if the scenario reads the number of Raft voters from the settings file. */
-static void add_node_keys(struct text *text, const struct starter *given)
+static void add_node_keys(struct text *text, const struct cluster_spec *given)
 {
     if (!given->brokers) {
-        if (must_inline_value(given, STARTER_VOTERS))
+        if (must_inline_value(given, SPEC_VOTERS))
             text_add(text, "    \"nodes\": %" PRIu64 ",\n", given->nodes);
         return;
     }
@@ -56,7 +56,7 @@ static void add_node_keys(struct text *text, const struct starter *given)
     text_add(text, "],\n");
 }
 
-static void add_zones(struct text *text, const struct starter *given)
+static void add_zones(struct text *text, const struct cluster_spec *given)
 {
     const struct zones *zones = &given->zones;
     if (!zones->count)
@@ -117,7 +117,7 @@ static void add_link(struct text *links, const struct zones *zones, uint64_t fro
 /* Adds the latencies between zones and within each zone. The latency within a zone is a tenth of
  * that between the two nearest zones. In a Raft cluster, even a zone with one node gets an internal
  * latency, in case the user adds nodes. */
-static void add_links(struct text *text, const struct starter *given)
+static void add_links(struct text *text, const struct cluster_spec *given)
 {
     const struct zones *zones = &given->zones;
     struct text links = {0};
@@ -133,7 +133,7 @@ static void add_links(struct text *text, const struct starter *given)
     text_close(&links);
 }
 
-static void add_network(struct text *text, const struct starter *given)
+static void add_network(struct text *text, const struct cluster_spec *given)
 {
     bool real = strcmp(given->preset->name, "paper") != 0;
     text_add(text, "  \"network\": {%s, ", real ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
@@ -152,7 +152,7 @@ static void add_network(struct text *text, const struct starter *given)
     text_add(text, "},\n");
 }
 
-static void add_disk(struct text *text, const struct starter *given)
+static void add_disk(struct text *text, const struct cluster_spec *given)
 {
     text_add(text, "  \"disk\": {\"fsync\": ");
     if (given->fsync)
@@ -171,7 +171,7 @@ static void append_json_string(struct text *text, const char *words)
     cJSON_Delete(string);
 }
 
-static void add_raft_options(struct text *text, const struct starter *given)
+static void add_raft_options(struct text *text, const struct cluster_spec *given)
 {
     const struct option_text *options = given->setup.texts;
     text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
@@ -261,20 +261,20 @@ static void add_suggested_objectives(struct text *text, struct suggested_limits 
  * could then pass. */
 static void add_checks(struct text *text, const struct fault_plan *plan, enum scenario_use use)
 {
-    const struct starter *given = plan->given;
-    if (use == STARTER_TO_EDIT && plan->churns)
+    const struct cluster_spec *given = plan->given;
+    if (use == SCENARIO_TO_EDIT && plan->churns)
         text_add(text, "  \"expected_harms\": [\"term-churn\"],\n");
     if (given->objectives)
         add_given_objectives(text, given->objectives);
-    else if (use == STARTER_TO_EDIT && plan->limits.wait_ns)
+    else if (use == SCENARIO_TO_EDIT && plan->limits.wait_ns)
         add_suggested_objectives(text, plan->limits);
     text_add(text, "  \"expect\": {\"safety\": \"holds\"%s%s}",
              given->changes.count ? "" : ", \"liveness\": \"holds\"",
              given->brokers ? ", \"produce.lost\": \"== 0\"" : "");
 }
 
-static void add_scenario_name(struct text *text, const struct starter *given,
-                              const struct starter_row *row)
+static void add_scenario_name(struct text *text, const struct cluster_spec *given,
+                              const struct cluster_fault *row)
 {
     text_add(text, "  \"name\": \"");
     if (given->name)
@@ -311,8 +311,9 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
 }
 
 /* Adds the JSON scenario for one standard fault to `text`. Returns false if it is invalid. */
-bool starter_write(struct text *text, const struct starter *given, const struct starter_row *row,
-                   enum scenario_use use, struct error *error)
+bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
+                          const struct cluster_fault *row, enum scenario_use use,
+                          struct error *error)
 {
     struct fault_plan plan = plan_standard_fault(given, row);
     size_t begin = text->count;
@@ -340,7 +341,7 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
     if (seeds > plan.seeds && row->fault->per_zone && !given->brokers)
         seeds *= 2; /* in some runs the leader is in another zone, so there is no failover */
     text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}", seeds);
-    if (use == STARTER_TO_EDIT)
+    if (use == SCENARIO_TO_EDIT)
         add_schema_key(text);
     text_add(text, "\n}\n");
     fault_plan_close(&plan);
@@ -349,7 +350,8 @@ bool starter_write(struct text *text, const struct starter *given, const struct 
 
 /* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
  * if the user gave objectives, or if the fault has no such limit. */
-uint64_t starter_failover_limit_ns(const struct starter *given, const struct starter_row *row)
+uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
+                                     const struct cluster_fault *row)
 {
     struct fault_plan plan = plan_standard_fault(given, row);
     fault_plan_close(&plan);

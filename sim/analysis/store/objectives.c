@@ -220,7 +220,7 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
     bool sampled = stored_objective_find(at->unpacking.columns, objective, &stored);
     if (why_objective_is_unmeasurable(scenario, objective, &at->ref)) {
         add_sample(at, SAMPLE_UNMEASURED, 0);
-        if (objective_needs_answer(scenario, objective))
+        if (objective_must_be_decided(scenario, objective))
             add_sample(at, SAMPLE_CUT_OFF, 0);
     } else if (!sampled) {
         bool omitted = at->run.lacks_starts && metric_is_of_starts(&at->ref);

@@ -51,7 +51,7 @@ static struct result_time longest_stuck_leader(const struct packed_results *resu
 }
 
 /* Begins adding a run to the results, with its per-run metrics. Its outages are added next. */
-void packed_results_add_head(struct packed_results *results, const struct result *run)
+void packed_results_begin_run(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
     bool has_wait = results->at.wait < columns->run_count;
@@ -72,14 +72,14 @@ void packed_results_add_head(struct packed_results *results, const struct result
 }
 
 /* Adds one Raft outage or startup election of the current run to the results. */
-void packed_results_add_episode(struct packed_results *results, const struct episode_result *outage)
+void packed_results_add_outage(struct packed_results *results, const struct episode_result *outage)
 {
     const double *values = outage->values;
-    results_add_episode(
+    results_add_raft_outage(
         results->tally,
-        &(struct tallied_episode){outage->begin_ns, outage->cause, outage->outcome,
-                                  values[results->at.outage], values[results->at.convergence],
-                                  values[results->at.first_term], values[results->at.announce]});
+        &(struct tallied_outage){outage->begin_ns, outage->cause, outage->outcome,
+                                 values[results->at.outage], values[results->at.convergence],
+                                 values[results->at.first_term], values[results->at.announce]});
 }
 
 /* Adds one partition outage of the current run to the results. */
@@ -87,13 +87,13 @@ void packed_results_add_partition(struct packed_results *results,
                                   const struct episode_result *outage)
 {
     const double *values = outage->values;
-    results_add_partition(
+    results_add_partition_outage(
         results->tally,
-        &(struct tallied_episode){.begin_ns = outage->begin_ns,
-                                  .cause = outage->cause,
-                                  .outcome = outage->outcome,
-                                  .outage_ms = values[results->at.partition_failover],
-                                  .convergence_ms = values[results->at.partition_convergence]});
+        &(struct tallied_outage){.begin_ns = outage->begin_ns,
+                                 .cause = outage->cause,
+                                 .outcome = outage->outcome,
+                                 .outage_ms = values[results->at.partition_failover],
+                                 .convergence_ms = values[results->at.partition_convergence]});
 }
 
 /* Adds one serialised run to the results, unless the simulator process died during that run. */
@@ -103,10 +103,10 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
     struct result run = unpack_head(&results->unpacking);
     if (run.verdict == VERDICT_DIED)
         return;
-    packed_results_add_head(results, &run);
+    packed_results_begin_run(results, &run);
     for (uint32_t i = 0; i < run.episode_count; i++) {
         struct episode_result outage = unpack_episode(&results->unpacking);
-        packed_results_add_episode(results, &outage);
+        packed_results_add_outage(results, &outage);
     }
     for (uint32_t i = 0; i < run.partition_count; i++) {
         struct episode_result outage = unpack_partition(&results->unpacking);
@@ -118,5 +118,5 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
 struct results packed_results_finish(struct packed_results *results)
 {
     unpack_close(&results->unpacking);
-    return results_finish(results->tally);
+    return results_tally_finish(results->tally);
 }

@@ -30,9 +30,8 @@ struct results packed_results_finish(struct packed_results *results);
 /* A caller that unpacks a run itself uses the next three functions instead of packed_results_add.
  * It first adds the run's per-run metrics, then each Raft outage and each partition outage, and
  * then calls results_end_run(results->tally). It must skip a run on which raftsim crashed. */
-void packed_results_add_head(struct packed_results *results, const struct result *run);
-void packed_results_add_episode(struct packed_results *results,
-                                const struct episode_result *outage);
+void packed_results_begin_run(struct packed_results *results, const struct result *run);
+void packed_results_add_outage(struct packed_results *results, const struct episode_result *outage);
 void packed_results_add_partition(struct packed_results *results,
                                   const struct episode_result *outage);
 

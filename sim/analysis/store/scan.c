@@ -139,7 +139,7 @@ static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
         .later = store_text(row, 8),
         .harms_known = sqlite3_column_type(row, 9) != SQLITE_NULL,
         .harms = harms_read(store_text(row, 9)),
-        .outweighed = harms_read_outweighed(store_text(row, 9)),
+        .outweighed = harms_parse_below_long_outage(store_text(row, 9)),
         .expected = harms_read(store_text(row, 10)),
         .unjudged = column_as_u64(row, 11),
         .judged = column_as_u64(row, 12),

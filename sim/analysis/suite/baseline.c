@@ -133,7 +133,7 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
  * final. Returns false if a setting differs from the baseline but was never exercised in these
  * runs. The result must then wait for the suite's other scenarios, which may exercise that
  * setting. */
-bool suite_baseline_judge(const struct suite *suite, struct suite_case *one)
+bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
     /* The check is incomplete if a worker died, which is already recorded as a failure. */

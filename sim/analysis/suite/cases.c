@@ -55,7 +55,7 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 
 /* Returns the index of the first job (run) that only compares the scenario with its baseline. These
  * jobs follow the run of the scenario's own seed and the runs of the sweep. */
-uint64_t suite_baseline_job(const struct suite_case *one)
+uint64_t suite_first_baseline_job(const struct suite_case *one)
 {
     return one->first_job + 1 + one->seeds;
 }
@@ -65,8 +65,8 @@ uint64_t suite_baseline_job(const struct suite_case *one)
  * lacks. With random scenarios, the first job also uses the sweep's first seed. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 {
-    if (job >= suite_baseline_job(one)) {
-        uint64_t seed = one->baseline->baseline.first + (job - suite_baseline_job(one));
+    if (job >= suite_first_baseline_job(one)) {
+        uint64_t seed = one->baseline->baseline.first + (job - suite_first_baseline_job(one));
         return seed < one->first_shared ? seed : seed + one->shared;
     }
     if (one->swarm)
@@ -77,7 +77,7 @@ uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 
 /* Returns true if this run of the sweep also counts for the baseline check, because the baseline
  * has the same seed. */
-bool suite_job_is_shared(const struct suite_case *one, uint64_t job)
+bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job)
 {
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
 }

@@ -171,10 +171,10 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job);
  * sweep's seeds, then the baseline's remaining seeds. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
 /* Returns the index of the first job (run) that only compares the scenario with its baseline. */
-uint64_t suite_baseline_job(const struct suite_case *one);
+uint64_t suite_first_baseline_job(const struct suite_case *one);
 /* Returns true if this run of the sweep also counts for the baseline check, because the baseline
  * has the same seed. */
-bool suite_job_is_shared(const struct suite_case *one, uint64_t job);
+bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job);
 /* Adds a failure for the caller to fill in. The pointer is valid until the next failure is
  * added. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,

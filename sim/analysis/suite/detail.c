@@ -54,7 +54,7 @@ void suite_write_finding(const struct expectation_result *finding, struct doc *d
     doc_print(doc, "    %s", finding->expectation->text);
     doc_item(doc, 8, 3, text_of(&text));
     doc_print(doc, "\n");
-    objectives_hint(finding, 1, doc);
+    suggest_objectives_if_no_failover(finding, 1, doc);
     text_close(&text);
 }
 
@@ -251,7 +251,7 @@ void suite_write_failure(const struct suite *suite, const struct suite_case *one
     const struct run *run = report->run;
     const struct page page = {report, run->scenario, doc, .name_width = PAGE_NAME_WIDTH_MAX};
     const struct judge *loss = stream_find_loss(run->cluster->stream);
-    silent_node_print(silent_node_find(run->silence, run->cluster), doc);
+    print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), doc);
     if (one->swarm)
         text_add(doc_paragraph(doc, "", 4), "%s", run->scenario->description);
     switch (run->verdict) {

@@ -81,10 +81,10 @@ static bool refuse_empty_folder(const struct suite_files *files, struct error *e
  * and with any baselines that have no scenario. Returns false if no scenario is found. */
 bool suite_files_open(struct suite_files *files, struct error *error)
 {
-    files->path = files->by_name ? NULL : scenario_find_path(files->operand);
+    files->path = files->by_name ? NULL : scenario_find_by_path(files->operand);
     files->by_name = !files->path;
     if (files->by_name &&
-        (!scenario_find_name(files->operand, &files->path, error) ||
+        (!scenario_find_by_name(files->operand, &files->path, error) ||
          (!baseline_exists(files->path) && !check_no_orphan_baseline(files->operand, error))))
         return false;
     files->is_folder = path_is_folder(files->path);

@@ -58,7 +58,7 @@ static void add_swarm(struct suite *suite, bool may_skip)
         set_aside(one, SUITE_SWARM, SUITE_REFUSED, "--seeds: random scenarios are numbered from 1");
         return;
     }
-    if (!suite_swarm_read(suite->settings, first, false, &one->scenario, &error)) {
+    if (!suite_generate_random_scenario(suite->settings, first, false, &one->scenario, &error)) {
         set_aside(one, SUITE_SWARM, may_skip ? SUITE_SKIPPED : SUITE_REFUSED, error.text);
         return;
     }
@@ -66,7 +66,9 @@ static void add_swarm(struct suite *suite, bool may_skip)
     one->scenario.file = copy_text(SUITE_SWARM);
     one->swarm = true;
     one->scenario.sweep_first = first;
-    one->seeds = suite->quick ? 0 : suite->runs ? suite->runs : suite_swarm_size(suite->settings);
+    one->seeds = suite->quick  ? 0
+                 : suite->runs ? suite->runs
+                               : suite_random_scenario_count(suite->settings);
     one->weight = weigh(&one->scenario);
 }
 
@@ -168,7 +170,8 @@ static void add_left_out(struct suite *suite, const struct paths *paths, enum su
 
 static void add_files(struct suite *suite, const struct suite_files *files)
 {
-    const char *swarm_folder = files->is_folder ? suite_swarm_folder(suite->settings) : NULL;
+    const char *swarm_folder =
+        files->is_folder ? suite_folder_for_user_code(suite->settings) : NULL;
     bool swarms = true;
     bool few_seeds =
         strcmp(files->operand, "library") == 0 || strcmp(files->operand, "elector") == 0;

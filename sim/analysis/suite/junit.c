@@ -58,7 +58,7 @@ static void add_message(const struct suite_case *one, struct text *line)
         text_add(line, ": %s", one->refusal);
     } else if (one->kind == SUITE_OBJECTIVE) {
         text_add(line, ": ");
-        objective_text(first_unmet_objective(&one->objectives), line);
+        describe_objective_value(first_unmet_objective(&one->objectives), line);
     } else if (one->kind != SUITE_NOT_RUN) {
         text_add(line, "%s%s, ", *suite_failure_key(one) ? ": " : "", suite_failure_key(one));
         suite_describe_seeds(one, line);
@@ -115,7 +115,7 @@ static void add_objectives(struct junit *junit, const struct suite_case *one)
         struct text name = {0}, value = {0};
         text_add(&name, "objective.%s", objective_state_name(one->objectives.items[i].state));
         text_add(&value, "%s: ", one->scenario.file);
-        objective_text(&one->objectives.items[i], &value);
+        describe_objective_value(&one->objectives.items[i], &value);
         junit_add_property(junit, text_of(&name), text_of(&value));
         text_close(&name);
         text_close(&value);

@@ -126,7 +126,8 @@ static void add_edits(const struct suite *suite, bool of_baselines, struct doc *
                      count == 1 ? edit->child->valuestring : short_counted(count, "scenario").text);
         text_add(&lines, "\n");
     }
-    comment_list(doc, of_baselines ? "Changed since the baseline" : "Changed by flags", &lines);
+    pr_comment_add_list(doc, of_baselines ? "Changed since the baseline" : "Changed by flags",
+                        &lines);
     text_close(&lines);
     cJSON_Delete(edits);
 }
@@ -141,11 +142,11 @@ static void add_objectives(const struct overview *overview, struct doc *doc)
             const struct objective_answer *answer = &one->objectives.items[k];
             struct text *list = answer->state == OBJECTIVE_MET ? &met : &lines;
             text_add(list, "%s: ", suite_name(one));
-            comment_objective(answer, NULL, list);
+            pr_comment_add_objective(answer, NULL, list);
         }
     }
     text_add(&lines, "%s", text_of(&met));
-    comment_list(doc, "Objectives", &lines);
+    pr_comment_add_list(doc, "Objectives", &lines);
     text_close(&lines);
     text_close(&met);
 }
@@ -169,10 +170,10 @@ void suite_markdown(const struct overview *overview, const struct suite_end *end
     text_add(scope, "%s in %s, raftsim %s.", short_counted(suite->ended, "run").text,
              short_span_ms(end->elapsed_s * 1e3).text, RAFTSIM_VERSION);
     overview_caveats(suite, scope);
-    comment_fold(&doc, "Legend and limits");
+    pr_comment_begin_collapsed(&doc, "Legend and limits");
     table_legend(&overview->table, &doc);
     suite_default_limits(suite, &doc);
-    comment_fold_end(&doc);
+    pr_comment_end_collapsed(&doc);
     add_all_details(overview, doc_text(&doc));
     doc_write(&doc, out);
 }

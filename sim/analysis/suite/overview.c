@@ -200,7 +200,7 @@ cJSON *overview_to_json(const struct overview *overview)
         }
         if (suite_scenario_with_notes(one))
             notes_add_json(row, suite_scenario_with_notes(one));
-        silent_node_add_json(row, one->silence);
+        add_node_behaviour_warning_json(row, one->silence);
         cJSON_AddItemToArray(rows, row);
     }
     text_close(&headline);

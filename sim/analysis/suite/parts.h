@@ -39,7 +39,7 @@ void suite_baseline_open(struct suite *suite, struct suite_case *one);
 void suite_baseline_close(struct suite_case *one);
 /* Call it when all runs are in. False: the case must wait for the others, which may exercise a
  * changed setting that it did not. */
-bool suite_baseline_judge(const struct suite *suite, struct suite_case *one);
+bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one);
 /* After that: a change for the worse, or what keeps it undecided, is a failure of the case. */
 void suite_baseline_finish(struct suite *suite, struct suite_case *one);
 

@@ -108,7 +108,8 @@ void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
     fflush(out); /* forked workers must not inherit buffered output */
     if (!chosen.one->swarm)
         shrink_and_print(suite, chosen, chosen.one->scenario.text, out);
-    else if (suite_swarm_read(suite->settings, chosen.failure->seed, false, &generated, &error))
+    else if (suite_generate_random_scenario(suite->settings, chosen.failure->seed, false,
+                                            &generated, &error))
         shrink_and_print(suite, chosen, generated.text, out);
     scenario_close(&generated);
 }

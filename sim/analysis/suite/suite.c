@@ -95,7 +95,7 @@ static void finish(struct running *running, struct suite_case *one)
     if (!suite_sweep_finish(running->suite, one))
         return;
     suite_objectives_finish(running->suite, one, running->plan->workers);
-    if (!suite_baseline_judge(running->suite, one))
+    if (!suite_baseline_try_judge(running->suite, one))
         return;
     suite_baseline_finish(running->suite, one);
     conclude(one);
@@ -210,8 +210,8 @@ static void drop_sweep(struct suite *suite, struct suite_case *one)
 static void add_measured(struct suite *suite, struct suite_case *one, uint64_t job,
                          struct bytes measured)
 {
-    bool of_sweep = job < suite_baseline_job(one);
-    if (!of_sweep || suite_job_is_shared(one, job)) {
+    bool of_sweep = job < suite_first_baseline_job(one);
+    if (!of_sweep || suite_job_counts_for_baseline(one, job)) {
         struct runs *runs = one->baseline->runs;
         runs_take(runs, suite_seed_of(one, job) - runs->first, &measured);
         measured = runs_reused_columns(&measured);
@@ -396,7 +396,7 @@ static void prepare(struct suite *suite)
             continue;
         if (one->seeds > 0 && !one->swarm) {
             if (!one->generated)
-                objectives_note_runs(&one->scenario, one->seeds);
+                objectives_warn_of_too_few_runs(&one->scenario, one->seeds);
             columns_open(&one->columns, &one->scenario);
         }
         if (!one->generated)

@@ -20,7 +20,7 @@ struct suite_plan {
 
 /* Adds the scenarios of a file or a folder. A scenario that is refused becomes a case as well;
  * one of a folder is skipped if it needs what the Raft library does not support. "swarm" is a
- * name too, and the folder of suite_swarm_folder includes it. False: as
+ * name too, and the folder of suite_folder_for_user_code includes it. False: as
  * suite_files_open. */
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* The same without an operand: scenarios/, or the shipped scenarios for the user's code. */

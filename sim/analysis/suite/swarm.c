@@ -38,7 +38,7 @@ static bool generate_scenario_text(const struct settings *settings, uint64_t see
                                    struct text *text, struct error *error)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
-    cJSON *plan = storm_generate(&swarm, seed, brief, error);
+    cJSON *plan = random_scenario_generate(&swarm, seed, brief, error);
     if (!plan)
         return false;
     if (suite_user_library(settings)) /* --backend already names the library */
@@ -60,7 +60,7 @@ const struct raft_backend *suite_user_library(const struct settings *settings)
 /* Returns "/scenarios/elector/" if the user tests an elector, "/scenarios/library/" if the user
  * tests a Raft library, or else NULL. Testing a folder whose path contains this string also runs
  * the random scenarios. */
-const char *suite_swarm_folder(const struct settings *settings)
+const char *suite_folder_for_user_code(const struct settings *settings)
 {
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
         return "/scenarios/elector/";
@@ -68,7 +68,7 @@ const char *suite_swarm_folder(const struct settings *settings)
 }
 
 /* Returns how many random scenarios to run if --runs is not given. */
-uint64_t suite_swarm_size(const struct settings *settings)
+uint64_t suite_random_scenario_count(const struct settings *settings)
 {
     const struct raft_backend *library = suite_user_library(settings);
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
@@ -79,14 +79,14 @@ uint64_t suite_swarm_size(const struct settings *settings)
 /* Returns true if this seed's random scenario may first get a brief run, which ends soon after the
  * faults. If that passes, the full run is skipped. Most seeds qualify, unless their scenario has
  * Kafka topics. */
-bool suite_swarm_allows_brief_run(const struct settings *settings, uint64_t seed)
+bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
-    return storm_allows_brief_run(&swarm, seed);
+    return random_scenario_allows_brief_run(&swarm, seed);
 }
 
 /* Returns the file name for this seed's random scenario, such as "swarm-17.json". */
-struct short_text suite_swarm_file(uint64_t seed)
+struct short_text suite_random_scenario_file(uint64_t seed)
 {
     struct short_text file;
     snprintf(file.text, sizeof file.text, SUITE_SWARM "-%" PRIu64 ".json", seed);
@@ -94,19 +94,20 @@ struct short_text suite_swarm_file(uint64_t seed)
 }
 
 /* Generates and parses this seed's random scenario. */
-bool suite_swarm_read(const struct settings *settings, uint64_t seed, bool brief,
-                      struct scenario *scenario, struct error *error)
+bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,
+                                    struct scenario *scenario, struct error *error)
 {
     struct text text = {0};
     *scenario = (struct scenario){0};
-    bool read = generate_scenario_text(settings, seed, brief, &text, error) &&
-                variant_read(scenario, suite_swarm_file(seed).text, text.data, settings, error);
+    bool read =
+        generate_scenario_text(settings, seed, brief, &text, error) &&
+        variant_read(scenario, suite_random_scenario_file(seed).text, text.data, settings, error);
     text_close(&text);
     return read;
 }
 
 /* Writes this seed's random scenario to a file in the current directory. */
-bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct error *error)
+bool suite_save_random_scenario(const struct settings *settings, uint64_t seed, struct error *error)
 {
     struct text text = {0};
     struct file_out file = {0};
@@ -115,7 +116,8 @@ bool suite_swarm_write(const struct settings *settings, uint64_t seed, struct er
                             ? out_folder_begin(&folder, error)
                             : NULL;
     bool opened =
-        stage && file_out_open(&file, path_join(stage, suite_swarm_file(seed).text).text, error);
+        stage &&
+        file_out_open(&file, path_join(stage, suite_random_scenario_file(seed).text).text, error);
     if (opened)
         fputs(text_of(&text), file.stream);
     bool written = out_folder_end(&folder, opened && file_out_keep(&file, error), error);

@@ -201,7 +201,7 @@ static void work_seed(const struct suite *suite, struct worker_state *state,
     if (head.own)
         pack_results(run, result);
     pack_harms(run, head.harms, result);
-    if (suite_job_is_shared(one, job))
+    if (suite_job_counts_for_baseline(one, job))
         runs_reuse(one->baseline->runs, state->worlds, run, result);
     else if (!head.own && !one->swarm)
         columns_pack(&one->columns, run, result);
@@ -217,9 +217,9 @@ static bool passes_briefly(const struct suite *suite, struct worker_state *state
 {
     struct scenario scenario;
     struct error error;
-    if (!suite_swarm_allows_brief_run(suite->settings, seed))
+    if (!suite_seed_allows_brief_run(suite->settings, seed))
         return false;
-    bool passes = suite_swarm_read(suite->settings, seed, true, &scenario, &error);
+    bool passes = suite_generate_random_scenario(suite->settings, seed, true, &scenario, &error);
     if (passes) {
         run_execute(state->run, &scenario, seed, &(struct run_options){.stops_at_duration = true});
         passes = state->run->verdict == VERDICT_PASS;
@@ -243,7 +243,7 @@ static void work_schedule(const struct suite *suite, struct worker_state *state,
         pack(result, &head, "", NULL);
         return;
     }
-    if (suite_swarm_read(suite->settings, seed, false, &scenario, &error)) {
+    if (suite_generate_random_scenario(suite->settings, seed, false, &scenario, &error)) {
         work_seed(suite, state, &scenario, job, result);
     } else {
         struct doc doc = {.columns = COLUMNS_USUAL};
@@ -260,7 +260,7 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
     const struct suite_case *one = &suite->cases[suite_case_of(suite, job)];
     if (one->over) /* the case has ended early, and this worker began after that */
         bytes_add(result, "", 1);
-    else if (job >= suite_baseline_job(one))
+    else if (job >= suite_first_baseline_job(one))
         work_baseline(worker, one, suite_seed_of(one, job) - one->baseline->runs->first, result);
     else if (one->swarm)
         work_schedule(suite, worker, job, result);

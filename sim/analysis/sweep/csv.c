@@ -21,7 +21,7 @@ static void write_column_titles(struct csv *csv, const char *prefix, const struc
     for (uint32_t i = 0; i < count; i++) {
         struct text title = {0};
         text_add(&title, "%s%s%s", prefix, columns[i].name, suffix);
-        csv_text(csv, text_of(&title));
+        csv_write_text(csv, text_of(&title));
         text_close(&title);
     }
 }
@@ -33,7 +33,7 @@ static void write_header_row(struct csv *csv, const struct columns *columns)
                                         "not_ended",   "rule",    "detail", "scenario",
                                         "simulated_ms"};
     for (size_t i = 0; i < countof(fixed); i++)
-        csv_text(csv, fixed[i]);
+        csv_write_text(csv, fixed[i]);
     write_column_titles(csv, "", columns->run, columns->run_count, "");
     write_column_titles(csv, "startup.", columns->episode, columns->episode_count, "");
     write_column_titles(csv, "failover.", columns->episode, columns->episode_count, ".max");
@@ -49,7 +49,7 @@ static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighe
     harms_write(harms, outweighed, &names);
     if (!complete)
         text_add(&names, "%sunknown", names.count ? " " : "");
-    csv_text(csv, text_of(&names));
+    csv_write_text(csv, text_of(&names));
     text_close(&names);
 }
 
@@ -74,7 +74,7 @@ static void write_outage_maxima(struct writing *writing, enum metric_kind kind,
         }
     }
     for (uint32_t i = 0; i < count; i++)
-        csv_number(&writing->csv, writing->largest[i]);
+        csv_write_number(&writing->csv, writing->largest[i]);
 }
 
 static void write_run_row(void *context, const struct bytes *packed)
@@ -85,17 +85,17 @@ static void write_run_row(void *context, const struct bytes *packed)
     struct result run = unpack_head(&writing->unpacking);
     bool died = run.verdict == VERDICT_DIED;
     uint32_t startups = run.episode_count > 0;
-    csv_count(csv, run.seed);
-    csv_text(csv, store_verdict(run.verdict));
+    csv_write_count(csv, run.seed);
+    csv_write_text(csv, store_verdict(run.verdict));
     write_harms_cell(csv, run.harms, run.outweighed, run.harms_known && !died);
     write_harms_cell(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
     write_harms_cell(csv, run.open, 0, true);
-    csv_text(csv, run.rule);
-    csv_text(csv, run.detail);
-    csv_text(csv, writing->columns->scenario->given_name);
-    csv_number(csv, died ? (double)NAN : value_ms(run.simulated_ns).number);
+    csv_write_text(csv, run.rule);
+    csv_write_text(csv, run.detail);
+    csv_write_text(csv, writing->columns->scenario->given_name);
+    csv_write_number(csv, died ? (double)NAN : value_ms(run.simulated_ns).number);
     for (uint32_t i = 0; i < writing->columns->run_count; i++)
-        csv_number(csv, died ? (double)NAN : run.values[i]);
+        csv_write_number(csv, died ? (double)NAN : run.values[i]);
     write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : startups);
     write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : run.episode_count - startups);
     write_outage_maxima(writing, METRIC_PARTITION, died ? 0 : run.partition_count);
@@ -103,8 +103,8 @@ static void write_run_row(void *context, const struct bytes *packed)
 }
 
 /* Writes a header and one CSV row for each stored run in the range of seeds. */
-void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
-               FILE *out)
+void sweep_write_csv(const struct columns *columns, struct store *store,
+                     const struct seed_range *range, FILE *out)
 {
     struct writing writing = {.csv = {.out = out},
                               .columns = columns,

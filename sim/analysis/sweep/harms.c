@@ -33,7 +33,7 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
 
 /* Returns the number of runs that failed because the scenario's "strict" option forbids one of
  * their harms. */
-uint64_t sweep_failed_by_harm(const struct sweep *sweep)
+uint64_t sweep_count_strict_failures(const struct sweep *sweep)
 {
     uint64_t runs = 0;
     for (size_t i = 0; i < sweep->group_count; i++)
@@ -65,9 +65,10 @@ static const char *warning_about_objectives(const struct sweep *sweep)
 
 /* Returns the words between "PASS" and the warning of a sweep that passes with a warning: ", but "
  * or ", with expected harm: ". */
-const char *sweep_amber_separator(const struct sweep *sweep)
+const char *sweep_pass_warning_prefix(const struct sweep *sweep)
 {
-    return amber_separator(!are_all_harms_expected(sweep) || warning_about_objectives(sweep));
+    return separator_before_harms(!are_all_harms_expected(sweep) ||
+                                  warning_about_objectives(sweep));
 }
 
 /* Adds a phrase such as " in 3 of 20 runs". */
@@ -102,7 +103,7 @@ const char *sweep_unsafe_headline(const struct sweep *sweep)
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
     const struct harm_runs *harm = &sweep->news[id];
-    text_add(text, "%s %s", runs_subject(harm->runs, sweep->runs).text,
+    text_add(text, "%s %s", format_runs_out_of_total(harm->runs, sweep->runs).text,
              harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
     if (harm->unexpected == 0 && !are_all_harms_expected(sweep))
         text_add(text, ", as expected");
@@ -137,8 +138,8 @@ static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left
 }
 
 /* Prints a sentence for each of `harms`, most serious first. `opening` begins the first one. */
-void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
-                          enum paint paint, struct doc *doc)
+void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
+                                enum paint paint, struct doc *doc)
 {
     const char *further = further_harm_prefix(are_all_harms_expected(sweep));
     if (!opening)
@@ -171,7 +172,7 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
 
 /* Appends to `text` why the sweep passes only with a warning: its harms, or an objective that is
  * undecided or has a value outside its limit. */
-void sweep_amber_text(const struct sweep *sweep, struct text *text)
+void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
 {
     if (warning_about_objectives(sweep))
         text_add(text, "%s", warning_about_objectives(sweep));
@@ -194,7 +195,7 @@ void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text
 
 /* Adds to the JSON object the sweep's traffic-light colour, its harms, and the number of runs whose
  * liveness was checked. */
-void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status)
+void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status)
 {
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");

@@ -63,9 +63,9 @@ static void print_settings(const struct sweep *sweep, struct doc *doc)
 
 static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
-    until_caveat(scenario, doc_paragraph(doc, "", 0));
-    protocol_caveat(scenario, doc_paragraph(doc, "", 0));
-    transport_caveat(scenario, "--set", doc_paragraph(doc, "", 0));
+    warn_if_runs_stop_after_failover(scenario, doc_paragraph(doc, "", 0));
+    warn_of_protocol_differences(scenario, doc_paragraph(doc, "", 0));
+    warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 
 /* ---- the verdict ---- */
@@ -138,7 +138,7 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     if (light == LIGHT_GREEN)
         text_add(&words, "PASS, and no harm was found");
     else if (light == LIGHT_AMBER)
-        text_add(&words, "PASS%s%s", sweep_amber_separator(sweep),
+        text_add(&words, "PASS%s%s", sweep_pass_warning_prefix(sweep),
                  sweep->runs ? "" : "there are no runs");
     else
         add_failure(report, status, &words);
@@ -150,7 +150,8 @@ static void print_headline(const struct sweep_report *report, struct doc *doc)
     if (status == verdict_status(VERDICT_SAFETY) &&
         sweep->news[HARM_safety].runs == sweep->verdicts[VERDICT_SAFETY])
         harms &= ~HARM_BIT(safety); /* the headline has said it */
-    sweep_harm_sentences(sweep, harms, opens ? text_of(&words) : NULL, light_paint(light), doc);
+    sweep_print_harm_sentences(sweep, harms, opens ? text_of(&words) : NULL, light_paint(light),
+                               doc);
     objectives_write(&sweep->objectives, NULL, doc);
     text_close(&words);
 }
@@ -170,7 +171,7 @@ static const char *live_word(const struct sweep *sweep)
 
 static void print_counts(const struct sweep *sweep, struct doc *doc)
 {
-    uint64_t harmed = sweep_failed_by_harm(sweep);
+    uint64_t harmed = sweep_count_strict_failures(sweep);
     const struct {
         uint64_t runs;
         const char *words;
@@ -280,7 +281,7 @@ void sweep_expected(const struct sweep_report *report, struct doc *doc)
         for (uint32_t i = 0; i < report->finding_count; i++)
             if (report->findings[i].held == (held == 1))
                 finding_cells(&report->findings[i], doc);
-    objectives_hint(report->findings, report->finding_count, doc);
+    suggest_objectives_if_no_failover(report->findings, report->finding_count, doc);
 }
 
 void sweep_group_text(const struct failure_group *group, struct text *text)
@@ -405,7 +406,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_headline(report, doc);
     int status = sweep_status(sweep, report->findings, report->finding_count);
     notes_print(sweep->scenario, NULL, doc);
-    default_limit_print(sweep->scenario, sweep_light(sweep, status), doc);
+    print_default_limit_if_green(sweep->scenario, sweep_light(sweep, status), doc);
     if (sweep->results.runs)
         doc_print(doc, "\n");
     results_print(&sweep->results, doc);
@@ -444,7 +445,7 @@ static void print_csv(const struct sweep_report *report)
         print_headline(report, &doc);
     notes_print(report->sweep->scenario, NULL, &doc);
     doc_write(&doc, stderr);
-    sweep_csv(report->columns, report->store, &report->sweep->range, report->out);
+    sweep_write_csv(report->columns, report->store, &report->sweep->range, report->out);
 }
 
 int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format)

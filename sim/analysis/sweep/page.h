@@ -61,8 +61,8 @@ enum sweep_format { SWEEP_TEXT, SWEEP_JSON, SWEEP_CSV };
  */
 int sweep_print(const struct sweep *sweep, struct sweep_report report, enum sweep_format format);
 /* A row for each stored run of the range. If the store fails, store_close says so. */
-void sweep_csv(const struct columns *columns, struct store *store, const struct seed_range *range,
-               FILE *out);
+void sweep_write_csv(const struct columns *columns, struct store *store,
+                     const struct seed_range *range, FILE *out);
 
 /* ---- tables.c: parts of the page ---- */
 

@@ -59,7 +59,7 @@ struct totals {
     struct cut_short *cut_short;              /* [column of runs] */
     struct asked_pools *asked;                /* [position in sweep.expect] */
     struct pool terms;                        /* of each failover that elected a leader */
-    bool without_starts;                      /* see totals_leave_out_starts */
+    bool without_starts;                      /* see totals_omit_startup_elections */
     struct ranking worst, worst_partitions;
     struct {
         uint32_t longest, partition_longest, stall, unplanned, steps, wrong_model; /* of runs */

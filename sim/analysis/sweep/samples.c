@@ -103,7 +103,7 @@ static uint64_t count_independent(const struct summarising *work, const struct m
                                    (uint64_t)samples->count + samples->unended};
     if (!work->pools->shared || ref->startup)
         return sorted.all;
-    struct dependence dependence = dependence_open(sorted, work->sweep->runs);
+    struct size_estimator size_estimator = effective_size_begin(sorted, work->sweep->runs);
     for (size_t scope = 0; scope < SCOPES; scope++) {
         size_t count = spool_count(&work->pools->runs[scope]);
         if (!count || !has_scope(ref, scope))
@@ -113,10 +113,10 @@ static uint64_t count_independent(const struct summarising *work, const struct m
         spool_read(&pool_at(work->pools, scope, column)->values, &work->totals->file, values);
         for (size_t i = 0; i < count; i++)
             if (!isnan(values[i]))
-                dependence_add(&dependence, (size_t)runs[i], values[i]);
+                effective_size_add_value(&size_estimator, (size_t)runs[i], values[i]);
         free(runs);
     }
-    return dependence_finish(&dependence);
+    return effective_size_finish(&size_estimator);
 }
 
 /* Called with every name of every metric. */

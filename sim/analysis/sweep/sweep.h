@@ -159,13 +159,14 @@ uint32_t sweep_harms(const struct sweep *sweep);
 uint32_t sweep_primary_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 /* Strict runs that failed for an unexpected harm. */
-uint64_t sweep_failed_by_harm(const struct sweep *sweep);
+uint64_t sweep_count_strict_failures(const struct sweep *sweep);
 /* The colour of a sweep with that exit status. Without runs, or with unknown harms, it is amber. */
 enum light sweep_light(const struct sweep *sweep, int status);
-/* What follows "PASS" in amber, before sweep_amber_text: ", but " or ", with expected harm: ". */
-const char *sweep_amber_separator(const struct sweep *sweep);
+/* What follows "PASS" in amber, before sweep_describe_pass_warning: ", but " or ", with expected
+ * harm: ". */
+const char *sweep_pass_warning_prefix(const struct sweep *sweep);
 /* Adds why it is amber: its harms, or else an undecided objective. */
-void sweep_amber_text(const struct sweep *sweep, struct text *text);
+void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text);
 /* Is each of the unsafe runs one in which the library failed, and no rule broke before? */
 bool sweep_only_library_failed(const struct sweep *sweep);
 /* For the unsafe runs: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
@@ -176,14 +177,14 @@ void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *te
 void sweep_harms_text(const struct sweep *sweep, struct text *text);
 /* The same for these harms, each as a sentence on its own line. `opening` begins the first, unless
  * it is NULL. */
-void sweep_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
-                          enum paint paint, struct doc *doc);
+void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
+                                enum paint paint, struct doc *doc);
 /* Adds a sentence on the runs whose liveness was judged, unless that is all of them. */
 void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text);
 /* Adds " in 3 of 40 runs" or " in all 40 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
 /* Adds "light", "harms", "harms_unknown_runs" and "liveness_judged_runs" to a JSON object. */
-void sweep_add_harms(cJSON *object, const struct sweep *sweep, int status);
+void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status);
 
 /* ---- totals.c ---- */
 
@@ -192,7 +193,7 @@ struct totals;
 struct totals *totals_new(const struct columns *columns, const struct seed_range *range);
 /* The sweep gets no summaries of partition[start], unless it has an expectation of them. In a large
  * cluster they are nearly all samples. Call it before runs are added. */
-void totals_leave_out_starts(struct totals *totals);
+void totals_omit_startup_elections(struct totals *totals);
 /* totals_finish will fill these curves. Call it before runs are added. */
 void totals_keep_curves(struct totals *totals, struct result_curves *curves);
 /* Adds a run, as columns_pack packed it. */

@@ -234,10 +234,10 @@ static bool print_group(const struct sweep *sweep, const char *group, bool brief
     struct text caption = {0};
     text_add(&caption, "%s", group);
     if (strstr(group, "[crash]")) { /* the metric has that name for every end of a process */
-        uint32_t endings =
-            possible_leader_endings(sweep->scenario, total->ref.metric->kind == METRIC_PARTITION);
+        uint32_t endings = ways_leader_process_can_end(sweep->scenario,
+                                                       total->ref.metric->kind == METRIC_PARTITION);
         if (endings != 1U << ENDING_CRASH)
-            text_add(&caption, " (%s)", endings_name(endings).text);
+            text_add(&caption, " (%s)", process_end_label(endings).text);
     }
     text_add(&caption, "%s", brief ? " in ms" : "");
     print_phases(sweep, group, text_of(&caption), brief, doc);

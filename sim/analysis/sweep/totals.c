@@ -57,7 +57,7 @@ void totals_keep_curves(struct totals *totals, struct result_curves *curves)
 
 /* Excludes each partition's first election, at startup, from the statistics, unless an objective or
  * a check in sweep.expect refers to those elections. */
-void totals_leave_out_starts(struct totals *totals)
+void totals_omit_startup_elections(struct totals *totals)
 {
     totals->without_starts = !columns_need_starts(totals->columns);
 }
@@ -214,7 +214,7 @@ static void add_raft_outage(struct totals *totals, const struct result *run, uin
     size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + election.cause;
     struct pool *metric_pools = begin_outage_samples(totals, pools, scope, number == 0);
     bool open = election.outcome == OUTCOME_OPEN;
-    packed_results_add_episode(&totals->results, &election);
+    packed_results_add_outage(&totals->results, &election);
     for (uint32_t i = 0; i < pools->count; i++)
         add_sample_to_pool(totals, &metric_pools[i], election.values[i], open);
     if (number == 0 && !open)
@@ -328,7 +328,7 @@ void totals_add(struct totals *totals, const struct bytes *packed)
     totals->sweep.predates_doubt |= predates_metric(totals, &run, totals->at.steps);
     totals->sweep.harms_unknown += predates_metric(totals, &run, totals->at.steps) ||
                                    predates_metric(totals, &run, totals->at.wrong_model);
-    packed_results_add_head(&totals->results, &run);
+    packed_results_begin_run(&totals->results, &run);
     if (run.later[0])
         count_violations_after_first(&totals->sweep, &run);
     double longest_ms = run.values[totals->at.longest];

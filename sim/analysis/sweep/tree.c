@@ -63,7 +63,8 @@ static cJSON *tree_of_group(const struct sweep_report *report, const struct fail
 static void add_harms(cJSON *object, const struct sweep_report *report)
 {
     const struct sweep *sweep = report->sweep;
-    sweep_add_harms(object, sweep, sweep_status(sweep, report->findings, report->finding_count));
+    sweep_add_harms_to_json(object, sweep,
+                            sweep_status(sweep, report->findings, report->finding_count));
     cJSON *item = cJSON_GetObjectItemCaseSensitive(object, "harms")->child;
     for (uint32_t left = sweep_harms(sweep); left; item = item->next) {
         struct text replay = {0};

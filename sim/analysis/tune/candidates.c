@@ -74,7 +74,7 @@ static struct raft_options with_timeout(const struct scenario *scenario,
         set_ticks(&timers, timeout_ns, times);
     else
         set_range(&timers, timeout_ns, times);
-    if (!lease_scales_with_election(scenario->preset, options))
+    if (!should_scale_lease_with_timeout(scenario->preset, options))
         timers.quorum_timeout =
             scale(options->quorum_timeout, timer_unit_ns(options), timer_unit_ns(&timers));
     return timers;

@@ -230,7 +230,7 @@ enum drawn tune_draw(const struct tune_report *report, const char *folder, const
 void tune_declare_files(struct out_folder *folder, const char *prefix)
 {
     out_folder_declare(folder, "index.html");
-    limit_charts_declare_files(folder, prefix);
+    declare_objective_chart_files(folder, prefix);
     draw_file_names(&folder->declared, "%s-failover", prefix);
     draw_file_names(&folder->declared, "%s-unplanned", prefix);
 }

@@ -45,7 +45,7 @@ void tune_options(const struct tune *tune, bool all, struct doc *doc)
     char label[64];
     snprintf(label, sizeof label, "  %s",
              short_name(scenario->preset ? scenario->preset : "", 9).text);
-    system_format_config_timers(scenario->preset, timers, &setting);
+    system_timers_as_config_text(scenario->preset, timers, &setting);
     print_setting(label, "In the system's own settings:", &setting, doc);
 }
 
@@ -358,8 +358,8 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
     } else {
         settings_caveat(tune->scenario, head);
     }
-    protocol_caveat(tune->scenario, doc_paragraph(doc, "", 0));
-    transport_caveat(tune->scenario, "--set", doc_paragraph(doc, "", 0));
+    warn_of_protocol_differences(tune->scenario, doc_paragraph(doc, "", 0));
+    warn_if_transport_is_unrealistic(tune->scenario, "--set", doc_paragraph(doc, "", 0));
 }
 
 void tune_page(const struct tune_report *report, FILE *out)

@@ -197,7 +197,7 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
             meets_demands(candidate, &tune->demands))
             others.items[others.count++] = candidate->objectives.items[i];
     if (objectives_find(&others, OBJECTIVE_MISSED))
-        candidate->missed = missed_objective(&others);
+        candidate->missed = describe_first_missed_objective(&others);
 }
 
 /* Runs the scenario as it is, and with the candidate's timers unless these are the present ones. */
@@ -212,7 +212,7 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
         seeds = min_u64(seeds, seeds_of_miss(tune, &plan));
     const struct scenario *const plans[2] = {tune->scenario,
                                              candidate->present ? tune->scenario : &plan};
-    struct change_trial *trial = change_try(plans, tune->first, seeds, tune->jobs, 0);
+    struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs, 0);
     const struct harm_comparison *harms = &trial->verdict.harms;
     tune->lost += trial->runs.lost;
     candidate->adds = harms_added(harms);

@@ -81,9 +81,9 @@ static void add_charts(const char *folder, const char *prefix, struct doc *doc)
 
 _Static_assert((int)CANDIDATES_MAX <= (int)SIDES_MAX, "a chart has room for all candidates");
 
-static struct judged_settings candidates_with_objectives(const struct tune *tune)
+static struct charted_configurations candidates_with_objectives(const struct tune *tune)
 {
-    struct judged_settings settings = {.count = 0};
+    struct charted_configurations settings = {.count = 0};
     for (uint32_t i = 0; i < tune->count; i++) {
         if (!tune->candidates[i].objectives.count)
             continue;
@@ -102,7 +102,7 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     add_trouble(tune, &words);
     text_add(&words, "%s", words.count ? " " : "");
     add_advice(tune, &words);
-    web_sentence(&doc, tune_light(tune), text_of(&words));
+    web_add_verdict_box(&doc, tune_light(tune), text_of(&words));
     text_clear(&words);
     add_placeholders(tune, &words);
     if (words.count)
@@ -111,8 +111,8 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     notes_print(tune->scenario, NULL, &doc);
     add_tiles(tune, &doc);
     tune_warnings(tune, &doc);
-    const struct judged_settings judged = candidates_with_objectives(tune);
-    bool drawn = limit_charts_draw(&judged, folder, prefix, &doc, error);
+    const struct charted_configurations judged = candidates_with_objectives(tune);
+    bool drawn = draw_objective_charts(&judged, folder, prefix, &doc, error);
     add_charts(folder, prefix, &doc);
     if (!tune->candidates[tune->chosen].present)
         web_section(&doc, "options", "How to set it");

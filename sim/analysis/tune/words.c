@@ -128,7 +128,7 @@ static bool is_known_to_meet(const struct candidate *one, const char *name)
 {
     for (uint32_t i = 0; i < one->objectives.count; i++) {
         const struct objective_answers single = {.count = 1, .items = {one->objectives.items[i]}};
-        if (strcmp(missed_objective(&single).name, name) == 0)
+        if (strcmp(describe_first_missed_objective(&single).name, name) == 0)
             return false;
     }
     return (one->present || one->tried) && !*one->veto &&

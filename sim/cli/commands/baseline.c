@@ -210,7 +210,7 @@ static int save(struct job *job, cJSON *saved)
     runs_open(runs, seeds.first, seeds.last);
     runs_add_side(runs, &job->scenario);
     baseline_ask(&baseline, runs, metrics);
-    objectives_note_runs(&job->scenario, seeds.last - seeds.first + 1);
+    objectives_warn_of_too_few_runs(&job->scenario, seeds.last - seeds.first + 1);
     runs_execute(runs, (uint32_t)job->given->jobs, "seeds");
     job->objectives = runs_objectives(runs, 0);
     enum verdict verdict = runs_verdict(runs, 0);

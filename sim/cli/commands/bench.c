@@ -126,7 +126,7 @@ static struct partitions_figures measure_partitions(const struct partition_size 
     struct error error;
     struct text text = {0};
     struct run *run = run_new();
-    uint64_t before = system_peak_bytes();
+    uint64_t before = process_peak_rss_bytes();
     double from_s = processor_s();
     text_add(&text, partitions_plan, size->simulated_s, size->brokers, size->brokers - 5,
              size->partitions, every);
@@ -140,7 +140,7 @@ static struct partitions_figures measure_partitions(const struct partition_size 
                                          .simulated_s = size->simulated_s,
                                          .events = run->events,
                                          .changed = leaders_changed(run),
-                                         .bytes = system_peak_bytes() - before};
+                                         .bytes = process_peak_rss_bytes() - before};
     run_free(run);
     scenario_close(&scenario);
     text_close(&text);

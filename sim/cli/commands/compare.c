@@ -154,7 +154,7 @@ static struct seeds_flag seeds_of(const struct compare_flags *given,
     const struct scenario *first = &report->variants[0].scenario;
     struct seeds_flag seeds = seed_range_of(&given->seeds, first);
     if (!given->seeds.given && !first->seeds_given)
-        seeds.last = sides_default_runs(report);
+        seeds.last = default_comparison_seed_count(report);
     return seeds;
 }
 
@@ -173,10 +173,10 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
     struct error error;
     bool planned =
         request.matrix->count + request.changes->count + request.files->count + deployed.count
-            ? sides_plan(report, &request, &error)
+            ? plan_compared_scenarios(report, &request, &error)
             : refuse(&error, "nothing to compare with: give --set, --settings, --with, "
                              "--with-backend or --matrix");
-    bool good = planned && sides_read(report, &request, &error) &&
+    bool good = planned && read_all_compared_scenarios(report, &request, &error) &&
                 check_sides(given, report->variants, &error);
     if (good) {
         struct seeds_flag seeds = seeds_of(given, report);
@@ -208,7 +208,7 @@ static void execute(struct compare_report *report, const struct compare_flags *g
     double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
     struct comparison_request request = request_of(given, seeds, usual);
     interrupt_watch();
-    sides_compare(report, &request);
+    run_and_judge_scenarios(report, &request);
     if (!report->is_gate || given->seeds.given || report->side_count != 2 || report->axis_count ||
         report->runs->done <= seeds.last - seeds.first ||
         scenario_gate_verdict(&report->variants[1]) != VERDICT_UNDECIDED)
@@ -218,7 +218,7 @@ static void execute(struct compare_report *report, const struct compare_flags *g
         return;
     report->added_seeds = more - report->runs->done;
     request.last = seeds.first + more - 1;
-    sides_compare(report, &request);
+    run_and_judge_scenarios(report, &request);
 }
 
 /* ---- the result; `matrix` is NULL if there are just two sides ---- */
@@ -227,7 +227,7 @@ static void print_result(const struct compare_report *report, const struct matri
                          enum sweep_format format)
 {
     if (format == SWEEP_CSV) {
-        compare_csv(report, stdout);
+        print_comparison_csv(report, stdout);
     } else if (format == SWEEP_JSON) {
         cJSON *tree = compare_tree(report);
         if (matrix)
@@ -252,9 +252,9 @@ static bool write_summary(const struct compare_report *report, const struct matr
     struct file_out file = {0};
     bool ok = file_out_open(&file, path, &error);
     if (ok && matrix)
-        matrix_markdown(matrix, file.stream);
+        matrix_print_markdown(matrix, file.stream);
     else if (ok)
-        compare_markdown(report, file.stream);
+        print_comparison_markdown(report, file.stream);
     ok = ok && file_out_keep(&file, &error);
     if (!ok)
         fprintf(stderr, "raftsim compare: %s\n", error.text);
@@ -287,7 +287,7 @@ static int compare(struct compare_report *report, const struct compare_flags *gi
     print_result(report, matrix, given->format);
     bool written = !given->summary || write_summary(report, matrix, given->summary);
     page->of = matrix ? (const void *)matrix : report;
-    page->of_folder = matrix ? matrix_web : compare_web;
+    page->of_folder = matrix ? matrix_write_html_report : write_comparison_html;
     if (page->folder->path && !draw_wanted(page))
         written = false;
     else if (page->folder->path && given->format == SWEEP_TEXT)
@@ -325,7 +325,7 @@ static int compare_file(const char *program, const struct compare_flags *given, 
                                     .colour = colour_wanted(given->colour)};
     int status =
         read_sides(&report, given, file) ? check_and_compare(&report, given) : STATUS_USAGE;
-    sides_close(&report);
+    close_compared_scenarios(&report);
     return status;
 }
 
@@ -355,7 +355,7 @@ static const char *scenario_flag(const struct compare_flags *given)
 static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)
 {
     if (!given->cluster.preset)
-        return cluster_flags_require_preset(&given->cluster, error) &&
+        return check_cluster_flags_have_preset(&given->cluster, error) &&
                (file || refuse(error, "expected FILE or --preset (see raftsim compare --help)"));
     if (file)
         return refuse(error, "expected FILE or --preset, got both");
@@ -410,15 +410,15 @@ static void note_overridden(const struct cluster_flags *given, struct cluster_sh
                                           [SHAPE_REPLICAS] = given->replicas > 0,
                                           [SHAPE_ZONES] = given->zones != NULL};
     for (int part = 0; part < SHAPE_PARTS; part++) {
-        const struct shape_fact *fact = &shape->facts[part];
-        if (overridden[part] && shape_is_known(fact))
+        const struct shape_count *fact = &shape->facts[part];
+        if (overridden[part] && shape_count_is_known(fact))
             shape_add_unsimulated(shape, fact->key, short_count(fact->value).text, fact->line);
     }
 }
 
 static int compare_preset(const char *program, const struct compare_flags *given)
 {
-    struct described_cluster clusters[2] = {0};
+    struct resolved_cluster clusters[2] = {0};
     struct fault_comparison all = {.program = program,
                                    .request = request_of(given, given->seeds, BASELINE_TOLERANCE),
                                    .seeds_given = given->seeds.given,
@@ -427,7 +427,7 @@ static int compare_preset(const char *program, const struct compare_flags *given
     struct error error;
     bool ok = true;
     for (int side = 0; ok && side < 2; side++) {
-        struct described_cluster *cluster = &clusters[side];
+        struct resolved_cluster *cluster = &clusters[side];
         all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
         ok = cluster_resolve_from_flags(cluster, &given->cluster, all.files[side],
                                         &given->both.settings, &error);
@@ -436,17 +436,17 @@ static int compare_preset(const char *program, const struct compare_flags *given
             refuse(&error, "cannot simulate the old settings: %.400s", why.text);
         }
         note_overridden(&given->cluster, &cluster->found.shape);
-        cluster->starter.other = &clusters[!side].starter;
-        all.clusters[side] = &cluster->starter;
+        cluster->cluster_spec.other = &clusters[!side].cluster_spec;
+        all.clusters[side] = &cluster->cluster_spec;
         all.shapes[side] = &cluster->found.shape;
     }
     if (ok && clusters[0].found.is_empty && clusters[1].found.is_empty)
-        ok = refuse(&error, "%.500s", clusters[1].starter.settings_summary);
+        ok = refuse(&error, "%.500s", clusters[1].cluster_spec.settings_summary);
     int status =
-        ok && fault_comparison_read(&all, &error) ? run_faults(&all, given) : complain(&error);
+        ok && fault_comparison_prepare(&all, &error) ? run_faults(&all, given) : complain(&error);
     fault_comparison_close(&all);
-    described_cluster_close(&clusters[0]);
-    described_cluster_close(&clusters[1]);
+    resolved_cluster_close(&clusters[0]);
+    resolved_cluster_close(&clusters[1]);
     return status;
 }
 

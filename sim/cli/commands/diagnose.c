@@ -157,7 +157,7 @@ static bool write_html_timeline(const struct incident *incident, const char *pat
         text_add(&command, " ");
         text_shell(&command, *word);
     }
-    bool written = diagnose_picture(incident, text_of(&command), path, error);
+    bool written = write_diagnosis_html(incident, text_of(&command), path, error);
     text_close(&command);
     return written;
 }
@@ -178,7 +178,7 @@ static bool has_events_in_window(const struct incident *incident)
 static bool refuse_empty_window(const struct logs *logs, struct error *error)
 {
     struct text window = {0};
-    since_until_text(logs, &window);
+    append_since_and_until(logs, &window);
     refuse(error, "no election events were logged%s (--since, --until); the logs cover %s",
            text_of(&window), date_range_text(logs).text);
     text_close(&window);
@@ -193,14 +193,15 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     struct text scenario = {0}, summary = {0};
     struct error error;
     logs_order(logs);
-    incident_open(&incident, logs);
+    incident_reconstruct_from_logs(&incident, logs);
     incident.declared_gone = given->gone;
-    diagnose_downgrade_contradicted(&incident);
-    diagnose_advise(&incident, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
+    downgrade_contradicted_causes(&incident);
+    prepare_outage_advice(&incident, (uint32_t)min_u64(given->advice_seeds, UINT32_MAX));
     int status =
         verdict_status(diagnosis_is_inconclusive(&incident) ? VERDICT_UNDECIDED : VERDICT_PASS);
     bool refused = !has_events_in_window(&incident) && !refuse_empty_window(logs, &error);
-    refused = refused || (given->scenario && !replay_text(&incident, &scenario, &summary, &error));
+    refused = refused || (given->scenario &&
+                          !write_replay_scenario_json(&incident, &scenario, &summary, &error));
     if (refused || (given->scenario && !write_scenario(given->scenario, &scenario, &error)) ||
         (given->page && !write_html_timeline(&incident, given->page, argv, &error))) {
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
@@ -208,7 +209,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
     } else {
         const struct diagnosis diagnosis = {&incident, terminal_columns(),
                                             colour_wanted(given->colour), stdout, given->verbose};
-        (given->json ? diagnose_json : diagnose_page)(&diagnosis);
+        (given->json ? print_diagnosis_json : print_diagnosis_text)(&diagnosis);
         print_skipped(logs, given->folder, given->json ? stderr : stdout);
         if (given->scenario && !given->json)
             print_scenario_summary(argv[0], given->scenario, text_of(&summary));
@@ -231,7 +232,7 @@ static bool check_output_is_not_log(const char *path, struct error *error)
     struct logs logs = {0};
     struct log_reader *reader = log_reader_new(&logs);
     log_reader_read(reader, path, error);
-    bool is_log = log_reader_end(reader, error);
+    bool is_log = log_reader_finish(reader, error);
     logs_close(&logs);
     return !is_log ||
            refuse(error, "the output file %.200s is a log, and would be overwritten", path);
@@ -266,10 +267,10 @@ static int run_diagnose_command(int argc, char **argv)
     bool read = true;
     for (int i = operands; read && i < argc; i++)
         read = log_reader_read(reader, argv[i], &error);
-    bool has_parsed_lines = log_reader_end(reader, read ? &error : &(struct error){""});
+    bool has_parsed_lines = log_reader_finish(reader, read ? &error : &(struct error){""});
     if (!read || !has_parsed_lines) {
-        if (read && logs.unread_count)
-            (given.json ? diagnose_unread_json : diagnose_unread_page)(&logs, stdout);
+        if (read && logs.unrecognised_count)
+            (given.json ? print_only_log_errors_json : print_only_log_errors)(&logs, stdout);
         fflush(stdout);
         fprintf(stderr, "raftsim diagnose: %s\n", error.text);
         logs_close(&logs);

@@ -126,7 +126,7 @@ static void append_flag_if_given(struct text *text, const char *name, const char
 static int check_folder_for_saved_logs(const struct prepared *prepared, const char *path)
 {
     struct out_folder folder = {.path = path};
-    keep_declare_files(&folder, &prepared->scenario);
+    kept_files_declare_names(&folder, &prepared->scenario);
     int status = check_output_folder(&folder, &prepared->given->keep);
     out_folder_close(&folder);
     return status;
@@ -218,13 +218,13 @@ static int report_comparison(struct live_study *study, const struct live_flags *
     doc.colour = colour_wanted(given->colour);
     live_study_judge(study);
     if (given->json)
-        live_study_json(study, stdout);
+        live_study_print_json(study, stdout);
     else
-        live_study_page(study, &doc);
-    bool draws = live_study_chart_figure(study) < FIGURES && chart->folder->path;
+        live_study_write_report(study, &doc);
+    bool draws = live_study_pick_chart_metric(study) < LIVE_METRICS && chart->folder->path;
     bool ok = !draws || draw_comparison_chart(chart, given, &doc);
     doc_write(&doc, stdout);
-    return status_with_files(agreement_status(study->agreement), ok);
+    return status_with_files(live_verdict_exit_status(study->agreement), ok);
 }
 
 /* Runs every seed on real processes and prints the results. After Ctrl-C or a failure, still prints
@@ -232,7 +232,7 @@ static int report_comparison(struct live_study *study, const struct live_flags *
 static int run_seeds_and_report(struct live_study *study, const struct live_flags *given,
                                 const struct drawing_wanted *chart)
 {
-    objectives_note_runs(study->scenario, study->runs);
+    objectives_warn_of_too_few_runs(study->scenario, study->runs);
     enum live_end end = live_study_run(study);
     int status = study->done > 0 ? report_comparison(study, given, chart) : STATUS_HELD;
     fflush(stdout);
@@ -256,7 +256,7 @@ static int run_repeatedly_and_compare(const struct prepared *prepared)
                                                                        : "reports/out"};
     struct text name = {0};
     if (folder.path)
-        output_name(study.scenario, study.scenario->file, folder.path, &name);
+        reserve_output_name(study.scenario, study.scenario->file, folder.path, &name);
     text_add(&name, "-live-%s", study.plan.server->system->name);
     const struct drawing_wanted chart = {"live", &folder, text_of(&name), &study, live_study_draw};
     draw_file_names(&folder.declared, "%s", chart.name);

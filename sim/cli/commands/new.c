@@ -36,9 +36,9 @@ static const struct flag flags[] = {
 };
 
 /* What the user should know before the first run. */
-static void print_notes(const struct starter *given, const struct starter_row *row)
+static void print_notes(const struct cluster_spec *given, const struct cluster_fault *row)
 {
-    uint64_t lost = starter_zone_voters(given, row->zone);
+    uint64_t lost = count_voters_in_zone(given, row->zone);
     if (starts_with(row->name, "zone") && 2 * lost >= given->nodes)
         fprintf(stderr,
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
@@ -63,7 +63,7 @@ static void print_notes(const struct starter *given, const struct starter_row *r
                 "raftsim new: --rtt is %s, but the election timeout is at most %s.\n"
                 "This cluster may never elect a leader; `raftsim tune` recommends a timeout.\n",
                 short_duration(given->zones.longest_ns).text, short_duration(timeout_ns).text);
-    uint64_t limit_ns = starter_failover_limit_ns(given, row);
+    uint64_t limit_ns = suggested_failover_limit_ns(given, row);
     if (limit_ns > 60 * NS_PER_S)
         fprintf(stderr,
                 "raftsim new: with these timeouts, the objectives allow a failover of %s.\n"
@@ -107,55 +107,57 @@ static const struct usage usage = {
     .flags = flags,
 };
 
-static bool follow_file(struct starter *starter, struct error *error)
+static bool follow_file(struct cluster_spec *cluster_spec, struct error *error)
 {
-    if (!starter->file || input_is_stream(starter->file))
+    if (!cluster_spec->file || input_is_stream(cluster_spec->file))
         return refuse(error, "--follow needs --settings with a file that can be read again");
-    if (starter->origins[STARTER_TIMERS].kind == STARTER_FROM_FLAG)
+    if (cluster_spec->origins[SPEC_TIMERS].kind == SPEC_FROM_FLAG)
         return refuse(error, "--follow: put the system's own flags into the settings file");
-    starter->follows = true;
+    cluster_spec->follows = true;
     return true;
 }
 
-static void print_settings_note(const struct starter *starter, const struct starter_row *row)
+static void print_settings_note(const struct cluster_spec *cluster_spec,
+                                const struct cluster_fault *row)
 {
-    fprintf(stderr, "raftsim new: settings from %s\n", starter->settings_summary);
-    if (!starter->follows) {
+    fprintf(stderr, "raftsim new: settings from %s\n", cluster_spec->settings_summary);
+    if (!cluster_spec->follows) {
         fputs("The values were copied: the scenario does not read that file again.\n"
               "To refer to the file instead, add --follow.\n",
               stderr);
         return;
     }
-    bool states_nodes = starter->brokers || strcmp(row->name, "replace") == 0 ||
-                        starter->origins[STARTER_VOTERS].kind != STARTER_FROM_FILE;
+    bool states_nodes = cluster_spec->brokers || strcmp(row->name, "replace") == 0 ||
+                        cluster_spec->origins[SPEC_VOTERS].kind != SPEC_FROM_FILE;
     fprintf(stderr,
             "The scenario reads that file on every run%s.\nThe fault's times%s stay as written.\n",
-            *starter->file == '/' ? "" : ", so save it in the current folder",
+            *cluster_spec->file == '/' ? "" : ", so save it in the current folder",
             states_nodes ? " and the number of nodes" : "");
 }
 
-static bool print_scenario(const struct new_flags *given, struct starter *starter,
+static bool print_scenario(const struct new_flags *given, struct cluster_spec *cluster_spec,
                            struct error *error)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "_-.";
     if (given->name && strspn(given->name, plain) != strlen(given->name))
         return refuse(error, "--name: expected letters, digits, '.', '_' and '-'");
-    starter->name = given->name;
-    if (given->cluster.metrics && !starter->brokers && !given->fault &&
-        !leader_changes_read(given->cluster.metrics, &starter->changes, error))
+    cluster_spec->name = given->name;
+    if (given->cluster.metrics && !cluster_spec->brokers && !given->fault &&
+        !leader_changes_read(given->cluster.metrics, &cluster_spec->changes, error))
         return false;
-    struct starter_row row;
+    struct cluster_fault row;
     struct text text = {0};
-    bool ok = starter_find_fault(starter, given->fault ? given->fault : "crash", &row, error) &&
-              starter_write(&text, starter, &row, STARTER_TO_EDIT, error);
+    bool ok =
+        find_standard_fault(cluster_spec, given->fault ? given->fault : "crash", &row, error) &&
+        write_fault_scenario(&text, cluster_spec, &row, SCENARIO_TO_EDIT, error);
     if (ok)
         fputs(text_of(&text), stdout);
     text_close(&text);
-    if (ok && starter->file)
-        print_settings_note(starter, &row);
+    if (ok && cluster_spec->file)
+        print_settings_note(cluster_spec, &row);
     if (ok)
-        print_notes(starter, &row);
+        print_notes(cluster_spec, &row);
     return ok;
 }
 
@@ -184,20 +186,20 @@ static int make_new(int argc, char **argv)
         return flags_status(end);
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
     given.cluster.has_two_files = given.also_for != NULL;
-    struct described_cluster cluster, other = {0};
+    struct resolved_cluster cluster, other = {0};
     bool ok =
         cluster_resolve_from_flags(&cluster, &given.cluster, settings_flag_file(&given.settings),
                                    &given.settings.settings, &error);
     if (ok && given.also_for) {
         ok = cluster_resolve_from_flags(&other, &given.cluster, given.also_for, NULL, &error);
-        cluster.starter.other = &other.starter;
+        cluster.cluster_spec.other = &other.cluster_spec;
     }
-    ok = ok && (!given.follow || follow_file(&cluster.starter, &error)) &&
-         print_scenario(&given, &cluster.starter, &error);
+    ok = ok && (!given.follow || follow_file(&cluster.cluster_spec, &error)) &&
+         print_scenario(&given, &cluster.cluster_spec, &error);
     if (!ok)
         fprintf(stderr, "raftsim new: %s\n", error.text);
-    described_cluster_close(&cluster);
-    described_cluster_close(&other);
+    resolved_cluster_close(&cluster);
+    resolved_cluster_close(&other);
     return ok ? STATUS_HELD : STATUS_USAGE;
 }
 

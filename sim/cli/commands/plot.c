@@ -90,7 +90,7 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
         draw_staged(&(struct drawing_wanted){"plot", folder, name, &plotted, write_files});
     print_files(folder->path, name, drawn);
     struct doc doc = doc_terminal();
-    const struct judge *failure = stream_find_break(run->cluster->stream, LIBRARY_FAILED);
+    const struct judge *failure = stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
     if (failure)
         text_add(doc_paragraph(&doc, "", 0), "%s: %s",
                  rule_headline(page->scenario, LIBRARY_FAILED), failure->detail);
@@ -110,7 +110,7 @@ static int plot_scenario(const char *program, const struct scenario *scenario, c
     const struct plot_flags *given = context;
     struct out_folder folder = {.path = given->folder.path ? given->folder.path : "reports/out"};
     struct text prefix = {0}, name = {0};
-    output_name(scenario, scenario->file, folder.path, &prefix);
+    reserve_output_name(scenario, scenario->file, folder.path, &prefix);
     const struct picture_plan page = {.scenario = scenario,
                                       .seed = seed_of(&given->seed, scenario),
                                       .program = program,

@@ -138,7 +138,7 @@ static int check_folder(struct request *request, const char *scenario_file)
         text_add(&request->path, "%s", given->folder.path);
     } else {
         text_add(&request->path, "reports/out/");
-        output_name(scenario, scenario_file, "reports/out", &request->path);
+        reserve_output_name(scenario, scenario_file, "reports/out", &request->path);
         text_add(&request->path, "%s", is_matrix ? "/matrix" : "");
     }
     request->folder.path = text_of(&request->path);
@@ -160,9 +160,9 @@ static int run_missing(struct study *study, uint64_t jobs, struct error *error)
     if (!sweep_can_add(&plan, own->path, error))
         return STATUS_USAGE;
     interrupt_watch();
-    objectives_note_runs(&own->scenario, range_count(&own->range));
+    objectives_warn_of_too_few_runs(&own->scenario, range_count(&own->range));
     plan.totals = totals_new(&own->columns, &own->range);
-    totals_leave_out_starts(plan.totals); /* no page shows them */
+    totals_omit_startup_elections(plan.totals); /* no page shows them */
     bool ran = sweep_run(&plan);
     totals_finish(plan.totals, &study->sweep);
     if (!ran) {
@@ -272,7 +272,7 @@ static void print_verdict(const struct study *study)
     struct doc doc = {.columns = COLUMNS_USUAL};
     enum light light = report_verdict(study, doc_paragraph(&doc, "", 0));
     objectives_write(&study->sweep.objectives, NULL, &doc);
-    default_limit_print(&study->own.scenario, light, &doc);
+    print_default_limit_if_green(&study->own.scenario, light, &doc);
     notes_print(&study->own.scenario, NULL, &doc);
     settings_caveat(&study->own.scenario, doc_paragraph(&doc, "", 0));
     results_print(&study->sweep.results, &doc);
@@ -285,7 +285,7 @@ static void print_verdict(const struct study *study)
                       finding->bound ? finding->bound->text : finding->expectation->word,
                       finding->got_text);
     }
-    objectives_hint(study->findings, study->report.finding_count, &doc);
+    suggest_objectives_if_no_failover(study->findings, study->report.finding_count, &doc);
     doc_write(&doc, stderr);
 }
 
@@ -336,7 +336,7 @@ static int close_request(struct request *request, int status, struct error *erro
     bool ok = source_close(&study->own, error);
     for (uint32_t i = 0; i < study->other_count; i++)
         ok = source_close(&study->others[i], error) && ok;
-    run_cache_close(&request->cache);
+    run_cache_record_final_hash(&request->cache);
     out_folder_close(&request->folder);
     text_close(&request->path);
     text_close(&request->name);
@@ -373,17 +373,17 @@ static int write_matrix(struct request *request, struct compare_report *report)
     struct seeds_flag seeds = seed_range_of(&given->seeds, base);
     struct doc doc = doc_terminal();
     interrupt_watch();
-    sides_open_runs(report, seeds.first, seeds.last);
-    matrix_add_criteria(report, given->metrics.items, given->metrics.settings.count);
-    sides_execute(report, (uint32_t)given->jobs);
+    open_comparison_runs(report, seeds.first, seeds.last);
+    matrix_select_metrics(report, given->metrics.items, given->metrics.settings.count);
+    run_compared_scenarios(report, (uint32_t)given->jobs);
     criteria_choose_printed(&report->criteria, report->runs);
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);
     matrix_print(matrix, &doc);
     doc_write(&doc, stderr);
-    bool drawn = draw_wanted(&(struct drawing_wanted){"report", &request->folder,
-                                                      text_of(&request->name), matrix, matrix_web});
+    bool drawn = draw_wanted(&(struct drawing_wanted){
+        "report", &request->folder, text_of(&request->name), matrix, matrix_write_html_report});
     if (drawn)
         print_files(request);
     int status = report->runs->lost ? STATUS_OWN_FAULT : verdict_status(matrix_verdict(matrix));
@@ -429,9 +429,10 @@ static int work_matrix(struct request *request, struct error *error)
         return STATUS_USAGE;
     }
     int status = STATUS_USAGE;
-    if (sides_plan(&report, &sides, error) &&
+    if (plan_compared_scenarios(&report, &sides, error) &&
         variant_read(base, request->file, NULL, sides.both, error) &&
-        sides_read(&report, &sides, error) && check_metrics(&given->metrics, base, error) &&
+        read_all_compared_scenarios(&report, &sides, error) &&
+        check_metrics(&given->metrics, base, error) &&
         runs_can_hold(seed_range_of(&given->seeds, base).first,
                       seed_range_of(&given->seeds, base).last, error))
         status = check_folder(request, base->file);
@@ -439,7 +440,7 @@ static int work_matrix(struct request *request, struct error *error)
         status = write_matrix(request, &report);
     if (first_invalid_scenario(&report))
         print_refusal(first_invalid_scenario(&report), error);
-    sides_close(&report);
+    close_compared_scenarios(&report);
     return status;
 }
 

@@ -111,7 +111,7 @@ static void add_failure(struct doc *doc, const struct shrink *shrink)
         text_add(doc_paragraph(doc, "HARM", 7), "%s: %s", harm_at(shrink->harm)->name,
                  first->harm_text);
     struct text *text = doc_text(doc);
-    switch (shrink_failure_kind(first)) {
+    switch (failure_kind_of_trial(first)) {
     case VERDICT_SAFETY:
         text_add(text, "%s   %s at %s\n", rule_headline(&shrink->given, first->rule), first->rule,
                  short_instant(first->broken_ns).text);
@@ -193,7 +193,7 @@ static void print_page(const struct shrink *shrink, const char *out)
     if (shrink->outcome.verdict == VERDICT_UNDECIDED)
         doc_print(&doc, "The reduced scenario is undecided%s: it ends with exit status 6.\n",
                   shrink->first.verdict == VERDICT_UNDECIDED ? " too" : "");
-    else if (shrink_failure_kind(&shrink->first) != VERDICT_PASS)
+    else if (failure_kind_of_trial(&shrink->first) != VERDICT_PASS)
         doc_print(
             &doc,
             "The reduced scenario expects this failure and passes until the cause is fixed.\n");
@@ -234,7 +234,7 @@ static void print_json(const struct shrink *shrink, const char *out)
 {
     struct shrink_size now = shrink_size_now(shrink);
     const struct shrink_trial *first = &shrink->first;
-    enum verdict failure = shrink_failure_kind(first);
+    enum verdict failure = failure_kind_of_trial(first);
     cJSON *object = cJSON_CreateObject();
     struct text replay = {0};
     command_text(shrink, "run", out, &replay);

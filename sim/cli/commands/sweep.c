@@ -130,7 +130,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
                                   .colour = given->out ? given->colour == COLOUR_ALWAYS
                                                        : colour_wanted(given->colour),
                                   .out = given->out ? file.stream : stdout};
-    objectives_note_runs(plan->columns->scenario, range_count(&plan->range));
+    objectives_warn_of_too_few_runs(plan->columns->scenario, range_count(&plan->range));
     double since_s = wall_s();
     plan->totals = totals_new(plan->columns, &plan->range);
     if (given->curves)

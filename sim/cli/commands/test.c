@@ -257,7 +257,7 @@ static void print_end(const struct overview *overview, const struct suite_end *e
         struct doc note = doc_terminal();
         suite_describe_scope(overview->suite, "", doc_paragraph(&note, "", 0));
         doc_write(&note, stderr);
-        table_csv(&overview->table, stdout);
+        table_write_csv(&overview->table, stdout);
         return;
     }
     if (format == FORMAT_TABLE) {
@@ -280,7 +280,7 @@ static int open_outputs(struct session *session)
     struct error error;
     session->folder.path = session->given->folder.path;
     if (session->given->cluster.preset)
-        standard_declare_files(&session->folder);
+        standard_faults_declare_files(&session->folder);
     else
         overview_declare_files(&session->folder);
     int status = check_output_folder(&session->folder, &session->given->folder);
@@ -321,7 +321,7 @@ static int run_suite(struct session *session, struct suite *suite)
     progress_end(&session->progress);
     show_waiting(session, suite);
     if (session->given->format == FORMAT_TEXT && !suite->quick && !interrupt_signal() &&
-        suite_swarm_folder(suite->settings))
+        suite_folder_for_user_code(suite->settings))
         suite_print_shrunk_failure(suite, stdout);
     struct suite_end end = {
         .elapsed_s = wall_s() - session->began_s,
@@ -362,16 +362,16 @@ static void print_faults(const struct standard *standard, const struct test_flag
 {
     struct doc doc = doc_terminal();
     if (given->format == FORMAT_JSON) {
-        cJSON *tree = standard_results_json(standard);
+        cJSON *tree = standard_faults_results_json(standard);
         tree_print(tree, stdout);
         cJSON_Delete(tree);
     } else if (given->format == FORMAT_CSV) {
-        standard_print_cluster(standard, &doc);
+        standard_faults_print_cluster(standard, &doc);
         doc_write(&doc, stderr);
-        table_csv(&standard->table, stdout);
+        table_write_csv(&standard->table, stdout);
     } else {
         doc.colour = colour_wanted(COLOUR_AUTO);
-        standard_print(standard, given->verbose, &doc);
+        standard_faults_print(standard, given->verbose, &doc);
         doc_write(&doc, stdout);
     }
 }
@@ -388,16 +388,16 @@ static int run_faults(struct session *session)
     if (status != STATUS_HELD)
         return status;
     interrupt_watch();
-    standard_run(standard, &plan);
+    standard_faults_run(standard, &plan);
     progress_end(&session->progress);
     print_faults(standard, session->given);
     if (session->junit.stream)
-        standard_write_junit(standard, times_of(session), session->junit.stream);
+        standard_faults_write_junit(standard, times_of(session), session->junit.stream);
     if (session->summary.stream)
-        standard_write_markdown(standard, session->summary.stream);
+        standard_faults_write_markdown(standard, session->summary.stream);
     bool written = keep_files(session, &error);
     bool drawn =
-        !written || !session->folder.path || standard_write_page(standard, &session->folder);
+        !written || !session->folder.path || standard_faults_write_page(standard, &session->folder);
     if (written && drawn && session->folder.path && session->given->format <= FORMAT_TABLE)
         web_print_path(session->folder.path);
     return status_with_files(exit_status(standard->suite, interrupt_signal(), written, &error),
@@ -420,7 +420,7 @@ static bool check_preset_flags(const struct test_flags *given, int operands, str
 static int test_cluster(struct session *session, struct suite *suite, int operands)
 {
     const struct test_flags *given = session->given;
-    struct described_cluster cluster = {0};
+    struct resolved_cluster cluster = {0};
     struct error error;
     if (given->quick)
         suite->first_seed = suite->runs = 1;
@@ -428,9 +428,9 @@ static int test_cluster(struct session *session, struct suite *suite, int operan
         check_preset_flags(given, operands, &error) &&
         cluster_resolve_from_flags(&cluster, &given->cluster, settings_flag_file(&given->settings),
                                    suite->settings, &error) &&
-        standard_open(&session->standard, &cluster.starter, suite, &error);
+        standard_faults_open(&session->standard, &cluster.cluster_spec, suite, &error);
     int status = ready ? run_faults(session) : fault(&error, STATUS_USAGE);
-    described_cluster_close(&cluster);
+    resolved_cluster_close(&cluster);
     return status;
 }
 
@@ -451,10 +451,10 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
 {
     if (operands > 0)
         return refuse(error, "expected --schedule or scenarios, got both");
-    if (!suite_swarm_write(suite->settings, seed, error))
+    if (!suite_save_random_scenario(suite->settings, seed, error))
         return false;
-    fprintf(stderr, "note: saved the schedule as %s\n", suite_swarm_file(seed).text);
-    return suite_add(suite, suite_swarm_file(seed).text, error);
+    fprintf(stderr, "note: saved the schedule as %s\n", suite_random_scenario_file(seed).text);
+    return suite_add(suite, suite_random_scenario_file(seed).text, error);
 }
 
 static int command(int argc, char **argv)
@@ -471,7 +471,7 @@ static int command(int argc, char **argv)
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
     if (end != FLAGS_GO)
         return flags_status(end);
-    if (!cluster_flags_require_preset(&given.cluster, &error))
+    if (!check_cluster_flags_have_preset(&given.cluster, &error))
         return fault(&error, STATUS_USAGE);
     strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
              gmtime_r(&now, &date));
@@ -503,7 +503,7 @@ static int command(int argc, char **argv)
     out_folder_close(&session.folder);
     text_close(&session.page);
     suite_close(&suite);
-    standard_close(&session.standard);
+    standard_faults_close(&session.standard);
     return status;
 }
 

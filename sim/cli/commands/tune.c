@@ -215,7 +215,7 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
         return STATUS_USAGE;
     }
     if (scenario->seeds_given && !given->needless)
-        objectives_note_runs(scenario, scenario->sweep_last - scenario->sweep_first + 1);
+        objectives_warn_of_too_few_runs(scenario, scenario->sweep_last - scenario->sweep_first + 1);
     interrupt_watch();
     add_flags(given, &more);
     struct tune_report report = {.tune = &tune,

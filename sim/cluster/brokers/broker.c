@@ -82,7 +82,7 @@ static struct brokers *new_brokers(const struct world *world)
         .items = allocate(world->state.node_count + 1, sizeof *brokers->items),
         .broker_room = world->state.node_count,
         .replica_room = replicas,
-        .records = {.min_unpacked = unpacked_record_count(&scenario->layout)},
+        .records = {.min_unpacked = records_to_keep_unpacked(&scenario->layout)},
     };
     brokers->replicas = arena_alloc(&brokers->arena, replicas, sizeof *brokers->replicas);
     brokers->stopped =
@@ -118,8 +118,8 @@ static void reset(struct world *world)
         brokers->items[id].clean = false;
         data_disk_forget(world, id);
         brokers->items[id].disk.writes = 0;
-        fetch_forget(brokers, id);
-        fetch_restart(brokers, id);
+        fetch_clear_state(brokers, id);
+        fetch_reset_sequence_numbers(brokers, id);
     }
 }
 
@@ -201,7 +201,7 @@ static void broker_start(struct world *world, struct node *node)
                      first_beat_ns(world, node, brokers->options.heartbeat_ns), ++broker->beat);
     if (!brokers->rules->epochs)
         return;
-    fetch_again(world, node);
+    fetch_resend_lost(world, node);
     if (brokers->options.lag_ns > 0)
         broker_timer(world, node, BROKER_LAG, world->state.now_ns + brokers->options.lag_ns / 2,
                      node->state.incarnation);
@@ -230,10 +230,10 @@ static void broker_stop(struct world *world, struct node *node)
         if (closed)
             replica->cache.synced = replica->cache.aged = replica->end;
     }
-    fetch_forget(brokers, node->state.id);
+    fetch_clear_state(brokers, node->state.id);
     data_disk_forget(world, node->state.id);
     producers_reset(world, node->state.id);
-    consumers_reset(world, node->state.id);
+    consumers_reset_connections(world, node->state.id);
 }
 
 static void broker_wipe(struct world *world, uint32_t id)
@@ -338,10 +338,10 @@ static void happen(struct world *world, struct node *node, const struct event *e
         break;
     case BROKER_FETCH:
         if (event->number == node->state.incarnation)
-            fetch_again(world, node);
+            fetch_resend_lost(world, node);
         break;
     case BROKER_PARKED:
-        fetch_parked(world, node, (uint32_t)event->number);
+        fetch_answer_if_expired(world, node, (uint32_t)event->number);
         break;
     case BROKER_WRITTEN:
         data_disk_written(world, node, event->number);
@@ -360,11 +360,11 @@ static void broker_event(struct world *world, struct event *event)
         return;
     }
     if (event->kind == EVENT_CONSUME) {
-        consumer_event(world, event);
+        consumer_handle_event(world, event);
         return;
     }
     if (event->kind == EVENT_METADATA) {
-        refresh_event(world, event);
+        handle_metadata_event(world, event);
         return;
     }
     if (event->kind == EVENT_CLIENT) {

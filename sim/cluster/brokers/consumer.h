@@ -125,7 +125,7 @@ static inline struct consumer_requests requests_to_broker(struct consumer *consu
 
 void consumers_open(struct world *world);
 /* Handles EVENT_CONSUME. An event without a node makes the consumer poll. */
-void consumer_event(struct world *world, struct event *event);
+void consumer_handle_event(struct world *world, struct event *event);
 
 /* ---- consumer_request.c ---- */
 
@@ -172,6 +172,6 @@ void consumers_watch(struct world *world);
 void consumer_serve(struct world *world, struct consumer *consumer,
                     struct consumer_request *request, struct event *event);
 /* Resets the consumers' connections to a broker whose process has ended. */
-void consumers_reset(struct world *world, uint32_t broker);
+void consumers_reset_connections(struct world *world, uint32_t broker);
 
 #endif

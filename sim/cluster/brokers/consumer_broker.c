@@ -264,7 +264,7 @@ static void reset_connections(struct world *world, struct consumer *consumer, ui
 }
 
 /* Resets every consumer's connections to a broker whose process has ended. */
-void consumers_reset(struct world *world, uint32_t broker)
+void consumers_reset_connections(struct world *world, uint32_t broker)
 {
     uint32_t count = world->state.brokers->consumers ? world->state.scenario->client_count : 0;
     for (uint32_t number = 1; number <= count; number++)

@@ -225,7 +225,7 @@ static void take_own_reason(struct application *application, uint32_t partition,
            changes[application->position].expected_epoch != before->partition_epoch)
         application->position++;
     application->reason =
-        own_elector_reason(brokers->own, application->id, application->position++);
+        own_elector_get_change_reason(brokers->own, application->id, application->position++);
 }
 
 static void note_change(void *context, uint32_t partition, const struct metadata_partition *before)
@@ -246,7 +246,7 @@ static void note_change(void *context, uint32_t partition, const struct metadata
                                           .value = now->partition_epoch,
                                           .detail = (uint8_t)application->reason});
     if (world->state.brokers->own)
-        own_elector_blame(world, was_broken, application->id, partition);
+        own_elector_quote_if_violated(world, was_broken, application->id, partition);
     if (application->node->state.role == RAFT_LEADER && now->leader && now->leader != id &&
         (application->reason == METADATA_ISR_SHRINK || application->reason == METADATA_ISR_EXPAND ||
          application->reason == METADATA_ISR_KEPT))
@@ -367,7 +367,7 @@ static void say_applied(struct world *world, const struct node *node, uint64_t f
         return;
     for (size_t i = brokers->logged_count; i-- > 0 && brokers->logged[i].index > from;)
         if (command_of(brokers, brokers->logged[i].id)->kind == METADATA_FENCE) {
-            own_elector_blame(world, was_broken, brokers->logged[i].id, ELECTOR_ALL);
+            own_elector_quote_if_violated(world, was_broken, brokers->logged[i].id, ELECTOR_ALL);
             return;
         }
 }
@@ -396,7 +396,7 @@ void broker_apply(struct world *world, struct node *node, uint64_t from, uint64_
             replica_follow_metadata(world, node, broker->touched.items[i]);
     if (others_back)
         list_all(world, node);
-    fetch_begin(world, node);
+    fetch_start_new_partitions(world, node);
     if (now->epoch != before.epoch && now->incarnation == node->state.incarnation)
         broker_timer(world, node, BROKER_BEAT, world->state.now_ns, 0);
     broker_tell(world, node, (struct elector_input){.kind = ELECTOR_APPLIED});

@@ -79,15 +79,17 @@ static bool has_reason_to_unfence(const struct controller_view *view, uint32_t b
 }
 
 /* Returns true if the elector may fence the broker: it has a reason now, or had one recently. */
-bool view_may_fence(const struct controller_view *view, uint32_t broker)
+bool view_allows_fencing(const struct controller_view *view, uint32_t broker)
 {
-    return view_permits(view, view->brokers[broker].fence) || has_reason_to_fence(view, broker);
+    return view_is_permit_valid(view, view->brokers[broker].fence) ||
+           has_reason_to_fence(view, broker);
 }
 
 /* Returns true if the elector may unfence the broker: it has a reason now, or had one recently. */
-bool view_may_unfence(const struct controller_view *view, uint32_t broker)
+bool view_allows_unfencing(const struct controller_view *view, uint32_t broker)
 {
-    return view_permits(view, view->brokers[broker].unfence) || has_reason_to_unfence(view, broker);
+    return view_is_permit_valid(view, view->brokers[broker].unfence) ||
+           has_reason_to_unfence(view, broker);
 }
 
 /* Returns a permit, which makes the safety rules accept a command for view_grace_ns from now. Only
@@ -146,7 +148,8 @@ uint16_t view_healthy_replicas(const struct controller_view *view, uint32_t part
     const struct metadata_layout *layout = view->applied->layout;
     uint16_t set = view_unfenced_replicas(view, partition);
     for (uint32_t i = 0; i < layout->stride; i++)
-        if (set & metadata_at(i) && view_may_fence(view, metadata_replica(layout, partition, i)))
+        if (set & metadata_at(i) &&
+            view_allows_fencing(view, metadata_replica(layout, partition, i)))
             set &= (uint16_t)~metadata_at(i);
     return set;
 }
@@ -178,9 +181,9 @@ static void renew_election_permits(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
         struct view_partition *partition = &view->partitions[i];
-        if (view_permits(view, partition->preferred))
+        if (view_is_permit_valid(view, partition->preferred))
             partition->preferred = new_permit(view);
-        if (view_permits(view, partition->unclean))
+        if (view_is_permit_valid(view, partition->unclean))
             partition->unclean = new_permit(view);
     }
 }

@@ -95,7 +95,8 @@ static inline bool view_is_idle(const struct controller_view *view)
 }
 
 /* Returns true if the permit has not expired. */
-static inline bool view_permits(const struct controller_view *view, struct view_permit permit)
+static inline bool view_is_permit_valid(const struct controller_view *view,
+                                        struct view_permit permit)
 {
     return view->idle_ns < permit.until_ns;
 }
@@ -113,8 +114,8 @@ struct view_session view_session_of(const struct controller_view *view, uint32_t
  * when they start sessions. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker);
 uint64_t view_shortest_silence_ns(const struct controller_view *view, uint32_t broker);
-bool view_may_fence(const struct controller_view *view, uint32_t broker);
-bool view_may_unfence(const struct controller_view *view, uint32_t broker);
+bool view_allows_fencing(const struct controller_view *view, uint32_t broker);
+bool view_allows_unfencing(const struct controller_view *view, uint32_t broker);
 /* The next two functions return masks of replica positions. A replica is healthy if its broker is
  * unfenced, and the elector has had no recent reason to fence that broker. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition);

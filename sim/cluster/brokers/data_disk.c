@@ -52,7 +52,7 @@ static void store_batch_and_start_next_write(struct world *world, struct node *n
     for (size_t i = 0; i < disk->batch; i++) {
         struct held_write held = disk->items[i];
         if (held.packet) {
-            fetch_take(world, node, held.packet);
+            fetch_apply_reply(world, node, held.packet);
             packet_free(world, held.packet);
         } else {
             replica_produce(world, node, held.record);
@@ -164,7 +164,7 @@ static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)
 
 /* Marks the records that have been dirty for DIRTY_NS as synced, and notes the time of the next
  * append. Call it just before that append. */
-void page_cache_store(struct replica *replica, uint64_t now_ns)
+void page_cache_prepare_append(struct replica *replica, uint64_t now_ns)
 {
     sync_old_dirty_records(replica, now_ns);
     replica->cache.stored_ns = now_ns;

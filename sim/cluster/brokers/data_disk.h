@@ -16,7 +16,7 @@ void data_disk_written(struct world *world, struct node *node, uint64_t number);
 /* Drops the broker's pending writes. */
 void data_disk_forget(struct world *world, uint32_t id);
 /* Updates the page cache's write-back state. Call it just before appending records. */
-void page_cache_store(struct replica *replica, uint64_t now_ns);
+void page_cache_prepare_append(struct replica *replica, uint64_t now_ns);
 /* Marks the appended records as synced, if their topic flushes every write. */
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition);
 /* Drops all or some of the broker's unsynced records after a power loss. */

@@ -143,7 +143,7 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
 /* Makes the replica fetch from its partition's current leader. Stops fetching if this broker is the
  * leader, or no longer holds the partition. `anew` restarts fetching even if the leader is
  * unchanged. */
-void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew)
+void fetch_update_source(struct world *world, struct node *node, struct replica *replica, bool anew)
 {
     const struct metadata_partition *known =
         partition_known(world, node->state.id, replica->partition);
@@ -167,7 +167,7 @@ void fetch_follow(struct world *world, struct node *node, struct replica *replic
 
 /* If the broker follows new partitions, sends a fetch to each leader that has no fetch in
  * flight. */
-void fetch_begin(struct world *world, struct node *node)
+void fetch_start_new_partitions(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
     for (uint32_t id = 1; broker->fetches_more && id <= world->state.node_count; id++)
@@ -208,7 +208,7 @@ static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uin
 }
 
 /* Resends the fetches that seem lost, and schedules the next such check. */
-void fetch_again(struct world *world, struct node *node)
+void fetch_resend_lost(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
         const struct fetcher *fetcher = fetcher_of(world, node, id);
@@ -225,7 +225,7 @@ static void append_fetched_records(struct world *world, struct replica *replica,
 {
     const struct replica_record *records = (const void *)(fetched + 1);
     if (fetched->count > 0)
-        page_cache_store(replica, world->state.now_ns);
+        page_cache_prepare_append(replica, world->state.now_ns);
     for (uint32_t i = 0; i < fetched->count; i++)
         replica_append(replica, records[i].record, records[i].epoch);
     page_cache_flush(world, replica, fetched->partition);
@@ -262,7 +262,7 @@ static bool apply_partition_reply(struct world *world, struct node *node, struct
 }
 
 /* Applies a fetch reply to the follower's replicas, and sends the next fetch. */
-void fetch_take(struct world *world, struct node *node, const struct packet *packet)
+void fetch_apply_reply(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
     const unsigned char *at = (const void *)(head + 1);
@@ -430,7 +430,7 @@ void fetch_take_parked(struct world *world, struct event *event)
 }
 
 /* Answers the follower's waiting fetch if its maximum wait is over. */
-void fetch_parked(struct world *world, struct node *node, uint32_t follower)
+void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t follower)
 {
     struct fetch_session *session = session_of(world, node, follower);
     if (session->parked && session->received_ns + WAIT_MAX_NS <= world->state.now_ns)
@@ -440,7 +440,8 @@ void fetch_parked(struct world *world, struct node *node, uint32_t follower)
 /* Queues the partition for the next fetch reply to each follower. If `records` is set, the
  * partition has new records. Followers with a waiting fetch are then listed, so that fetch_wake
  * answers them. */
-void fetch_tell(struct world *world, struct node *node, const struct replica *replica, bool records)
+void fetch_queue_for_followers(struct world *world, struct node *node,
+                               const struct replica *replica, bool records)
 {
     const struct metadata_layout *layout = world->state.brokers->layout;
     const uint16_t *ids = layout->replicas + (size_t)replica->partition * layout->stride;
@@ -567,7 +568,7 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
         head->incarnation != node->state.incarnation)
         return;
     if (packet->label.entry_count == 0 || !data_disk_try_defer_write(world, node, 0, packet))
-        fetch_take(world, node, packet);
+        fetch_apply_reply(world, node, packet);
     else if (node->state.running)
         fetcher->sent_ns = NS_MAX;
 }
@@ -585,7 +586,7 @@ void fetch_open(struct brokers *brokers)
 }
 
 /* Clears the broker's fetch state, both as a follower and as a leader. */
-void fetch_forget(struct brokers *brokers, uint32_t id)
+void fetch_clear_state(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
     for (uint32_t other = 1; other <= brokers->broker_room; other++) {
@@ -599,7 +600,7 @@ void fetch_forget(struct brokers *brokers, uint32_t id)
 }
 
 /* Resets the sequence numbers of the broker's fetches to 0. */
-void fetch_restart(struct brokers *brokers, uint32_t id)
+void fetch_reset_sequence_numbers(struct brokers *brokers, uint32_t id)
 {
     for (uint32_t other = 1; other <= brokers->broker_room; other++)
         brokers->items[id].fetchers[other].number = 0;

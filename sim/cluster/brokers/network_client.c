@@ -366,7 +366,7 @@ static void on_metadata_reply(struct world *world, struct network_client *client
 }
 
 /* Handles a timer or message event of a client's metadata refresh. */
-void refresh_event(struct world *world, struct event *event)
+void handle_metadata_event(struct world *world, struct event *event)
 {
     struct network_client *client = network_client_of(world, (uint32_t)event->number);
     struct refresh *refresh = &client->refresh;

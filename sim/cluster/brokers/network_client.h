@@ -126,6 +126,6 @@ void send_waiting_metadata_request(struct world *world, struct network_client *c
 void send_reset_for_metadata_request(struct world *world, struct network_client *client,
                                      uint32_t broker);
 /* Handles EVENT_METADATA: a timer, request or answer of a client's metadata refresh. */
-void refresh_event(struct world *world, struct event *event);
+void handle_metadata_event(struct world *world, struct event *event);
 
 #endif

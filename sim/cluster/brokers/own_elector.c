@@ -45,7 +45,8 @@ static void save_call_if_first_violation(const struct world *world, bool was_bro
 
 /* If command `id` has just caused the first violation, makes the failure report quote that
  * command. */
-void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition)
+void own_elector_quote_if_violated(const struct world *world, bool was_broken, uint64_t id,
+                                   uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
     const struct command_origin *origin = &brokers->own->origins[id - COMMAND_FIRST];
@@ -97,7 +98,7 @@ static enum metadata_reason infer_change_reason(const struct controller_view *vi
     if (change->leader && !(metadata_bit(layout, change->partition, change->leader) & is->isr)) {
         if (metadata_topic(layout, change->partition)->unclean)
             return METADATA_UNCLEAN;
-        if (view_permits(view, requests->unclean))
+        if (view_is_permit_valid(view, requests->unclean))
             return METADATA_FORCED;
     }
     bool affects_broker =
@@ -111,17 +112,17 @@ static enum metadata_reason infer_change_reason(const struct controller_view *vi
                                         : METADATA_ISR_SHRINK;
     if (!is->leader)
         return METADATA_NO_LEADER;
-    if (!view_is_unfenced(view, is->leader) || view_may_fence(view, is->leader))
+    if (!view_is_unfenced(view, is->leader) || view_allows_fencing(view, is->leader))
         return view_session_of(view, is->leader).stops ? METADATA_SHUTDOWN : METADATA_FENCED;
-    if (view_permits(view, requests->preferred))
+    if (view_is_permit_valid(view, requests->preferred))
         return METADATA_MANUAL;
     return view->options->rebalance_ns ? METADATA_PREFERRED : METADATA_TIMEOUT;
 }
 
 /* Returns why a user's elector made a partition change, as inferred by infer_change_reason. The
  * change is element `position` of the changes in command `id`. */
-enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
-                                        uint32_t position)
+enum metadata_reason own_elector_get_change_reason(const struct own_elector *own, uint64_t id,
+                                                   uint32_t position)
 {
     return own->reasons[own->origins[id - COMMAND_FIRST].reasons + position];
 }

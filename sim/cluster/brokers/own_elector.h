@@ -49,12 +49,13 @@ void own_elector_answered(struct world *world, struct node *node, const struct e
                           struct elector_output *output);
 /* Returns the inferred reason for a partition change: element `position` of the changes in command
  * `id`. */
-enum metadata_reason own_elector_reason(const struct own_elector *own, uint64_t id,
-                                        uint32_t position);
+enum metadata_reason own_elector_get_change_reason(const struct own_elector *own, uint64_t id,
+                                                   uint32_t position);
 /* Call it after the safety rules have checked command `id`. If that check found the run's first
  * violation, the failure report will show the command. `was_broken` tells whether a rule was
  * already violated before the check. Only the command's change to `partition` is shown, unless that
  * is ELECTOR_ALL. */
-void own_elector_blame(const struct world *world, bool was_broken, uint64_t id, uint32_t partition);
+void own_elector_quote_if_violated(const struct world *world, bool was_broken, uint64_t id,
+                                   uint32_t partition);
 
 #endif

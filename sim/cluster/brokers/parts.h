@@ -159,31 +159,32 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition);
 /* ---- sim/cluster/brokers/fetch.c: followers that know leader epochs fetch ---- */
 
 /* The replica fetches from whom its metadata names as leader; `anew`: in another epoch. */
-void fetch_follow(struct world *world, struct node *node, struct replica *replica, bool anew);
+void fetch_update_source(struct world *world, struct node *node, struct replica *replica,
+                         bool anew);
 /* Fetches what it was told to follow, where no fetch is under way. */
-void fetch_begin(struct world *world, struct node *node);
+void fetch_start_new_partitions(struct world *world, struct node *node);
 /* The next answer to each follower includes this partition; with records, fetch_wake sends it. */
-void fetch_tell(struct world *world, struct node *node, const struct replica *replica,
-                bool records);
+void fetch_queue_for_followers(struct world *world, struct node *node,
+                               const struct replica *replica, bool records);
 /* The broker has stored a whole request: it answers the parked fetches that now have records. */
 void fetch_wake(struct world *world, struct node *node);
 /* A fetch, or its answer, has arrived. */
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet);
 void fetch_answered(struct world *world, struct node *node, const struct packet *packet);
 /* Stores what an answer brings, and fetches on. */
-void fetch_take(struct world *world, struct node *node, const struct packet *packet);
+void fetch_apply_reply(struct world *world, struct node *node, const struct packet *packet);
 /* BROKER_FETCH. */
-void fetch_again(struct world *world, struct node *node);
+void fetch_resend_lost(struct world *world, struct node *node);
 /* BROKER_PARKED of no node: it becomes that of the fetch which is due, and the next is planned. */
 void fetch_take_parked(struct world *world, struct event *event);
 /* BROKER_PARKED. */
-void fetch_parked(struct world *world, struct node *node, uint32_t follower);
+void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t follower);
 /* Makes the memory of all brokers. */
 void fetch_open(struct brokers *brokers);
 /* The broker stops: what it knew of fetches is gone. */
-void fetch_forget(struct brokers *brokers, uint32_t id);
+void fetch_clear_state(struct brokers *brokers, uint32_t id);
 /* Another run begins. */
-void fetch_restart(struct brokers *brokers, uint32_t id);
+void fetch_reset_sequence_numbers(struct brokers *brokers, uint32_t id);
 /* The session's incarnation: which start of the follower sent its latest fetch; 0: none did. */
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower);
 void fetch_free(struct brokers *brokers, uint32_t id);

@@ -201,7 +201,7 @@ void replica_follow_metadata(struct world *world, struct node *node, struct repl
         replica->leader = known->leader;
     }
     if (world->state.brokers->rules->epochs)
-        fetch_follow(world, node, replica, replica->epoch != epoch);
+        fetch_update_source(world, node, replica, replica->epoch != epoch);
 }
 
 /* ---- what may be acknowledged ---- */
@@ -231,7 +231,7 @@ static void set_high_watermark(struct world *world, struct node *node, struct re
                                       .index = replica->partition,
                                       .value = offset});
     if (world->state.brokers->rules->epochs)
-        fetch_tell(world, node, replica, false);
+        fetch_queue_for_followers(world, node, replica, false);
 }
 
 static void acknowledge(struct world *world, struct node *node, uint32_t partition, uint32_t record)
@@ -372,7 +372,7 @@ static uint64_t store(struct world *world, struct node *node, struct replica *re
     uint64_t end = produced->tries > 1 ? find_record(world, replica, record) : 0;
     if (end)
         return end;
-    page_cache_store(replica, world->state.now_ns);
+    page_cache_prepare_append(replica, world->state.now_ns);
     replica_append(replica, record, replica->epoch);
     page_cache_flush(world, replica, partition);
     world_emit(world, (struct record){.kind = RECORD_APPENDED,
@@ -408,7 +408,7 @@ void replica_produce(struct world *world, struct node *node, uint32_t record)
     if (produced.acks != ACKS_ALL)
         acknowledge(world, node, partition, record);
     if (world->state.brokers->rules->epochs)
-        fetch_tell(world, node, replica, true);
+        fetch_queue_for_followers(world, node, replica, true);
     else
         replicate(world, node, partition);
 }
@@ -417,11 +417,11 @@ uint64_t replica_write_empty(struct world *world, struct node *node, struct repl
 {
     if (!enough_in_sync(world, node, replica))
         return 0;
-    page_cache_store(replica, world->state.now_ns);
+    page_cache_prepare_append(replica, world->state.now_ns);
     replica_append(replica, 0, replica->epoch);
     page_cache_flush(world, replica, replica->partition);
     replica_advance(world, node, replica);
-    fetch_tell(world, node, replica, true);
+    fetch_queue_for_followers(world, node, replica, true);
     fetch_wake(world, node);
     return replica->end;
 }

@@ -310,7 +310,7 @@ static inline uint32_t broker_position(const struct cluster_state *cluster, uint
 /* Arrays with one element per produced record compress their old elements to save memory. Returns
  * how many of the newest elements to keep uncompressed: one per partition. The more partitions a
  * failover stalls, the older the records that are still in use. */
-static inline uint32_t unpacked_record_count(const struct metadata_layout *layout)
+static inline uint32_t records_to_keep_unpacked(const struct metadata_layout *layout)
 {
     return layout->partition_count;
 }

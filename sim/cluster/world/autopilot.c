@@ -144,7 +144,7 @@ static void run_autopilot(struct world *world, const struct node *leader)
 }
 
 /* Schedules the leader's next membership check, unless one is already scheduled. */
-void autopilot_start(struct world *world)
+void autopilot_schedule_check(struct world *world)
 {
     if (!world->autopilot.scheduled)
         queue_push(&world->queue, world->state.now_ns + POLL_NS,
@@ -153,7 +153,7 @@ void autopilot_start(struct world *world)
 }
 
 /* Runs the leader's periodic membership check, and schedules the next one while any node is up. */
-void autopilot_event(struct world *world)
+void autopilot_run_check(struct world *world)
 {
     uint32_t leader = cluster_leader(&world->state);
     if (leader && supports_membership_changes(&world->nodes[leader]))
@@ -161,7 +161,7 @@ void autopilot_event(struct world *world)
     world->autopilot.scheduled = false;
     for (uint32_t id = 1; id <= world->state.node_count; id++)
         if (world->nodes[id].state.running)
-            autopilot_start(world);
+            autopilot_schedule_check(world);
 }
 
 /* Asks for the removal of a node that is shutting down. Returns true while the node must wait for

@@ -8,8 +8,8 @@
 
 /* Starts the periodic membership check (EVENT_AUTOPILOT), unless it is already scheduled. The check
  * repeats while any node runs. */
-void autopilot_start(struct world *world);
-void autopilot_event(struct world *world);
+void autopilot_schedule_check(struct world *world);
+void autopilot_run_check(struct world *world);
 
 /* Announces that a node that got SIGTERM leaves the cluster. Returns true while the node must wait
  * for its removal. */

@@ -199,7 +199,7 @@ static void arrive(struct world *world, struct event *event)
     if (!open && world->state.calls)
         call_turned_away(world, node, command);
     if (!open || node_defers(world, node, event) ||
-        (world->any_takeover && takeover_delays_command(world, node, event, command)))
+        (world->any_takeover && takeover_try_delay_command(world, node, event, command)))
         return;
     if (number > 0)
         client_carried(

@@ -129,7 +129,7 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
 }
 
 /* Starts a database commit, or ends one of its syncs. */
-void database_event(struct world *world, struct event *event)
+void database_handle_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     struct database *database = &node->database;
@@ -150,7 +150,7 @@ void database_event(struct world *world, struct event *event)
 }
 
 /* Resumes a database commit that waited for a disk stall to end. */
-void database_disk_changed(struct world *world, struct node *node)
+void database_resume_after_stall(struct world *world, struct node *node)
 {
     if (!node->database.overdue || node->state.disk.stalls > 0)
         return;

@@ -31,8 +31,8 @@ static inline bool database_blocks_reads(const struct node *node)
 }
 
 /* Handles EVENT_DATABASE, which starts a database commit or ends one of its syncs. */
-void database_event(struct world *world, struct event *event);
+void database_handle_event(struct world *world, struct event *event);
 /* Continues a database commit that waited for the end of a disk stall. */
-void database_disk_changed(struct world *world, struct node *node);
+void database_resume_after_stall(struct world *world, struct node *node);
 
 #endif

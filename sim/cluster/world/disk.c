@@ -180,7 +180,7 @@ static uint64_t sync_ns(struct world *world, const struct node *node, uint64_t n
     if (!(world->state.writer_count | world->state.snapshot_sync_ns))
         return fsync_ns;
     return add_ns(plan_write_ns(world, node->state.id, number, fsync_ns),
-                  snapshots_sync_ns(world, node));
+                  snapshots_extra_log_sync_ns(world, node));
 }
 
 /* What waits for a write in progress: an action may say it, or the plan's disk, or the node's host.
@@ -472,7 +472,7 @@ void disk_changed(struct world *world, uint32_t id)
     hold_node(world, node);
     watch_sync(world, node);
     node_persisted(world, node);
-    database_disk_changed(world, node);
+    database_resume_after_stall(world, node);
     if (world->state.brokers)
         world->broker_hooks->disk_changed(world, node);
     if (disk->full == 0 && disk->full_down) {

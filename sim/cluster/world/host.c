@@ -158,7 +158,7 @@ void host_started(struct world *world, struct node *node)
 {
     const struct raft_members *members = node->state.view->members;
     if (node->state.host.leaves || node->state.host.dead_after_ns || node->seat.managed)
-        autopilot_start(world);
+        autopilot_schedule_check(world);
     if (node->state.host.restart_factor > 1 && node->state.incarnation > 1 && !world->processes)
         lengthen_first_timeout(world, node);
     if (has_takeover(&node->state.host))

@@ -419,7 +419,7 @@ static void apply(struct world *world, struct node *node, const struct follow *f
                                .index = node->state.applied,
                                .value = before});
     if (node->state.applied >= node->snapshots.due)
-        snapshots_applied(world, node);
+        snapshots_handle_applied(world, node);
     node_apply(world, node, before, follow->discards);
 }
 
@@ -429,7 +429,7 @@ static void await_machine(struct world *world, struct node *node, struct follow 
     node->apply_later =
         max_u64(node->apply_later, max_u64(follow->apply_to, node->snapshots.index));
     node->apply_waits = node->state.apply_stalls > 0 || database_is_committing(node) ||
-                        (node->snapshots.restoring && !snapshots_restore(world, node));
+                        (node->snapshots.restoring && !snapshots_try_finish_restore(world, node));
     follow->apply_to = node->apply_waits ? 0 : node->apply_later;
     follow->discards = false;
 }
@@ -490,7 +490,7 @@ static bool next_input(struct world *world, struct node *node, struct follow *fo
         follow->told = pending->write;
         disk_told(&node->state.disk);
     } else {
-        return node->snapshots.making && snapshots_store(world, node, input);
+        return node->snapshots.making && snapshots_store_if_ready(world, node, input);
     }
     *input = (struct raft_input){.kind = RAFT_PERSISTED, .write = &follow->told};
     return true;

@@ -128,7 +128,7 @@ static void start(struct world *world, struct node *node)
     else if (node->state.host.retry_max_ns)
         net_keep_retries(world);
     see(node);
-    snapshots_start(world, node);
+    snapshots_init_node(world, node);
     database_start(world, node);
     world_emit(world, (struct record){.kind = RECORD_STARTED,
                                       .node = node->state.id,
@@ -453,7 +453,7 @@ static void hang_up_unanswered(struct world *world, struct node *node)
     uint64_t held_ns = clock_own(world, node) - node->held_own_ns;
     for (size_t i = node->inbox_first; i < node->inbox_count; i++)
         if (node->inbox[i].kind == EVENT_DELIVER)
-            transport_unanswered(world, &node->inbox[i].packet->label, held_ns);
+            transport_hang_up_if_overdue(world, &node->inbox[i].packet->label, held_ns);
 }
 
 void node_release(struct world *world, uint32_t id)

@@ -547,7 +547,7 @@ static uint64_t send_waiting_messages(struct world *world, struct route *route, 
         struct socket *socket = find_idle_socket(world, packet_state, index);
         /* Drop a deposed leader's waiting messages, unless the newest was queued at this very
          * instant. Those last messages may commit the leader's own removal. */
-        bool deposed = rule->of_leader &&
+        bool deposed = rule->leader_only &&
                        !sender_leads_in_term(world, packet_state, channel->term) &&
                        channel->waiting.last->sent_ns < world->state.now_ns;
         if (deposed ||
@@ -560,7 +560,7 @@ static uint64_t send_waiting_messages(struct world *world, struct route *route, 
             begin_rpc_call(world, packet_state, socket, index);
         do
             write_message(world, socket, SENDER, messages_pop(&channel->waiting));
-        while (rule->of_leader && channel->waiting.count > 0);
+        while (rule->leader_only && channel->waiting.count > 0);
         update_socket(world, packet_state, socket);
     }
     return NS_MAX;
@@ -779,7 +779,7 @@ bool route_try_fast_path(const struct world *world, struct route *route, uint32_
     const struct packet_state *saved_state = route->saved_state;
     if (rule->mode == CHANNEL_CALLS && (route->calling || world->state.stepper_count > 0))
         return false;
-    if (rule->of_leader && (!saved_state || saved_state->channels[channel].term != label->term))
+    if (rule->leader_only && (!saved_state || saved_state->channels[channel].term != label->term))
         return false;
     uint64_t bytes = message_bytes(world, label);
     if (bytes > TCP_PAYLOAD_MAX) {
@@ -1001,7 +1001,7 @@ static void reset_leader_channels(struct world *world, struct packet_state *pack
 {
     for (uint32_t i = 0; i < CHANNELS_MAX; i++) {
         struct channel *channel = &packet_state->channels[i];
-        if (!channel_rule_of(world, i)->of_leader)
+        if (!channel_rule_of(world, i)->leader_only)
             continue;
         lose_all_messages(world, &channel->waiting);
         *channel = (struct channel){
@@ -1042,9 +1042,9 @@ static void send_request(struct world *world, struct packet_state *packet_state,
         write_message(world, channel->writing, SENDER, message);
         return;
     }
-    if (rule->of_leader && message->label.term != channel->term)
+    if (rule->leader_only && message->label.term != channel->term)
         reset_leader_channels(world, packet_state, message->label.term);
-    if (rule->of_leader)
+    if (rule->leader_only)
         drop_superseded_appends(world, &channel->waiting, message);
     if (world->state.now_ns < channel->retry_ns)
         message->stall.reason = STALL_BACKOFF;

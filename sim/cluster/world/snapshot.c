@@ -84,7 +84,7 @@ static uint64_t next_snapshot_index(const struct node *node)
                                                                      : UINT64_MAX;
 }
 
-/* Sets snapshots.due, the applied index at which the function snapshots_applied must next be
+/* Sets snapshots.due, the applied index at which the function snapshots_handle_applied must next be
  * called. That function copies applied entries to a log that the simulator keeps for all nodes. A
  * snapshot's receiver restores its state from that shared log. A node that has a snapshot may send
  * its state at any time, so such a node needs the call after every entry. */
@@ -95,7 +95,7 @@ static void set_next_check_index(struct node *node)
 }
 
 /* Initializes the snapshot state of a node that has just started. */
-void snapshots_start(const struct world *world, struct node *node)
+void snapshots_init_node(const struct world *world, struct node *node)
 {
     node->snapshots =
         (struct snapshots){.index = node->state.disk.durable.first - 1,
@@ -114,7 +114,7 @@ static void mark_disk_busy(struct world *world, struct node *node, uint64_t take
 }
 
 /* Returns the delay that snapshot I/O adds to a log sync that begins now. */
-uint64_t snapshots_sync_ns(const struct world *world, const struct node *node)
+uint64_t snapshots_extra_log_sync_ns(const struct world *world, const struct node *node)
 {
     uint64_t now_ns = world->state.now_ns;
     return min_u64(node->state.host.snapshot.sync_ns,
@@ -131,7 +131,7 @@ static void begin_snapshot_io(struct world *world, struct node *node, uint64_t t
 }
 
 /* Copies newly applied entries to the cluster's shared log, and starts a snapshot if one is due. */
-void snapshots_applied(struct world *world, struct node *node)
+void snapshots_handle_applied(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
     struct raft_ledger *ledger = &world->ledger;
@@ -155,7 +155,7 @@ void snapshots_applied(struct world *world, struct node *node)
 
 /* Stores the node's own snapshot if it is ready. Returns true if the caller must pass `input` to
  * Raft to compact the log. */
-bool snapshots_store(struct world *world, struct node *node, struct raft_input *input)
+bool snapshots_store_if_ready(struct world *world, struct node *node, struct raft_input *input)
 {
     struct snapshots *snapshots = &node->snapshots;
     uint64_t index = snapshots->index, first = node->state.view->first;
@@ -205,7 +205,7 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
 
 /* Finishes restoring a snapshot if the time needed for the restore has passed, and the snapshot is
  * durable. Returns true if the restore is now finished. */
-bool snapshots_restore(struct world *world, struct node *node)
+bool snapshots_try_finish_restore(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
     if (world->state.now_ns < snapshots->ready_ns || node->state.holds > 0 || node->state.blocked ||

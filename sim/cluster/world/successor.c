@@ -40,7 +40,7 @@ static uint64_t active_since_ns(const struct world *world, uint32_t id, uint32_t
     if (!world->nodes[peer].state.running && world->nodes[peer].unpowered == 0)
         return NS_MAX;
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));) {
-        if (!makes_peer_unreachable(fault, peer) || !fault_affects_link(cluster, fault, query))
+        if (!makes_peer_unreachable(fault, peer) || !fault_may_affect_link(cluster, fault, query))
             continue;
         uint64_t end_ns = fault_end_for_ns(cluster, fault, &query);
         if (fault->resets || min_u64(end_ns, cluster->now_ns) - fault->began_ns >= READ_TIMEOUT_NS)

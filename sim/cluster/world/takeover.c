@@ -109,8 +109,8 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
 /* Reschedules the command if the new leader does not accept commands yet. Drops the command if it
  * was forwarded to a leader that no longer responds. Returns true in both cases, and false if the
  * command may be proposed now. */
-bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
-                             uint64_t command)
+bool takeover_try_delay_command(struct world *world, struct node *node, const struct event *event,
+                                uint64_t command)
 {
     const struct node *leader = node->lead ? &world->nodes[node->lead] : NULL;
     uint64_t now_ns = world->state.now_ns;

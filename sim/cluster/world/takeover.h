@@ -23,7 +23,7 @@ void takeover_start(struct world *world, struct node *node);
 /* Call it for EVENT_PROPOSE. Returns true if the node must not propose the command now. If the new
  * leader is not ready, the event is rescheduled. If the command was forwarded to a leader that no
  * longer responds, it is lost. */
-bool takeover_delays_command(struct world *world, struct node *node, const struct event *event,
-                             uint64_t command);
+bool takeover_try_delay_command(struct world *world, struct node *node, const struct event *event,
+                                uint64_t command);
 
 #endif

@@ -167,7 +167,7 @@ __attribute__((noinline)) void transport_handled(struct world *world, const stru
 
 /* Handles the timer of the connections between two peers: checks their timeouts, and sends what is
  * due. */
-void transport_event(struct world *world, const struct event *event)
+void transport_handle_timer(struct world *world, const struct event *event)
 {
     if (world->routes[event->number].packet_state)
         route_run_due_work_on_timer(world, &world->routes[event->number]);
@@ -245,7 +245,8 @@ void transport_change_address(struct world *world, uint32_t id)
 /* Closes the sender's idle connection if its request has waited `ns` at the receiver, and that
  * reaches the request timeout. Applies only where the scenario's connection rules say that senders
  * give up in this way (channel_rule.negotiates), such as in KRaft. */
-void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns)
+void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
+                                  uint64_t ns)
 {
     const struct connections *connections = &world->state.scenario->connections;
     uint32_t channel = connections->channel_of[label->kind];

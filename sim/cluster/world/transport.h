@@ -33,7 +33,7 @@ void transport_handling(struct world *world, const struct packet *message);
 void transport_handled(struct world *world, const struct packet *message);
 /* Handles the timer of the connections between two peers (EVENT_ROUTE): checks their timeouts, and
  * sends what is due. */
-void transport_event(struct world *world, const struct event *event);
+void transport_handle_timer(struct world *world, const struct event *event);
 
 /* Call these two when the node's process has started or exited. */
 void transport_start(struct world *world, uint32_t id);
@@ -43,7 +43,8 @@ void transport_change_address(struct world *world, uint32_t id);
 /* Call this when a request has waited `ns` at its receiver. If that reaches the request timeout
  * (channel_rule.timeout_ns), the sender closes the connection. This applies only to connections
  * with channel_rule.negotiates, such as KRaft's. */
-void transport_unanswered(struct world *world, const struct raft_message *label, uint64_t ns);
+void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
+                                  uint64_t ns);
 /* Resets the connections that carry these kinds of message from one node to the other. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 

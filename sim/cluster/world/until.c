@@ -76,7 +76,7 @@ void until_begin(struct world *world)
 
 /* Ends the run if the cluster has recovered: a leader works, no fault is active, and the wait for
  * recovery is over. */
-void until_event(struct world *world)
+void until_end_run_if_recovered(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&
                      has_whole_timeline_begun(world, 0) &&

@@ -10,6 +10,6 @@ void until_begin(struct world *world);
 /* Handles the timer for "until": "recovered" (EVENT_UNTIL). Ends the run if a leader works, no
  * fault is active or still to come, and no action or leader change has occurred since the timer was
  * set. */
-void until_event(struct world *world);
+void until_end_run_if_recovered(struct world *world);
 
 #endif

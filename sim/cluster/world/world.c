@@ -203,7 +203,7 @@ static inline void happen(struct world *world, struct event *event, struct momen
         host_event(world, event);
         break;
     case EVENT_ROUTE:
-        transport_event(world, event);
+        transport_handle_timer(world, event);
         break;
     case EVENT_PEERS:
         host_look(world, event);
@@ -215,17 +215,17 @@ static inline void happen(struct world *world, struct event *event, struct momen
         host_exit(world, event);
         break;
     case EVENT_UNTIL:
-        until_event(world);
+        until_end_run_if_recovered(world);
         break;
     case EVENT_AUTOPILOT:
-        autopilot_event(world);
+        autopilot_run_check(world);
         break;
     case EVENT_SNAPSHOT:
         if (!world->nodes[event->node].state.blocked)
             node_persisted(world, &world->nodes[event->node]);
         break;
     case EVENT_DATABASE:
-        database_event(world, event);
+        database_handle_event(world, event);
         break;
     case EVENT_HANGS:
         if (event->number)

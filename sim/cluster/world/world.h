@@ -66,7 +66,7 @@ struct autopilot {
 
 /* See sim/cluster/world/snapshot.h. */
 struct snapshots {
-    uint64_t due;       /* snapshots_applied has work once the node has applied this index */
+    uint64_t due;       /* snapshots_handle_applied has work once the node has applied this index */
     uint64_t share_at;  /* the index at which it next hands entries over to the ledger */
     uint64_t index;     /* of its latest snapshot, which may be under way; 0: none */
     uint64_t restoring; /* ticket of the write of a leader's snapshot that is not restored yet */

@@ -14,9 +14,9 @@
 
 /* Wraps `value` with its source: the key and line at which `occurrence` appears in the settings
  * file. The result is marked SHAPE_STATED. */
-struct shape_fact count_with_source(const struct occurrence *occurrence, uint32_t value)
+struct shape_count count_with_source(const struct occurrence *occurrence, uint32_t value)
 {
-    struct shape_fact count = {.state = SHAPE_STATED, .value = value, .line = occurrence->line};
+    struct shape_count count = {.state = SHAPE_STATED, .value = value, .line = occurrence->line};
     escape_into(count.key, sizeof count.key, occurrence->word);
     count.hash = name_hash(occurrence->value ? occurrence->value : "");
     for (const struct entry *item = occurrence->items; item; item = item->next)
@@ -25,7 +25,7 @@ struct shape_fact count_with_source(const struct occurrence *occurrence, uint32_
 }
 
 /* Returns a copy of `count` that has no value, and has the formatted reason in `why`. */
-struct shape_fact mark_value_unreadable(struct shape_fact count, const char *format, ...)
+struct shape_count mark_value_unreadable(struct shape_count count, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -39,8 +39,8 @@ struct shape_fact mark_value_unreadable(struct shape_fact count, const char *for
 
 /* Returns a count that has no value. Its `why` says whether the setting depends on a template,
  * depends on a variable, or just cannot be counted. */
-static struct shape_fact explain_unreadable_count(const struct outline_walk *walk,
-                                                  const struct occurrence *occurrence)
+static struct shape_count explain_unreadable_count(const struct outline_walk *walk,
+                                                   const struct occurrence *occurrence)
 {
     const char *value = occurrence->value ? occurrence->value : "$";
     bool template =
@@ -53,13 +53,13 @@ static struct shape_fact explain_unreadable_count(const struct outline_walk *wal
 
 /* Parses the value of a setting, as in "replicas: 3", as a count. The count is marked unreadable if
  * the value is not a plain number. An empty or null value counts as not stated. */
-struct shape_fact parse_setting_as_count(const struct outline_walk *walk,
-                                         const struct occurrence *occurrence)
+struct shape_count parse_setting_as_count(const struct outline_walk *walk,
+                                          const struct occurrence *occurrence)
 {
     enum { DIGITS_MAX = 5 };
     const char *value = occurrence->value;
     if (value && (!*value || is_one_of("null ~", value)))
-        return (struct shape_fact){0};
+        return (struct shape_count){0};
     if (!value || value[strspn(value, "0123456789")] || strlen(value) > DIGITS_MAX ||
         walk->outline->conditional[occurrence->line])
         return explain_unreadable_count(walk, occurrence);
@@ -117,8 +117,8 @@ static bool is_voter(const struct entry *member)
 /* Adds the members in a list such as initial-cluster to the set `members`. The result's `value` is
  * the new size of that set. If the list depends on a variable or a template, the result has no
  * value and is marked unreadable. */
-static struct shape_fact count_listed_members(const struct outline_walk *walk,
-                                              const struct clue *clue, struct map *members)
+static struct shape_count count_listed_members(const struct outline_walk *walk,
+                                               const struct clue *clue, struct map *members)
 {
     const struct occurrence *occurrence = &clue->occurrence;
     const bool *conditional = walk->outline->conditional;
@@ -138,12 +138,12 @@ static struct shape_fact count_listed_members(const struct outline_walk *walk,
     if (!literal)
         return explain_unreadable_count(walk, occurrence);
     return members->count ? count_with_source(occurrence, (uint32_t)members->count)
-                          : (struct shape_fact){0};
+                          : (struct shape_count){0};
 }
 
 /* ---- combining several keys ---- */
 
-static struct shape_fact contradiction_between(struct shape_fact a, struct shape_fact b)
+static struct shape_count contradiction_between(struct shape_count a, struct shape_count b)
 {
     a.hash += b.value;
     return mark_value_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
@@ -152,7 +152,7 @@ static struct shape_fact contradiction_between(struct shape_fact a, struct shape
 
 /* Merges `next` into `count`, when a file states one quantity (such as the number of voters) more
  * than once. If the two values differ, `count` loses its value and records the contradiction. */
-static void merge_stated_value(struct shape_fact *count, struct shape_fact next)
+static void merge_stated_value(struct shape_count *count, struct shape_count next)
 {
     if (count->state == SHAPE_UNREADABLE)
         count->hash += next.hash;
@@ -166,7 +166,7 @@ enum { ALL_SERVERS, ONLY_VOTERS };
 
 /* What all keys of the file together say about the cluster's voters, roles and zones. */
 struct evidence {
-    struct shape_fact members, expected, join, doubt, roles, zones;
+    struct shape_count members, expected, join, doubt, roles, zones;
     struct map joined;
     struct map voting; /* the containers that have the controller role */
     /* The number of servers in each zone. The key is (zone, ALL_SERVERS) or (zone, ONLY_VOTERS). */
@@ -183,7 +183,7 @@ static void merge_member_list_count(const struct outline_walk *walk, const struc
                                     struct evidence *evidence)
 {
     struct map members = {0};
-    struct shape_fact count = count_listed_members(walk, clue, &members);
+    struct shape_count count = count_listed_members(walk, clue, &members);
     if (count.value && count.value < 3 && clue->key->note)
         snprintf(count.why, sizeof count.why, "%s", clue->key->note);
     evidence->lists_differ |=
@@ -280,17 +280,17 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
     }
 }
 
-static struct shape_fact as_lower_bound(struct shape_fact count)
+static struct shape_count as_lower_bound(struct shape_count count)
 {
     count.state = count.state == SHAPE_STATED ? SHAPE_AT_LEAST : count.state;
     return count;
 }
 
-static struct shape_fact derive_voter_count(const struct evidence *evidence,
-                                            const struct server_count *servers)
+static struct shape_count derive_voter_count(const struct evidence *evidence,
+                                             const struct server_count *servers)
 {
-    struct shape_fact stated = evidence->members.state ? evidence->members : evidence->expected;
-    struct shape_fact counted = servers->voters;
+    struct shape_count stated = evidence->members.state ? evidence->members : evidence->expected;
+    struct shape_count counted = servers->voters;
     if (evidence->doubt.state)
         return evidence->doubt;
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
@@ -308,9 +308,9 @@ static struct shape_fact derive_voter_count(const struct evidence *evidence,
 }
 
 static void derive_broker_count(const struct evidence *evidence, const struct server_count *servers,
-                                struct shape_fact *facts)
+                                struct shape_count *facts)
 {
-    const struct shape_fact *voters = &facts[SHAPE_VOTERS];
+    const struct shape_count *voters = &facts[SHAPE_VOTERS];
     facts[SHAPE_BROKERS] = servers->brokers;
     facts[SHAPE_COMBINED] = servers->combined;
     if (!servers->combined.state && evidence->roles.value & SERVER_VOTES) {
@@ -328,13 +328,13 @@ static void derive_broker_count(const struct evidence *evidence, const struct se
 
 /* Returns the number of zones. It is marked unreadable unless the servers and voters are spread
  * evenly, because a scenario cannot simulate any other layout. */
-static struct shape_fact derive_zone_count(const struct evidence *evidence,
-                                           const struct shape_fact *facts)
+static struct shape_count derive_zone_count(const struct evidence *evidence,
+                                            const struct shape_count *facts)
 {
-    const struct shape_fact *servers =
+    const struct shape_count *servers =
         &facts[facts[SHAPE_BROKERS].state ? SHAPE_BROKERS : SHAPE_VOTERS];
     uint32_t voters = facts[SHAPE_VOTERS].value;
-    struct shape_fact zones = evidence->zones;
+    struct shape_count zones = evidence->zones;
     if (zones.state != SHAPE_STATED)
         return zones;
     if (servers->state != SHAPE_STATED || servers->value != evidence->zoned)
@@ -354,7 +354,7 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape)
 {
     struct evidence evidence = {0};
-    struct shape_fact *facts = shape->facts;
+    struct shape_count *facts = shape->facts;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
         if (!clue->is_ignored && clue->key->kind == CLUE_ROLES &&

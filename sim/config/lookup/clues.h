@@ -8,7 +8,7 @@
 
 /* The servers that a file deploys. */
 struct server_count {
-    struct shape_fact voters, brokers, combined;
+    struct shape_count voters, brokers, combined;
     bool may_be_one_host; /* the file may start only this host's share of a larger cluster */
 };
 
@@ -25,10 +25,10 @@ bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue);
 /* Returns the Kafka roles (controller, broker) that the setting names, as SERVER_* bits. Returns 0
  * if its value names no role or contains a variable. */
 unsigned kafka_roles_in_setting(const struct occurrence *occurrence);
-struct shape_fact count_with_source(const struct occurrence *occurrence, uint32_t value);
-struct shape_fact parse_setting_as_count(const struct outline_walk *walk,
-                                         const struct occurrence *occurrence);
-__attribute__((format(printf, 2, 3))) struct shape_fact
-mark_value_unreadable(struct shape_fact count, const char *format, ...);
+struct shape_count count_with_source(const struct occurrence *occurrence, uint32_t value);
+struct shape_count parse_setting_as_count(const struct outline_walk *walk,
+                                          const struct occurrence *occurrence);
+__attribute__((format(printf, 2, 3))) struct shape_count
+mark_value_unreadable(struct shape_count count, const char *format, ...);
 
 #endif

@@ -499,7 +499,7 @@ static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax,
 
 /* Parses a deployment file and finds the values of the wanted settings. Returns false if the file
  * is refused. */
-bool lookup_run(struct lookup *lookup, const char *text, struct error *error)
+bool lookup_find_settings(struct lookup *lookup, const char *text, struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);
     lookup->outline.file = lookup->file;

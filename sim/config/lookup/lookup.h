@@ -47,7 +47,7 @@ struct lookup {
 
 /* Parses `text` and fills the results. Returns false, with the line and the problem in `error`, if
  * the file is refused. Call lookup_close in either case. */
-bool lookup_run(struct lookup *lookup, const char *text, struct error *error);
+bool lookup_find_settings(struct lookup *lookup, const char *text, struct error *error);
 /* Adds a setting to the `unused` list. `why` may be "". */
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why);
 void lookup_close(struct lookup *lookup);

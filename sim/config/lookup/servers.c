@@ -93,7 +93,7 @@ bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue)
 
 /* Adds `count` to `sum`. If either is unreadable, so is the sum. Later counts then change only its
  * hash, so that a comparison of two files still notices them. */
-static void add_count_or_mark_unreadable(struct shape_fact *sum, struct shape_fact count)
+static void add_count_or_mark_unreadable(struct shape_count *sum, struct shape_count count)
 {
     enum { SUM_MAX = 1000000 };
     if (sum->state == SHAPE_UNREADABLE)
@@ -113,7 +113,7 @@ static bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_ki
 }
 
 static void add_servers(const struct outline_walk *walk, struct server_count *servers,
-                        struct shape_fact count, unsigned roles)
+                        struct shape_count count, unsigned roles)
 {
     if (!count.value && count.state != SHAPE_UNREADABLE)
         return;
@@ -150,7 +150,7 @@ static void add_servers_from_replica_count(const struct outline_walk *walk, cons
     const struct shape_key *key = clue->key;
     const struct entry *section = walk->scopes.items[clue->occurrence.scope].entry;
     const struct entry *listed = key->roles ? entry_member(section, "roles") : NULL;
-    struct shape_fact count = parse_setting_as_count(walk, &clue->occurrence);
+    struct shape_count count = parse_setting_as_count(walk, &clue->occurrence);
     unsigned roles = key->roles ? key->roles : SERVER_VOTES;
     if (listed)
         roles = kafka_roles_in_setting(&(struct occurrence){.items = listed->first});
@@ -312,8 +312,8 @@ static const struct config_scope *workload_of(const struct outline_walk *walk, u
                : NULL;
 }
 
-static struct shape_fact replica_count_of(const struct outline_walk *walk,
-                                          const struct config_scope *workload)
+static struct shape_count replica_count_of(const struct outline_walk *walk,
+                                           const struct config_scope *workload)
 {
     const struct entry *spec = entry_member(workload->entry, "spec deploy");
     const struct entry *replicas = entry_member(spec, "replicas");
@@ -331,7 +331,7 @@ static struct shape_fact replica_count_of(const struct outline_walk *walk,
     /* Report no count for a workload that has neither replicas nor a selector. Such a workload is a
      * patch, and another file gives its replicas. */
     if (!replicas && !is_service && !entry_member(spec, "selector"))
-        return (struct shape_fact){0};
+        return (struct shape_count){0};
     return parse_setting_as_count(walk, &occurrence);
 }
 
@@ -351,7 +351,7 @@ static void count_servers_from_containers(const struct outline_walk *walk,
             classify_container(walk, scope, stateful ? scope->name : workload->name, &all[i]);
         if (verdict == NO_SERVER)
             continue;
-        struct shape_fact count = replica_count_of(walk, workload);
+        struct shape_count count = replica_count_of(walk, workload);
         if (count.value && verdict == MAYBE_SERVER &&
             !(stateful && workload->name_kind == NAME_OF_SYSTEM))
             count = mark_value_unreadable(count, "includes a container that may not be a server");

@@ -19,10 +19,10 @@ static void add_count_or_role_mode(size_t part, uint32_t value, struct text *tex
         text_add(text, "%u", value);
 }
 
-static void describe_stated_value(size_t part, const struct shape_fact *count, struct text *text)
+static void describe_stated_value(size_t part, const struct shape_count *count, struct text *text)
 {
     text_add(text, "%s", count->state == SHAPE_AT_LEAST ? "at least " : "");
-    if (count->value || shape_is_known(count))
+    if (count->value || shape_count_is_known(count))
         add_count_or_role_mode(part, count->value, text);
     else
         text_add(text, "%s", count->state ? "unknown" : "not set");
@@ -33,7 +33,7 @@ static void describe_stated_value(size_t part, const struct shape_fact *count, s
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
-        const struct shape_fact *count = &shape->facts[part];
+        const struct shape_count *count = &shape->facts[part];
         const char *name = part_names[part];
         if (count->state == SHAPE_UNREADABLE)
             text_add(text, "; cannot tell the %s: %s (line %u) %s", name, count->key, count->line,
@@ -126,12 +126,12 @@ static struct text *begin_next_difference(struct shape_pair *pair)
 
 /* Returns true if the simulation does not use the file's count: the scenario overrides it, or it is
  * unreadable or only a lower bound. */
-static bool is_count_unused_in_simulation(const struct shape_fact *count)
+static bool is_count_unused_in_simulation(const struct shape_count *count)
 {
-    return count->is_overridden || (count->state && !shape_is_known(count));
+    return count->is_overridden || (count->state && !shape_count_is_known(count));
 }
 
-static bool stated_values_differ(const struct shape_fact *a, const struct shape_fact *b)
+static bool stated_values_differ(const struct shape_count *a, const struct shape_count *b)
 {
     if (a->state == SHAPE_UNREADABLE && b->state == SHAPE_UNREADABLE)
         return a->hash != b->hash;
@@ -140,8 +140,8 @@ static bool stated_values_differ(const struct shape_fact *a, const struct shape_
 
 static void report_size_difference(struct shape_pair *pair, size_t part)
 {
-    const struct shape_fact *old = &pair->a->facts[part];
-    const struct shape_fact *new = &pair->b->facts[part];
+    const struct shape_count *old = &pair->a->facts[part];
+    const struct shape_count *new = &pair->b->facts[part];
     /* Count a removed value as a difference. raftsim assumes a value in its place, and the assumed
      * value may equal the old one only by chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;

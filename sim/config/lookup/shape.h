@@ -27,7 +27,7 @@ enum shape_state {
 };
 
 /* One number of a cluster's shape, such as its voters, with the key and line that it comes from. */
-struct shape_fact {
+struct shape_count {
     enum shape_state state;
     uint32_t value; /* may be more than raftsim can simulate */
     uint32_t line;
@@ -57,7 +57,7 @@ struct unsimulated_setting {
 struct cluster_shape {
     char file[256];
     uint64_t digest; /* a hash of the file's text */
-    struct shape_fact facts[SHAPE_PARTS];
+    struct shape_count facts[SHAPE_PARTS];
     /* Settings that seem to affect elections or replication, but are not simulated. */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
     uint32_t unsimulated_count;
@@ -65,7 +65,7 @@ struct cluster_shape {
 
 /* Returns true if the exact count (of voters, for example) is known, from the file or by
  * default. */
-static inline bool shape_is_known(const struct shape_fact *count)
+static inline bool shape_count_is_known(const struct shape_count *count)
 {
     return count->state == SHAPE_STATED || count->state == SHAPE_DEFAULT;
 }

@@ -92,7 +92,8 @@ static void strip_boms_and_carriage_returns(struct text *text)
 
 /* Reads a text file, decompresses it if it is gzipped, and converts it to UTF-8 with '\n' line
  * endings. */
-bool read_saved_text_file(const char *path, size_t limit, struct text *text, struct error *error)
+bool read_and_decode_text_file(const char *path, size_t limit, struct text *text,
+                               struct error *error)
 {
     struct text bytes = {0};
     bool ok = read_and_decompress(path, limit, &bytes, error);

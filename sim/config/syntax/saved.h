@@ -7,6 +7,7 @@
 /* Reads a file and converts it to UTF-8 with '\n' line endings. Accepts gzip, UTF-16 (which
  * PowerShell writes), Latin-1 and byte order marks. Returns false if the file cannot be read, is
  * not text, or unpacks to more than `limit` bytes. The caller closes `text` in either case. */
-bool read_saved_text_file(const char *path, size_t limit, struct text *text, struct error *error);
+bool read_and_decode_text_file(const char *path, size_t limit, struct text *text,
+                               struct error *error);
 
 #endif

@@ -478,7 +478,7 @@ static uint32_t add_override_if(struct text *changes, bool needed, const char *c
 static uint32_t add_builtin_node_overrides(const struct scenario *scenario, struct text *changes)
 {
     const struct host_options *host = &scenario->nodes[1].host;
-    bool stops = scenario_has_effect(scenario, EFFECT(SHUTS_DOWN));
+    bool stops = scenario_has_action_with_effect(scenario, EFFECT(SHUTS_DOWN));
     uint32_t count =
         add_override_if(changes, !scenario->connections.given, "network.connections.like=plain");
     count += add_override_if(changes, !scenario->connections.given,

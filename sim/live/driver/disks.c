@@ -20,7 +20,7 @@ static bool should_add_fsync_delay(const struct live_plan *plan)
  * memory, not on a real disk (--data). Built-in nodes add that delay themselves. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
-    return scenario_has_effect(scenario, EFFECTS_DELAYING_WRITES) ||
+    return scenario_has_action_with_effect(scenario, EFFECTS_DELAYING_WRITES) ||
            (!server_reports_steps(plan->server) && !plan->data &&
             distribution_high(&scenario->fsync) > 0);
 }

@@ -9,7 +9,7 @@
 
 /* An unexpected event in a live run: a node exited by itself or refused an operator's request, or a
  * peer refused a connection. */
-struct live_incident {
+struct unexpected_event {
     uint64_t at_ns; /* the time of the first occurrence */
     uint32_t count;
     /* If `peer` is not 0, `peer` refused a connection from `node`, for the reason in `refusal`.
@@ -28,8 +28,8 @@ struct live_facts {
     struct machine_stalls stalls;
     bool spoiled; /* scheduling delays were too long to trust the election times */
     struct process_times times;
-    struct live_incident *incidents;
-    size_t incident_count, unexpected_room;
+    struct unexpected_event *unexpected_events;
+    size_t unexpected_count, unexpected_room;
     /* `failed` is set if the run had to be aborted; it then has no result. */
     bool failed;
     struct error failure;

@@ -109,7 +109,7 @@ static void begin_run(void *self)
     struct live *live = self;
     world_begin(live->world);
     /* Schedule an event at the end of the run, so that the event queue is never empty. */
-    cluster_alarm(&live->world->state, live->world->state.end_ns);
+    cluster_schedule_wakeup(&live->world->state, live->world->state.end_ns);
     live->opened_ns = wall_ns();
 }
 
@@ -265,7 +265,7 @@ void live_free(struct live *live)
     }
     text_close(&live->facts.last_lines);
     free(live->facts.stalls.items);
-    free(live->facts.incidents);
+    free(live->facts.unexpected_events);
     free(live->writes);
     free(live);
 }

@@ -208,7 +208,7 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
         text_add(&words, ": ");
         text_escape(&words, process->last_lines[(process->line_count - 1) % LAST_LINES]);
     }
-    struct live_incident *unexpected =
+    struct unexpected_event *unexpected =
         live_count_unexpected_event(live, event->host, 0, DISCONNECT_NONE);
     size_t size =
         words.count < sizeof unexpected->words ? words.count : sizeof unexpected->words - 3;

@@ -18,29 +18,30 @@ void live_fail(struct live *live, uint32_t host)
 }
 
 /* Counts one occurrence of an unexpected exit or refused connection, and returns its entry. */
-struct live_incident *live_count_unexpected_event(struct live *live, uint32_t node, uint32_t peer,
-                                                  uint8_t refusal)
+struct unexpected_event *live_count_unexpected_event(struct live *live, uint32_t node,
+                                                     uint32_t peer, uint8_t refusal)
 {
     struct live_facts *facts = &live->facts;
-    struct live_incident *unexpected = facts->incidents;
-    for (size_t i = 0; i < facts->incident_count; i++, unexpected++)
+    struct unexpected_event *unexpected = facts->unexpected_events;
+    for (size_t i = 0; i < facts->unexpected_count; i++, unexpected++)
         if (unexpected->node == node && unexpected->peer == peer &&
             unexpected->refusal == refusal) {
             unexpected->count++;
             return unexpected;
         }
     return live_add_unexpected_event(
-        live, &(struct live_incident){.node = node, .peer = peer, .refusal = refusal});
+        live, &(struct unexpected_event){.node = node, .peer = peer, .refusal = refusal});
 }
 
 /* Appends an unexpected event, such as an exit, to the run's results as first seen now. */
-struct live_incident *live_add_unexpected_event(struct live *live,
-                                                const struct live_incident *unexpected)
+struct unexpected_event *live_add_unexpected_event(struct live *live,
+                                                   const struct unexpected_event *unexpected)
 {
     struct live_facts *facts = &live->facts;
-    facts->incidents = make_room(facts->incidents, &facts->unexpected_room,
-                                 facts->incident_count + 1, sizeof *facts->incidents);
-    struct live_incident *added = &facts->incidents[facts->incident_count++];
+    facts->unexpected_events =
+        make_room(facts->unexpected_events, &facts->unexpected_room, facts->unexpected_count + 1,
+                  sizeof *facts->unexpected_events);
+    struct unexpected_event *added = &facts->unexpected_events[facts->unexpected_count++];
     *added = *unexpected;
     added->at_ns = live->world->state.now_ns;
     added->count = 1;

@@ -7,7 +7,7 @@ static uint64_t count_ticks_up_to(const struct ticker *ticker, uint64_t at_ns)
 
 /* Advances the Raft clock to the machine's time, and returns the Raft clock's new time. If several
  * ticks have passed since the last call, only one counts, so the Raft clock falls behind. */
-uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns)
+uint64_t ticker_update_and_read(struct ticker *ticker, uint64_t machine_ns)
 {
     if (ticker->tick_ns) {
         uint64_t elapsed = count_ticks_up_to(ticker, machine_ns - ticker->behind_ns) -

@@ -15,10 +15,10 @@ struct ticker {
 
 /* Advances the Raft clock to the machine's time `machine_ns`, and returns the Raft clock's new
  * time. If several ticks have passed since the last call, only one counts. */
-uint64_t ticker_read(struct ticker *ticker, uint64_t machine_ns);
-/* Returns the machine's time at which to call ticker_read next: when the Raft clock reaches
- * `deadline_ns`, or at an earlier tick that would otherwise be lost. Returns UINT64_MAX if there is
- * neither. */
+uint64_t ticker_update_and_read(struct ticker *ticker, uint64_t machine_ns);
+/* Returns the machine's time at which to call ticker_update_and_read next: when the Raft clock
+ * reaches `deadline_ns`, or at an earlier tick that would otherwise be lost. Returns UINT64_MAX if
+ * there is neither. */
 uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns);
 /* Makes the Raft clock jump forward by `by_ns`. */
 void ticker_advance(struct ticker *ticker, uint64_t by_ns);

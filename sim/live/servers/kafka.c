@@ -137,7 +137,7 @@ static bool supports_settings_and_has_javac(const struct server *server,
                                             struct error *error)
 {
     char javac[PATH_SIZE];
-    if (!kafka_can_run(server, scenario, options, key, error))
+    if (!kafka_supports_settings(server, scenario, options, key, error))
         return false;
     *key = "topics";
     return !scenario->layout.partition_count || find_java(javac, "javac") ||

@@ -115,8 +115,9 @@ static bool supports_client(const struct client_plan *client, const char **key, 
            refuse(error, "Kafka takes records of at most 1 MB: give a smaller \"size\"");
 }
 
-bool kafka_can_run(const struct server *server, const struct scenario *scenario,
-                   const struct node_options *options, const char **key, struct error *error)
+bool kafka_supports_settings(const struct server *server, const struct scenario *scenario,
+                             const struct node_options *options, const char **key,
+                             struct error *error)
 {
     if (!supports_quorum_options(server, options, key, error))
         return false;

@@ -10,8 +10,9 @@
 /* Returns true if this Kafka version can be configured like the scenario, with `options` for one
  * node. Otherwise `*key` names the unsupported scenario key, such as "elector.retry", and `error`
  * says why. */
-bool kafka_can_run(const struct server *server, const struct scenario *scenario,
-                   const struct node_options *options, const char **key, struct error *error);
+bool kafka_supports_settings(const struct server *server, const struct scenario *scenario,
+                             const struct node_options *options, const char **key,
+                             struct error *error);
 
 /* Appends the contents of a node's server.properties. */
 void kafka_format_server_properties(struct text *text, const struct scenario *scenario, uint32_t id,

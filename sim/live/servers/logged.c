@@ -48,7 +48,7 @@ void match_member_log_line(struct deployment *deployment, uint32_t id, const cha
     struct reading reading = {deployment, reader, id};
     const char *at = line;
     if (!logged->matcher)
-        logged->matcher = matcher_new_live(reader->format);
+        logged->matcher = matcher_new_for_live_run(reader->format);
     matcher_read(logged->matcher, line, &at,
                  &(struct matched){.take = forward_match, .context = &reading});
 }

@@ -17,7 +17,7 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario)
 
 /* Returns true if any of the scenario's faults or operator actions does one of the things in the
  * bit set `effects`. For example, EFFECT(PAUSES) asks whether any action pauses a process. */
-bool scenario_has_effect(const struct scenario *scenario, uint64_t effects)
+bool scenario_has_action_with_effect(const struct scenario *scenario, uint64_t effects)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
         if (action_does(scenario->items[i].action, effects))
@@ -49,15 +49,15 @@ static void reset_unused_options(const struct scenario *scenario, const struct n
             DROP(host.applies_between_writes);
     if (!syncs_wait || scenario->fsync_blocks_given)
         DROP(host.sync_blocks);
-    if (!syncs_wait && !scenario_has_effect(scenario, EFFECT(PAUSES)))
+    if (!syncs_wait && !scenario_has_action_with_effect(scenario, EFFECT(PAUSES)))
         DROP(burst);
-    if (!scenario_has_effect(scenario, EFFECT(SHUTS_DOWN)))
+    if (!scenario_has_action_with_effect(scenario, EFFECT(SHUTS_DOWN)))
         DROP(host.hands_over), DROP(host.leaves);
-    if (!scenario_has_effect(scenario, EFFECT(SHUTS_DOWN)) || !options->host.hands_over)
+    if (!scenario_has_action_with_effect(scenario, EFFECT(SHUTS_DOWN)) || !options->host.hands_over)
         DROP(host.hands_to_oldest), DROP(host.closes_clients);
-    if (!scenario_has_effect(scenario, EFFECT(KILLS) | EFFECT(SHUTS_DOWN)))
+    if (!scenario_has_action_with_effect(scenario, EFFECT(KILLS) | EFFECT(SHUTS_DOWN)))
         DROP(host.restart_factor);
-    if (!scenario_has_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
+    if (!scenario_has_action_with_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
         DROP(raft.step_down_on_removal), DROP(raft.unchecked_changes), DROP(host.exits),
             DROP(host.exit_ns);
     if (scenario->client_count == 0)

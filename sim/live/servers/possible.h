@@ -28,6 +28,6 @@ uint64_t preset_dead_after_ns(const struct scenario *scenario);
 
 /* Returns true if any of the scenario's faults or operator actions does one of the things in the
  * bit set `effects`. For example, EFFECT(PAUSES) asks whether any action pauses a process. */
-bool scenario_has_effect(const struct scenario *scenario, uint64_t effects);
+bool scenario_has_action_with_effect(const struct scenario *scenario, uint64_t effects);
 
 #endif

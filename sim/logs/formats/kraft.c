@@ -265,13 +265,13 @@ static void drop_unconfirmed_follows(struct logs *logs)
         *doubt = 0;
         if (back && fact->kind == FACT_LEADER_LOST &&
             fact->low_ns < back->high_ns + fetch_timeout_ns(back) + FETCH_WAIT_NS) {
-            fact_drop(back);
-            fact_drop(fact);
+            parsed_line_drop(back);
+            parsed_line_drop(fact);
         } else if (fact->kind == FACT_FOLLOWS && *term == fact->term) {
             *doubt = i + 1;
             if (!member_log_covers(logs, fact->node, fact->low_ns,
                                    fact->low_ns + fetch_timeout_ns(fact)))
-                fact_drop(fact);
+                parsed_line_drop(fact);
         } else if (fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST) {
             *term = fact->term;
         } else if (fact->kind == FACT_START) {
@@ -285,7 +285,7 @@ static void drop_unconfirmed_follows(struct logs *logs)
 /* Returns true if the line shows that a broker has received metadata. */
 static bool applies_metadata(const struct fact *fact)
 {
-    enum kafka_event event = kafka_fact_read(fact).event;
+    enum kafka_event event = kafka_line_from_stored(fact).event;
     return event >= KAFKA_OPENS && event <= KAFKA_KEEPS_ROLE;
 }
 
@@ -322,7 +322,7 @@ static void filter_broker_only_lines(struct logs *logs)
             *hears_later |= fact->kind == FACT_FOLLOWS || applies_metadata(fact);
         else if (fact->kind != FACT_VOTERS && fact->kind != FACT_FATAL &&
                  (fact->kind != FACT_DISCONNECTED || *hears_later))
-            fact_drop(fact);
+            parsed_line_drop(fact);
     }
     map_close(&controllers);
     map_close(&brokers);
@@ -345,9 +345,9 @@ static void correct_kraft_lines(struct logs *logs)
     correct_disconnect_reasons(logs);
     mark_wrong_port_as_refused(logs);
     drop_unconfirmed_follows(logs);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
     filter_broker_only_lines(logs);
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
 }
 
 static const struct log_program programs[] = {

@@ -148,7 +148,7 @@ uint32_t harms_read(const char *names)
 /* Returns the harms that long-outage has overtaken in the ranking. `names` lists a run's harms,
  * most serious first. Long-outage has overtaken a harm if it is listed before that harm, although
  * harms.def has the opposite order. */
-uint32_t harms_read_outweighed(const char *names)
+uint32_t harms_parse_below_long_outage(const char *names)
 {
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
     return outage ? harms_between_id_and_long_outage(harms_first_in_table(harms_read(outage))) : 0;
@@ -164,13 +164,13 @@ static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t 
 
 /* Returns how long an ordinary failover of the Raft leader or a partition may take. The time is
  * computed from the timeouts, not measured. */
-uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition)
+uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition)
 {
     return failover_allowance_ns(view->cluster->scenario, view->timeout_ns, of_partition);
 }
 
 /* Returns how long an ordinary failover may take, computed from the scenario's timeouts. */
-uint64_t scenario_failover_ns(const struct scenario *scenario)
+uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario)
 {
     return failover_allowance_ns(scenario, typical_timeout_ns(scenario),
                                  scenario->layout.partition_count > 0);

@@ -57,7 +57,7 @@ struct harm_sign {
  * a scenario that expects "liveness": "absent" also expects the harm no-leader. The run must meet
  * the expectation. Each field except `word` is a space-separated list of metrics. A trailing * in a
  * name matches any suffix. */
-struct admissions {
+struct implicit_expectations {
     const char *word; /* a key and a prefix of its value, such as "liveness=absent" */
     const char *zero; /* metrics that are expected to be 0 */
     const char *null; /* metrics that are expected to be null */
@@ -89,7 +89,7 @@ struct harm {
      * bound. If the harm is still going on at the end of the run, these metrics could grow
      * further. */
     const char *counts_in;
-    struct admissions admitted_by;
+    struct implicit_expectations expected_through;
     /* Checks the run for this harm. It may be called in the middle of a run. */
     struct harm_sign (*find)(const struct harm_view *view);
     /* Appends a clause such as "there was no working leader for the last 55 s of 60 s". */
@@ -148,7 +148,7 @@ uint32_t harms_that_lengthen(const struct metric *metric);
 void harms_write(uint32_t harms, uint32_t outweighed, struct text *text);
 uint32_t harms_read(const char *names);
 /* Recovers the `outweighed` argument of harms_write from the order of the names that it wrote. */
-uint32_t harms_read_outweighed(const char *names);
+uint32_t harms_parse_below_long_outage(const char *names);
 
 /* ---- helpers for the harm definitions in rows/ ---- */
 
@@ -162,10 +162,10 @@ uint32_t harms_read_outweighed(const char *names);
 enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
 /* Returns how long an ordinary failover may take, computed from the timeouts. For a partition, this
  * includes the time that the controller needs to expire a broker's session. */
-uint64_t harm_failover_ns(const struct harm_view *view, bool of_partition);
+uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition);
 /* Returns how long an ordinary failover may take, computed from the scenario alone. If the scenario
  * has topics, the time is that of a partition's failover. */
-uint64_t scenario_failover_ns(const struct scenario *scenario);
+uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario);
 /* Returns the word for the Raft leader: "controller" if it elects partition leaders, else
  * "leader". */
 const char *leader_or_controller_noun(const struct harm_view *view);

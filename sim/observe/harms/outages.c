@@ -35,7 +35,7 @@ struct interval leader_outage_interval(const struct harm_view *view, uint32_t po
     struct interval outage = {outages[position].begin_ns,
                               min_u64(outages[position].end_ns, view->cluster->now_ns)};
     /* If the startup election looks too long, count it only from when a quorum had started. */
-    if (position == 0 && outage.to_ns - outage.from_ns > harm_failover_ns(view, false))
+    if (position == 0 && outage.to_ns - outage.from_ns > ordinary_failover_max_ns(view, false))
         outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
     return outage;
 }
@@ -54,10 +54,10 @@ bool short_outages_add_up(const struct harm_view *view)
         struct interval outage = leader_outage_interval(view, i);
         all_ns += outage.to_ns - outage.from_ns;
         if (checks_series && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
-            outage_series_add(&series, outage, harm_failover_ns(view, false)))
+            outage_series_add(&series, outage, ordinary_failover_max_ns(view, false)))
             return true;
     }
-    return all_ns > MANY_OUTAGES * harm_failover_ns(view, false) &&
+    return all_ns > MANY_OUTAGES * ordinary_failover_max_ns(view, false) &&
            all_ns > view->cluster->now_ns / 3;
 }
 
@@ -67,7 +67,7 @@ const struct client_plan *find_consumer_plan(const struct scenario *scenario, st
 {
     if (id.kind == FLOW_PARTITION)
         return NULL;
-    if (flow_is_of_client(id))
+    if (is_client_commands_or_reads(id))
         return scenario->clients[id.number - 1].group ? &scenario->clients[id.number - 1] : NULL;
     for (const struct client_plan *plan = scenario->clients;; plan++) {
         uint32_t partitions =
@@ -105,11 +105,11 @@ static uint64_t longest_request_timeout_ns(const struct scenario *scenario, stru
 static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers);
+    uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers);
     return max_u64(failover_ns, healthy_request_limit_ns(view->cluster)) +
-           (!flow_is_of_client(id)
+           (!is_client_commands_or_reads(id)
                 ? 0
-                : flow_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
+                : longest_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
 /* Returns how long an ordinary failover may keep this client or partition waiting. */
@@ -194,18 +194,19 @@ static bool did_requests_keep_failing(const struct harm_view *view,
         from_ns = max_u64(from_ns, fault->running ? fault->began_ns : fault_end_ns(fault));
     }
     return client->asked_ns > from_ns + cluster->scenario->connections.recovery_ns +
-                                  harm_failover_ns(view, cluster->brokers);
+                                  ordinary_failover_max_ns(view, cluster->brokers);
 }
 
 /* Returns the time at which the client's current wait for a successful request began, or NS_MAX if
  * the client is not waiting. */
-uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id)
+uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct service *service = measures_service(view->measures);
     const struct client_flow *client = client_flow_at(service, id);
-    bool waits = client->flow.since_ns != NS_MAX &&
-                 (!flow_has_stopped(view->cluster, id) || !client_was_served(service, id.number) ||
-                  did_requests_keep_failing(view, client));
+    bool waits =
+        client->flow.since_ns != NS_MAX &&
+        (!client_has_stopped_sending(view->cluster, id) || !client_was_served(service, id.number) ||
+         did_requests_keep_failing(view, client));
     return waits ? client->flow.since_ns : NS_MAX;
 }
 
@@ -222,7 +223,7 @@ struct flow_id decode_client_or_partition(uint32_t encoded)
 }
 
 /* Appends the name of the client, consumer group or partition that `id` refers to. */
-void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text)
+void client_or_partition_text(const struct scenario *scenario, struct flow_id id, struct text *text)
 {
     if (id.kind == FLOW_PARTITION)
         text_add(text, "%s", partition_name(scenario, id.number).text);

@@ -39,7 +39,7 @@ uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wa
  * the client is not waiting. A client that has stopped sending is normally not waiting. The
  * exceptions are a client that was never served, and one whose requests kept failing under the
  * current faults. */
-uint64_t flow_waits_since_ns(const struct harm_view *view, struct flow_id id);
+uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id);
 
 /* Convert the id of a client, consumer or partition to and from one nonzero number. A detected harm
  * stores that number as its `subject`, to say who was affected. */
@@ -49,6 +49,7 @@ struct flow_id decode_client_or_partition(uint32_t encoded);
  * client. For a consumer, FLOW_COMMANDS means its requests to the group coordinator. */
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id);
 /* Appends a name for `id`: "the client", "client 2", "group billing" or the partition's name. */
-void flow_text(const struct scenario *scenario, struct flow_id id, struct text *text);
+void client_or_partition_text(const struct scenario *scenario, struct flow_id id,
+                              struct text *text);
 
 #endif

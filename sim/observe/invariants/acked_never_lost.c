@@ -32,7 +32,7 @@ static void open(void *state, const struct cluster_state *cluster)
 {
     struct acked *acked = state;
     packed_clear(&acked->said);
-    acked->said.min_unpacked = unpacked_record_count(&cluster->scenario->layout);
+    acked->said.min_unpacked = records_to_keep_unpacked(&cluster->scenario->layout);
     promise_book_open(&acked->book, cluster);
 }
 

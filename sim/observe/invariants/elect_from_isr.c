@@ -7,7 +7,7 @@ static const char *why_unclean_forbidden(const struct proposed_change *change)
     if (change->before->isr & view_healthy_replicas(view, change->partition))
         return "the ISR had an unfenced member";
     if (metadata_topic(view->applied->layout, change->partition)->unclean ||
-        view_permits(view, view->partitions[change->partition].unclean))
+        view_is_permit_valid(view, view->partitions[change->partition].unclean))
         return NULL;
     return "neither the topic nor a recent request of an operator allows an unclean election";
 }

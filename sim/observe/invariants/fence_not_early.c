@@ -7,7 +7,7 @@ static void check_fencing_not_early(void *state, const struct cluster_state *clu
     const struct controller_view *view = view_of(cluster, record);
     const struct metadata_command *command = own_elector_of(cluster)->source.command;
     if (command->kind != METADATA_FENCE || !view_is_unfenced(view, command->broker) ||
-        view_may_fence(view, command->broker))
+        view_allows_fencing(view, command->broker))
         return;
     bool was_heard = view_session_of(view, command->broker).renewed_ns > view->elected_ns;
     cluster_break(cluster, invariant_fence_not_early.name, record->node, command->broker,

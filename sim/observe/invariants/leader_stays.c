@@ -9,9 +9,9 @@ static void check_healthy_leader_not_replaced(void *state, const struct cluster_
     const struct proposed_change change = proposed_change_of(cluster, record);
     const struct controller_view *view = change.view;
     uint32_t old = change.before->leader;
-    bool is_requested = view_permits(view, view->partitions[change.partition].preferred);
+    bool is_requested = view_is_permit_valid(view, view->partitions[change.partition].preferred);
     if (!old || old == change.after->leader || !view_is_unfenced(view, old) ||
-        view_may_fence(view, old) || (change.leader && view->options->rebalance_ns) ||
+        view_allows_fencing(view, old) || (change.leader && view->options->rebalance_ns) ||
         (is_requested && change.leader == metadata_at(0)))
         return;
     cluster_break(cluster, invariant_leader_stays.name, record->node, old,

@@ -30,7 +30,7 @@ static void check_unfenced_broker_is_ready(void *state, const struct cluster_sta
     const struct controller_view *view = view_of(cluster, record);
     const struct metadata_command *command = own_elector_of(cluster)->source.command;
     if (command->kind != METADATA_UNFENCE || view_is_unfenced(view, command->broker) ||
-        view_may_unfence(view, command->broker))
+        view_allows_unfencing(view, command->broker))
         return;
     struct text reason = {0};
     append_why_not_ready(view, command->broker, &reason);

@@ -11,7 +11,7 @@ uint64_t chain_at(const struct cluster_state *cluster, uint32_t node, uint64_t i
     if (index > log->last)
         return 0;
     return index >= log->base ? log->chains[index - log->base]
-                              : ledger_chain(cluster->ledger, index);
+                              : ledger_hash_up_to(cluster->ledger, index);
 }
 
 struct committed committed_at(const struct cluster_state *cluster, uint64_t index)
@@ -22,7 +22,7 @@ struct committed committed_at(const struct cluster_state *cluster, uint64_t inde
     const struct committer *by = &chains->committers[chains->committer_count - 1];
     while (by->from > index)
         by--;
-    return (struct committed){.chain = ledger_chain(cluster->ledger, index),
+    return (struct committed){.chain = ledger_hash_up_to(cluster->ledger, index),
                               .term = ledger_entry(cluster->ledger, index).term,
                               .by_term = by->term,
                               .by = by->node};
@@ -89,7 +89,7 @@ static void rebase(struct log_chain *log, const struct cluster_state *cluster, u
 {
     log->chains = make_room(log->chains, &log->room, 1, sizeof *log->chains);
     log->base = index;
-    log->chains[0] = ledger_chain(cluster->ledger, index);
+    log->chains[0] = ledger_hash_up_to(cluster->ledger, index);
 }
 
 /* The log begins after a snapshot, which stands for the ledger up to its index. */
@@ -112,7 +112,7 @@ static void make_chains(struct log_chain *log, const struct cluster_state *clust
 {
     uint64_t base = min_u64(cluster->ledger->last, from - 1);
     if (base > log->base + log->room / 2 &&
-        log->chains[base - log->base] == ledger_chain(cluster->ledger, base)) {
+        log->chains[base - log->base] == ledger_hash_up_to(cluster->ledger, base)) {
         memmove(log->chains, log->chains + (base - log->base),
                 (size_t)(from - base) * sizeof *log->chains);
         log->base = base;
@@ -126,7 +126,7 @@ static uint64_t first_chain(struct chains *chains, const struct cluster_state *c
                             uint64_t index, uint64_t term, uint64_t chain)
 {
     if (index <= chains->forgotten && ledger_entry(cluster->ledger, index).term == term)
-        return ledger_chain(cluster->ledger, index);
+        return ledger_hash_up_to(cluster->ledger, index);
     uint64_t *first = map_put(&chains->entries, index, term, chain);
     if (*first == FORGOTTEN)
         *first = chain;
@@ -184,7 +184,7 @@ static void forget_committed(struct chains *chains, const struct cluster_state *
 {
     uint64_t to = min_u64(cluster->ledger->last, chains->committed_last);
     if (to <= chains->forgotten + chains->committed_room / 2 ||
-        committed_at(cluster, to).chain != ledger_chain(cluster->ledger, to))
+        committed_at(cluster, to).chain != ledger_hash_up_to(cluster->ledger, to))
         return;
     for (uint64_t index = chains->forgotten + 1; index <= to; index++) {
         const struct committed *entry = &chains->committed[index - chains->forgotten];

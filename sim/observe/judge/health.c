@@ -305,7 +305,7 @@ static void start_serving(const struct cluster_state *cluster, struct health *he
     health->serving = leader;
     health->serving_term = health->rival_term = cluster->nodes[leader]->view->term;
     health->serving_since_ns = health->members_ns = health->stuck_ns = cluster->now_ns;
-    cluster_wake_by(cluster, health->stuck_ns);
+    cluster_check_deadlines_by(cluster, health->stuck_ns);
     health->stuck = health->withheld = false;
     health->rival = 0;
     health->helpers = health_helpers(cluster, leader);
@@ -360,7 +360,7 @@ static void review(const struct cluster_state *cluster)
         health->stuck_ns = health->effective_since_ns + health->stall.tolerated_pause_ns;
     else if (!works) /* any event may bring the answer that a stuck leader lacks */
         health->stuck_ns = leader && health_is_stuck(cluster, leader) ? 0 : NS_MAX;
-    cluster_wake_by(cluster, health->stuck_ns);
+    cluster_check_deadlines_by(cluster, health->stuck_ns);
 }
 
 bool health_is_stuck(const struct cluster_state *cluster, uint32_t leader)
@@ -537,7 +537,7 @@ static void observe(void *state, const struct cluster_state *cluster, const stru
         stall_save_backlog(&health->stall, cluster);
         if (health->serving && cluster->sender_count > 0) { /* see is_withheld */
             health->stuck_ns = 0;
-            cluster_wake_by(cluster, cluster->now_ns);
+            cluster_check_deadlines_by(cluster, cluster->now_ns);
         }
         return;
     }

@@ -472,8 +472,8 @@ static void look_again_at(const struct cluster_state *cluster, uint64_t at_ns)
 {
     struct health *health = cluster->observers->health;
     health->due_ns = at_ns;
-    cluster_wake_by(cluster, at_ns);
-    cluster_alarm(cluster, at_ns);
+    cluster_check_deadlines_by(cluster, at_ns);
+    cluster_schedule_wakeup(cluster, at_ns);
 }
 
 static bool is_of_fault(const struct cluster_state *cluster, const struct record *record)

@@ -105,7 +105,7 @@ struct silence_cause broker_silence_cause(const struct partition_health *health,
                                         .both = true,
                                         .lasting = true};
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &between, fault));) {
-        if (!fault_affects_link(cluster, fault, between))
+        if (!fault_may_affect_link(cluster, fault, between))
             continue;
         fault_ns = min_u64(fault_ns, fault->began_ns);
         cut |= fault->turns > 0;

@@ -67,7 +67,7 @@ static void track_configuration_change(void *state, const struct cluster_state *
     log->configured = node->view->configured;
 }
 
-void quorum_open(const struct cluster_state *cluster)
+void quorum_subscribe_to_config_changes(const struct cluster_state *cluster)
 {
     if (cluster_knows(cluster, KNOWS_LOGS | KNOWS_DISKS))
         cluster_subscribe(cluster, KINDS(RECORD_MEMBERS, RECORD_STARTED),

@@ -17,6 +17,6 @@ bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t no
 
 /* Subscribes to membership changes and node starts. Call it after chains_open and before the
  * invariants subscribe. */
-void quorum_open(const struct cluster_state *cluster);
+void quorum_subscribe_to_config_changes(const struct cluster_state *cluster);
 
 #endif

@@ -202,7 +202,7 @@ void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster
 
 /* Returns the longest unfinished catch-up, or the longest of all if every one has ended. Returns
  * NULL if there was no catch-up. */
-const struct catch_up *catch_ups_worst(const struct catch_ups *all)
+const struct catch_up *find_worst_catch_up(const struct catch_ups *all)
 {
     const struct catch_up *worst = NULL;
     for (size_t i = 0; i < all->count; i++) {

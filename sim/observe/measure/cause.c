@@ -62,7 +62,7 @@ static struct loss last_deed(const struct cluster_state *cluster, uint32_t wante
 {
     const struct fault_query query = {.during =
                                           timespan_since(health_of(cluster)->serving_since_ns),
-                                      .kinds = raft_message_kinds(),
+                                      .kinds = raft_peer_message_mask(),
                                       .causes = wanted};
     for (const struct deed *deed = NULL; (deed = fault_previous(cluster, &query, deed));)
         if (bears(cluster, deed, query.during, pair))

@@ -14,7 +14,7 @@ static void add_or_merge_wait(struct intervals *all, struct interval wait)
 }
 
 /* Ends the consumer's current wait for its coordinator, and updates the longest wait. */
-void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns)
+void end_coordinator_wait(struct coordinator_wait *wait, uint64_t at_ns)
 {
     if (wait->since_ns < at_ns &&
         at_ns - wait->since_ns > wait->longest.to_ns - wait->longest.from_ns)
@@ -34,7 +34,7 @@ static void track_coordinator_wait(void *state, const struct cluster_state *clus
     } else if (record->kind == RECORD_DELIVERED && wait->found && !record->reject) {
         if (wait->since_ns != NS_MAX && cluster->now_ns - wait->since_ns >= NS_PER_S)
             add_or_merge_wait(&wait->answered, (struct interval){wait->since_ns, cluster->now_ns});
-        coordinator_wait_end(wait, cluster->now_ns);
+        end_coordinator_wait(wait, cluster->now_ns);
     }
 }
 

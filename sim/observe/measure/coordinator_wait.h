@@ -18,6 +18,6 @@ struct coordinator_wait {
 /* Returns an array with one entry per client, which is updated as the run proceeds. The caller
  * closes each `answered` and frees the array. */
 struct coordinator_wait *coordinator_waits_open(const struct cluster_state *cluster);
-void coordinator_wait_end(struct coordinator_wait *wait, uint64_t at_ns);
+void end_coordinator_wait(struct coordinator_wait *wait, uint64_t at_ns);
 
 #endif

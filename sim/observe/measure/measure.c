@@ -103,8 +103,8 @@ static void open_windows(struct measures *measures)
         const struct window *window = &scenario->windows[i];
         add_edge(measures, (struct edge){window->from_ns, i, false});
         add_edge(measures, (struct edge){window->to_ns, i, true});
-        cluster_alarm(measures->cluster, window->from_ns);
-        cluster_alarm(measures->cluster, window->to_ns);
+        cluster_schedule_wakeup(measures->cluster, window->from_ns);
+        cluster_schedule_wakeup(measures->cluster, window->to_ns);
     }
 }
 

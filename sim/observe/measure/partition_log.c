@@ -285,7 +285,7 @@ void partition_logs_open(void *state, const struct cluster_state *cluster)
     logs->partition_count = partitions;
     logs->loss_count = 0;
     packed_clear(&logs->offsets);
-    logs->offsets.min_unpacked = unpacked_record_count(&cluster->scenario->layout);
+    logs->offsets.min_unpacked = records_to_keep_unpacked(&cluster->scenario->layout);
 }
 
 void partition_logs_close(void *state)

@@ -259,7 +259,7 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
                          (struct interval){from_ns, min_u64(client->asked_ns + give_up_ns, to_ns)});
     /* For the other statistics, a client that has stopped sending waits only until its last request
      * or failure. */
-    if (flow_has_stopped(service->cluster, id))
+    if (client_has_stopped_sending(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
     add_wait_to_statistics(service,
                            (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
@@ -481,12 +481,12 @@ static void store_final_consumer_wait(struct service *service, uint32_t number)
         counted_wait_start_ns(consumer, oldest_ns),
         min_u64(cluster->now_ns, cluster->scenario->clients[consumer->client - 1].until_ns)};
     if (wait.to_ns < cluster->now_ns)
-        coordinator_wait_end(&service->coordinators[consumer->client - 1], wait.to_ns);
+        end_coordinator_wait(&service->coordinators[consumer->client - 1], wait.to_ns);
     if (wait.from_ns >= wait.to_ns)
         return;
     service->any[FLOW_CONSUMER] = true;
     update_longest_waits(service, FLOW_CONSUMER, wait);
-    bool open = wait.to_ns == cluster->now_ns || consumer_waits_since_ns(service, number) != NS_MAX;
+    bool open = wait.to_ns == cluster->now_ns || consumer_wait_start_ns(service, number) != NS_MAX;
     add_wait_to_statistics(
         service,
         (struct service_wait){wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
@@ -643,14 +643,14 @@ uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
 }
 
 /* Returns the longest interval between two of the client's requests of this kind. */
-uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind kind)
+uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind)
 {
     return min_u64(distribution_high(kind == FLOW_READS ? &plan->read.every : &plan->every),
                    NS_MAX);
 }
 
 /* Returns true if the client has stopped sending this kind of request. */
-bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id)
+bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow_id id)
 {
     const struct client_plan *plan = &cluster->scenario->clients[id.number - 1];
     uint64_t until_ns = id.kind == FLOW_READS ? plan->read.until_ns : plan->until_ns;
@@ -658,7 +658,7 @@ bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id)
 }
 
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
-uint64_t client_stops_ns(const struct client_plan *plan)
+uint64_t client_stop_time_ns(const struct client_plan *plan)
 {
     return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
@@ -701,11 +701,11 @@ uint32_t count_stalled_partitions(const struct service *service, enum flow_kind 
 
 /* Returns the time at which the consumer began to wait for a stored record of one partition, or
  * NS_MAX if it is not waiting. `index` selects the consumer and partition in service->consumers. */
-uint64_t consumer_waits_since_ns(const struct service *service, uint32_t index)
+uint64_t consumer_wait_start_ns(const struct service *service, uint32_t index)
 {
     const struct consumer_flow *own = &service->consumers[index];
     if (client_was_served(service, own->client) &&
-        flow_has_stopped(service->cluster, (struct flow_id){own->client, FLOW_COMMANDS}))
+        client_has_stopped_sending(service->cluster, (struct flow_id){own->client, FLOW_COMMANDS}))
         return NS_MAX;
     uint64_t since_ns =
         max_u64(own->received_ns, oldest_stored_produce_time_ns(&own->lag, service->cluster));
@@ -720,7 +720,7 @@ struct stopped_groups stopped_groups(const struct service *service)
     uint64_t now_ns = service->cluster->now_ns;
     for (uint32_t i = 0, counted = 0; i < service->consumer_flows; i++) {
         const struct consumer_flow *consumer = &service->consumers[i];
-        uint64_t since_ns = consumer_waits_since_ns(service, i);
+        uint64_t since_ns = consumer_wait_start_ns(service, i);
         if (now_ns - min_u64(now_ns, counted_wait_start_ns(consumer, since_ns)) < LONG_WAIT_NS)
             continue;
         if (!groups.count || since_ns < groups.longest.from_ns)

@@ -178,11 +178,11 @@ const struct service *measures_service(const struct measures *measures);
  * delays are long. */
 uint64_t healthy_request_limit_ns(const struct cluster_state *cluster);
 /* Returns the longest interval between two of the client's requests of this kind. */
-uint64_t flow_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
+uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns true if the client has stopped sending requests of this kind. */
-bool flow_has_stopped(const struct cluster_state *cluster, struct flow_id id);
+bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow_id id);
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
-uint64_t client_stops_ns(const struct client_plan *plan);
+uint64_t client_stop_time_ns(const struct client_plan *plan);
 
 static inline const struct client_flow *client_flow_at(const struct service *service,
                                                        struct flow_id id)
@@ -199,7 +199,7 @@ static inline bool client_was_served(const struct service *service, uint32_t cli
 
 /* Returns true for a client's commands or reads, and false for the records of a partition or
  * consumer. */
-static inline bool flow_is_of_client(struct flow_id id)
+static inline bool is_client_commands_or_reads(struct flow_id id)
 {
     return id.kind < FLOW_PARTITION;
 }
@@ -216,7 +216,7 @@ uint32_t count_stalled_partitions(const struct service *service, enum flow_kind 
 /* Returns the time at which a consumer began to wait for a stored record of one partition, or
  * NS_MAX if it is not waiting. `index` selects both in service->consumers. A consumer that has
  * stopped still counts as waiting if it never received anything. */
-uint64_t consumer_waits_since_ns(const struct service *service, uint32_t index);
+uint64_t consumer_wait_start_ns(const struct service *service, uint32_t index);
 
 /* The consumer groups that have stopped receiving: they have been waiting for a stored record for
  * at least LONG_WAIT_NS. `longest` is the longest of these waits. */

@@ -215,7 +215,7 @@ static void track_actions_required_by_raft(void *context, const struct cluster_s
 
 /* Starts watching for nodes that fail to send required messages, if the run uses a user's Raft
  * library. `*kept` is NULL or the previous run's watch, which is reused. */
-void silent_node_open(struct silence_watch **kept, const struct cluster_state *cluster)
+void silence_watch_open(struct silence_watch **kept, const struct cluster_state *cluster)
 {
     uint32_t id = cluster->node_count;
     while (id && !cluster->scenario->nodes[id].backend.context)
@@ -236,7 +236,7 @@ void silent_node_open(struct silence_watch **kept, const struct cluster_state *c
         (struct subscription){.observe = track_actions_required_by_raft, .state = watch});
 }
 
-void silent_node_free(struct silence_watch *watch)
+void silence_watch_free(struct silence_watch *watch)
 {
     if (watch)
         free(watch->nodes);

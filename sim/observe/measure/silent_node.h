@@ -17,8 +17,8 @@ struct silent_node {
 
 /* Starts watching a run. `*watch` is NULL or the previous run's watch, which is reused. A watch is
  * allocated only when a run uses a user's library. */
-void silent_node_open(struct silence_watch **watch, const struct cluster_state *cluster);
-void silent_node_free(struct silence_watch *watch);
+void silence_watch_open(struct silence_watch **watch, const struct cluster_state *cluster);
+void silence_watch_free(struct silence_watch *watch);
 static inline bool node_was_silent(struct silent_node found)
 {
     return found.text[0] && !found.early;

@@ -76,7 +76,7 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
         const struct client_plan *plan = &scenario->clients[i];
         for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
             const struct client_flow *client = &service->clients[i][kind];
-            split.retry_ns = LONG_WAIT_NS + flow_request_interval_ns(plan, kind) +
+            split.retry_ns = LONG_WAIT_NS + longest_request_interval_ns(plan, kind) +
                              (plan->one_at_a_time ? plan->timeout_ns : 0);
             split_first_wait(&split, client->first, client->flow.served);
         }
@@ -84,7 +84,7 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
     split.retry_ns = LONG_WAIT_NS;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
-        if (wait->first && !flow_is_of_client(wait->flow))
+        if (wait->first && !is_client_commands_or_reads(wait->flow))
             split_first_wait(&split, (struct interval){wait->from_ns, wait->to_ns}, true);
     return split;
 }

@@ -13,7 +13,7 @@ enum { TRANSFER_TIMEOUTS = 3 };
 
 static void reset_action_outcomes(void *state, const struct cluster_state *cluster)
 {
-    struct item_outcomes *all = state;
+    struct action_outcomes *all = state;
     size_t count = cluster->scenario->item_count + 1;
     all->items = make_room(all->items, &all->item_room, count, sizeof *all->items);
     memset(all->items, 0, count * sizeof *all->items);
@@ -50,7 +50,7 @@ static const struct metadata *newest_metadata(const struct cluster_state *cluste
 /* Notes which leader an operator's election request expects for each partition: the preferred
  * replica, or any leader if the partition has none. A later request for a partition replaces an
  * earlier one. */
-static void remember_requested_leaders(struct item_outcomes *all,
+static void remember_requested_leaders(struct action_outcomes *all,
                                        const struct cluster_state *cluster,
                                        const struct deed *operation)
 {
@@ -149,8 +149,8 @@ static bool has_seen_needed_activity(const struct action_outcome *outcome,
 
 /* Returns true if the scenario's action at `index` met the activity that it needs, such as a write
  * during a disk fault. The action may have ended or may still be active. */
-bool action_had_something_to_act_on(const struct item_outcomes *all,
-                                    const struct cluster_state *cluster, uint32_t index)
+bool action_could_take_effect(const struct action_outcomes *all,
+                              const struct cluster_state *cluster, uint32_t index)
 {
     if (all->items[index].had_work)
         return true;
@@ -161,7 +161,7 @@ bool action_had_something_to_act_on(const struct item_outcomes *all,
 
 /* Called when a node loses a pending write. Marks the faults that lose or tear this node's writes
  * as having taken effect. */
-static void on_write_lost(struct item_outcomes *all, const struct cluster_state *cluster,
+static void on_write_lost(struct action_outcomes *all, const struct cluster_state *cluster,
                           uint32_t node)
 {
     const struct fault_query query = {.node = node, .effects = EFFECT(DAMAGES_PENDING)};
@@ -192,7 +192,7 @@ static bool changes_replicas(const struct cluster_state *cluster, const struct d
 }
 
 /* Returns true if the action would change anything. A transfer to the current leader would not. */
-static bool asks_for_change(const struct item_outcomes *all, const struct cluster_state *cluster,
+static bool asks_for_change(const struct action_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *started)
 {
     if (action_does(started->action, EFFECT(TRANSFERS) | EFFECTS_ON_TIMER))
@@ -211,7 +211,7 @@ static bool asks_for_change(const struct item_outcomes *all, const struct cluste
 
 /* Called when a connection between two nodes fails. Every action that blocks new connections and
  * has begun then counts as having had an effect. */
-static void mark_connection_blocks_effective(struct item_outcomes *all,
+static void mark_connection_blocks_effective(struct action_outcomes *all,
                                              const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -219,7 +219,7 @@ static void mark_connection_blocks_effective(struct item_outcomes *all,
             all->items[i].changed |= all->items[i].began;
 }
 
-static void on_action_begin(struct item_outcomes *all, const struct cluster_state *cluster,
+static void on_action_begin(struct action_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *started)
 {
     struct action_outcome *outcome = &all->items[started->item];
@@ -240,8 +240,8 @@ static void on_action_begin(struct item_outcomes *all, const struct cluster_stat
 
 /* Marks the leadership transfers that this election completes. If a transfer names a role such as
  * "follower" instead of a node, any winner completes it. */
-static void mark_transfers_complete(struct item_outcomes *all, const struct cluster_state *cluster,
-                                    uint32_t leader)
+static void mark_transfers_complete(struct action_outcomes *all,
+                                    const struct cluster_state *cluster, uint32_t leader)
 {
     for (uint32_t i = 0; i < cluster->scenario->item_count; i++) {
         const struct item *entry = &cluster->scenario->items[i];
@@ -258,7 +258,7 @@ static void mark_transfers_complete(struct item_outcomes *all, const struct clus
 /* Called when a node exits. If its grace period after SIGTERM ran out before it handed over
  * leadership, marks the scenario's shutdown action as unfinished. A shutdown of several nodes at
  * once is exempt, because no successor is expected then. */
-static void mark_shutdown_if_timed_out(struct item_outcomes *all,
+static void mark_shutdown_if_timed_out(struct action_outcomes *all,
                                        const struct cluster_state *cluster, uint32_t node)
 {
     const struct broker *broker = cluster->brokers ? &brokers_of(cluster)->items[node] : NULL;
@@ -274,7 +274,7 @@ static void mark_shutdown_if_timed_out(struct item_outcomes *all,
 static void track_action_outcomes(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {
-    struct item_outcomes *all = state;
+    struct action_outcomes *all = state;
     if (record->kind == RECORD_CAMPAIGN) {
         all->campaign_ns = all->led_ns < NS_MAX ? record->at_ns : 0;
     } else if (record->kind == RECORD_BECAME_LEADER) {
@@ -308,7 +308,7 @@ static void track_action_outcomes(void *state, const struct cluster_state *clust
 
 static void free_action_outcomes(void *state)
 {
-    struct item_outcomes *all = state;
+    struct action_outcomes *all = state;
     free(all->items);
     free(all->partitions);
 }
@@ -317,7 +317,7 @@ const struct family family_items = {
     .kinds = KINDS(RECORD_CAMPAIGN, RECORD_BECAME_LEADER, RECORD_ACTION_BEGIN, RECORD_ACTION_END,
                    RECORD_ACTION_SKIPPED, RECORD_WRITE_LOST, RECORD_CRASHED,
                    RECORD_PARTITION_CHANGED, RECORD_DISCONNECTED),
-    .state_size = sizeof(struct item_outcomes),
+    .state_size = sizeof(struct action_outcomes),
     .open = reset_action_outcomes,
     .observe = track_action_outcomes,
     .close = free_action_outcomes,

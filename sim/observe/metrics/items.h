@@ -25,7 +25,7 @@ struct requested_leader {
     uint32_t broker; /* the requested leader, or 0 for any */
 };
 
-struct item_outcomes {
+struct action_outcomes {
     struct action_outcome *items;
     struct requested_leader *partitions; /* valid only if `elects` is set */
     size_t item_room, partition_room;
@@ -43,7 +43,7 @@ struct item_outcomes {
 /* Returns true if the scenario's action at `index` met the activity that it needs. The action must
  * have begun. A disk fault needs a write, a state machine stall needs a commit, and a membership
  * change needs something to change. For all other actions the result is true. */
-bool action_had_something_to_act_on(const struct item_outcomes *all,
-                                    const struct cluster_state *cluster, uint32_t index);
+bool action_could_take_effect(const struct action_outcomes *all,
+                              const struct cluster_state *cluster, uint32_t index);
 
 #endif

@@ -114,7 +114,7 @@ static bool bound_exceeds_normal(enum harm_id id, const struct harm_sign *result
 static bool expectation_requires_harm(const struct run *run, enum harm_id id,
                                       const struct expectation_result *finding)
 {
-    const struct admissions *by = &harm_at(id)->admitted_by;
+    const struct implicit_expectations *by = &harm_at(id)->expected_through;
     const struct expectation *expectation = finding->expectation;
     const struct bound *bound = finding->bound;
     if (!bound)
@@ -150,7 +150,7 @@ static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
     if (!finding->bound || !is_upper_bound(finding->bound) || finding->at_least ||
         harms_have(run->account.open, id) ||
         !(is_expectation_metric_in(harm_at(id)->counts_in, finding->expectation) ||
-          is_expectation_metric_in(harm_at(id)->admitted_by.limit, finding->expectation)))
+          is_expectation_metric_in(harm_at(id)->expected_through.limit, finding->expectation)))
         return false;
     double share = harm_size_in_unit_of(&whole, finding->bound),
            seen = finding->got.number + rounding_ms;

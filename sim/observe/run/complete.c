@@ -47,8 +47,8 @@ static uint64_t completion_limit_ns(const struct begun_elections *begun,
     for (const struct deed *fault = NULL; (fault = fault_next(continued->cluster, &any, fault));)
         from_ns =
             max_u64(from_ns, fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
-    uint64_t wait_ns =
-        harm_failover_ns(&view, begun->partitions > 0) + (open ? liveness_longest_ns(scenario) : 0);
+    uint64_t wait_ns = ordinary_failover_max_ns(&view, begun->partitions > 0) +
+                       (open ? liveness_longest_ns(scenario) : 0);
     return max_u64(from_ns + min_u64(wait_ns, CONTINUATION_MAX_NS),
                    scenario->duration_given ? scenario->duration_ns : 0);
 }

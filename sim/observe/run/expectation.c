@@ -308,7 +308,7 @@ static bool validate_for_sweep(const struct scenario *scenario,
 
 /* Returns false, with an error, if an objective cannot be measured because the scenario ends each
  * run as soon as its failover is over. */
-bool objectives_check_measured(const struct scenario *scenario, struct error *error)
+bool objectives_check_measurable(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
         const struct expectation *objective = &scenario->objectives.items[i];

@@ -46,7 +46,7 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
 /* Returns true if the user insists that the objective be decided, by giving --strict or the
  * objective itself on the command line. Being unable to measure it then makes the verdict
  * undecided. */
-bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective)
+bool objective_must_be_decided(const struct scenario *scenario, const struct expectation *objective)
 {
     /* Count "strict" only if it came from the command line, because every scenario that `raftsim
      * new` generates sets it in its file. */
@@ -167,7 +167,7 @@ static void collect_objective_samples(struct run *run, uint32_t position,
     if (why_objective_is_unmeasurable(run->scenario, objective, ref) ||
         !measure_is_seen(run->measures, ref)) {
         add_sample(run, position, SAMPLE_UNMEASURED, 0);
-        if (objective_needs_answer(run->scenario, objective))
+        if (objective_must_be_decided(run->scenario, objective))
             add_sample(run, position, SAMPLE_CUT_OFF, 0);
         return;
     }
@@ -196,7 +196,7 @@ static void collect_objective_samples(struct run *run, uint32_t position,
  * objectives, because objectives can be applied to a results file later. */
 static void record_unfired_random_faults(struct run *run)
 {
-    const struct item_outcomes *outcomes = measures_state(run->measures, &family_items);
+    const struct action_outcomes *outcomes = measures_state(run->measures, &family_items);
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
         const struct item *entry = &run->scenario->items[i];
         if (entry->chaos && !entry->optional && !action_does(entry->action, EFFECT(HEALS)) &&

@@ -13,7 +13,8 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
 /* Returns true if the user insists that the objective be decided: --strict was given, or the
  * objective itself came from a command-line flag. If the runs end too early to measure such an
  * objective, the verdict is undecided; any other objective would just be left to a sweep. */
-bool objective_needs_answer(const struct scenario *scenario, const struct expectation *objective);
+bool objective_must_be_decided(const struct scenario *scenario,
+                               const struct expectation *objective);
 /* Returns true if an objective on this metric also treats the time behind a stuck partition leader
  * as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for example
  * because its disk hangs. */

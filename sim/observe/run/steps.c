@@ -39,7 +39,7 @@ void run_free(struct run *run)
     free(run->objective_samples);
     measures_free(run->measures);
     partition_liveness_close(&run->partition_liveness);
-    silent_node_free(run->silence);
+    silence_watch_free(run->silence);
     health_close(&run->observers);
     chains_close(&run->observers);
     witness_close(&run->observers);
@@ -83,12 +83,12 @@ static void subscribe_observers(struct run *run, struct cluster_state *cluster, 
     run->pace = (struct pace){0};
     run->pace_due = PACE_EVERY;
     chains_open(cluster);
-    quorum_open(cluster);
+    quorum_subscribe_to_config_changes(cluster);
     witness_open(cluster);
     subscribe_invariants(run);
     measures_open(run->measures, cluster);
     run->edge_ns = measures_next_edge_ns(run->measures);
-    silent_node_open(&run->silence, cluster);
+    silence_watch_open(&run->silence, cluster);
     if (options && options->subscribe)
         options->subscribe(options->context, cluster);
     health_open(cluster);
@@ -142,13 +142,13 @@ void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed
         if (options)
             rehearsal.options = *options;
         rehearsal.options.subscribe = NULL;
-        guard_rehearse(rehearse_run, &rehearsal);
+        guard_try_run_in_fork(rehearse_run, &rehearsal);
     }
     set_up_world_and_observers(run, scenario, seed, options);
 }
 
 /* Calls the observers whose deadlines have passed, and sets the next deadline. An observer that
- * needs an earlier deadline calls cluster_wake_by. */
+ * needs an earlier deadline calls cluster_check_deadlines_by. */
 static void call_due_observers(struct run *run, const struct cluster_state *cluster)
 {
     const struct health *health = run->observers.health;
@@ -224,9 +224,9 @@ bool run_step(struct run *run)
 
 bool run_until(struct run *run, uint64_t at_ns)
 {
-    cluster_alarm(run->cluster, at_ns);
+    cluster_schedule_wakeup(run->cluster, at_ns);
     while (run->cluster->now_ns < at_ns) {
-        cluster_wake_by(run->cluster, at_ns);
+        cluster_check_deadlines_by(run->cluster, at_ns);
         if (!run_to_next_deadline(run, run->pace_due))
             return false;
     }
@@ -273,8 +273,8 @@ void run_finish(struct run *run)
     run->trace_hash = trace_hash_value(&cluster->stream->hash);
     run->events = cluster->events;
     run->simulated_ns = cluster->now_ns;
-    if (cluster->stream->judge.broken && stream_find_break(cluster->stream, LIBRARY_FAILED))
+    if (cluster->stream->judge.broken && stream_find_violation(cluster->stream, LIBRARY_FAILED))
         library_take_last_output(&run->last_output);
     if (library_shares_process(&run->scenario->nodes[1].backend))
-        guard_check_after_run();
+        guard_exit_if_state_changed();
 }

@@ -106,7 +106,8 @@ static void judge_word(struct run *run, const struct expectation *expectation)
         return;
     }
     if (safety) {
-        const struct judge *named = wanted ? stream_find_break(run->cluster->stream, wanted) : NULL;
+        const struct judge *named =
+            wanted ? stream_find_violation(run->cluster->stream, wanted) : NULL;
         finding->held = wanted ? named != NULL : !judge->broken;
         judge = named ? named : judge;
         snprintf(finding->got_text, sizeof finding->got_text, "%s%s",

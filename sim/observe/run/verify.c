@@ -107,7 +107,7 @@ static struct run_options watched(const struct run_options *options, struct emit
 
 static const struct judge *user_failure(const struct run *run)
 {
-    return stream_find_break(run->cluster->stream, LIBRARY_FAILED);
+    return stream_find_violation(run->cluster->stream, LIBRARY_FAILED);
 }
 
 /* Only the first run is reported, so it ends with the failure of the second. */

@@ -152,8 +152,8 @@ const struct isr_change *isr_at(const struct isr_history *history, uint32_t part
     return change ? &history->changes[change - 1] : NULL;
 }
 
-const struct isr_change *isr_before(const struct isr_history *history,
-                                    const struct isr_change *change)
+const struct isr_change *isr_previous_change(const struct isr_history *history,
+                                             const struct isr_change *change)
 {
     return change->before ? &history->changes[change->before - 1] : NULL;
 }

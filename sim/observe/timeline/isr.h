@@ -36,8 +36,8 @@ void isr_history_free(struct isr_history *history);
 const struct isr_change *isr_at(const struct isr_history *history, uint32_t partition,
                                 uint64_t at_ns);
 /* Returns the partition's previous change, or NULL. */
-const struct isr_change *isr_before(const struct isr_history *history,
-                                    const struct isr_change *change);
+const struct isr_change *isr_previous_change(const struct isr_history *history,
+                                             const struct isr_change *change);
 
 /* The gauges that operators monitor, as X(id, label). Each counts the partitions in one
  * condition. */

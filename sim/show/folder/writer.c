@@ -52,7 +52,7 @@ enum owner { OWNER_NONE, OWNER_RAFTSIM, OWNER_USER, OWNER_EDITOR, OWNER_COMMAND_
 
 /* Returns true if the command already uses this file, as an input or as an output named on its
  * command line. The folder's own output must not overwrite such a file. */
-bool out_folder_reserves(const struct out_folder *folder, const char *name)
+bool out_folder_is_name_reserved(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
     for (size_t i = 0; i < folder->reserved.count; i++)
@@ -65,7 +65,7 @@ static enum owner owner_of(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
     uint64_t hash;
-    if (out_folder_reserves(folder, name))
+    if (out_folder_is_name_reserved(folder, name))
         return OWNER_COMMAND_LINE;
     if (!file_mode(path.text))
         return OWNER_NONE;
@@ -340,8 +340,8 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
 
 /* Adds a file to the manifest (the list of files that raftsim wrote). Use it for a file such as a
  * database, which is written in place instead of through the temporary staging folder. */
-bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
-                       struct error *error)
+bool out_folder_add_to_manifest(struct out_folder *folder, const char *name, uint64_t hash,
+                                struct error *error)
 {
     if (!out_folder_begin(folder, error))
         return false;

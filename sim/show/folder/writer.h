@@ -49,11 +49,11 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
 
 /* Returns true if the command already uses this file, as an input or as an output named on its
  * command line. The folder's own output must not overwrite such a file. */
-bool out_folder_reserves(const struct out_folder *folder, const char *name);
+bool out_folder_is_name_reserved(const struct out_folder *folder, const char *name);
 /* Adds a file to the manifest (the list of files that raftsim wrote). Use it for a file such as a
  * database, which is written in place instead of through the temporary staging folder. */
-bool out_folder_record(struct out_folder *folder, const char *name, uint64_t hash,
-                       struct error *error);
+bool out_folder_add_to_manifest(struct out_folder *folder, const char *name, uint64_t hash,
+                                struct error *error);
 
 void out_folder_close(struct out_folder *folder);
 

@@ -74,7 +74,7 @@ void series_add_label(struct series *series, const double place[2], const char *
 
 /* Adds a tick labelled `name`. Each % is doubled, because gnuplot treats a label as a format
  * string. */
-void axis_name_tick(struct axis *axis, double at, const char *name)
+void axis_add_named_tick(struct axis *axis, double at, const char *name)
 {
     struct text format = {0};
     for (; *name; name++)

@@ -77,7 +77,7 @@ bool web_write_table(const char *folder, const struct results_table *table, cJSO
         if (ok && is_json)
             tree_print(json, file.stream);
         else if (ok)
-            table_csv(table, file.stream);
+            table_write_csv(table, file.stream);
         ok = ok && file_out_keep(&file, error);
         text_close(&path);
     }

@@ -28,7 +28,7 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes)
 }
 
 static cJSON *process_event_to_json(const struct cluster_state *cluster,
-                                    const struct live_incident *event)
+                                    const struct unexpected_event *event)
 {
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
     cJSON *object = cJSON_CreateObject();
@@ -58,6 +58,7 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
             cJSON_AddItemToArray(list, cJSON_CreateString(invariant_at(i)->name));
     tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
-    for (size_t i = 0; i < details->incident_count; i++)
-        cJSON_AddItemToArray(list, process_event_to_json(run->cluster, &details->incidents[i]));
+    for (size_t i = 0; i < details->unexpected_count; i++)
+        cJSON_AddItemToArray(list,
+                             process_event_to_json(run->cluster, &details->unexpected_events[i]));
 }

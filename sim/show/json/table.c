@@ -2,8 +2,8 @@
 
 /* Adds a statistic such as p50 to the JSON object, with its confidence interval and whether it is a
  * lower bound. */
-void tree_add_figure(cJSON *object, const char *name, const char *unit,
-                     struct table_figure statistic)
+void tree_add_statistic(cJSON *object, const char *name, const char *unit,
+                        struct table_statistic statistic)
 {
     struct text key = {0};
     text_add(&key, "%s%s", name, unit);
@@ -42,11 +42,11 @@ cJSON *table_row_to_json(const struct results_table *table, const struct table_r
             tree_add_text(one, "cause", row->cause);
         if (quantity == QUANTITY_CONVERGENCE)
             tree_add_count(one, "not_converged", row->unconverged);
-        for (int statistic = 0; statistic < TABLE_FIGURES && figure_name(quantity, statistic);
-             statistic++)
-            tree_add_figure(one, figure_name(quantity, statistic),
-                            quantity == QUANTITY_CHURN ? "" : "_ms",
-                            row->figures[quantity][statistic]);
+        for (int statistic = 0;
+             statistic < TABLE_STATISTICS && table_statistic_name(quantity, statistic); statistic++)
+            tree_add_statistic(one, table_statistic_name(quantity, statistic),
+                               quantity == QUANTITY_CHURN ? "" : "_ms",
+                               row->figures[quantity][statistic]);
     }
     return object;
 }

@@ -110,7 +110,7 @@ cJSON *tree_of_harm(enum harm_id id, bool expected)
 void tree_add_harms(cJSON *object, const struct run *run)
 {
     const struct account *account = &run->account;
-    cJSON_AddStringToObject(object, "light", light_name(run_light(run)));
+    cJSON_AddStringToObject(object, "light", light_name(run_verdict_colour(run)));
     cJSON *list = cJSON_AddArrayToObject(object, "harms");
     for (uint32_t left = account->harms; left;) {
         enum harm_id id = harms_pop_most_serious(&left, account->outweighed);

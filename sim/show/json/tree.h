@@ -37,7 +37,8 @@ void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bound
 /* Adds "results": convergence, term churn and failover. */
 void tree_add_results(cJSON *parent, const struct results *results);
 /* Adds NAME with the unit ("_ms" or ""), NAME_interval and, if it is true, NAME_at_least. */
-void tree_add_figure(cJSON *object, const char *name, const char *unit, struct table_figure figure);
+void tree_add_statistic(cJSON *object, const char *name, const char *unit,
+                        struct table_statistic figure);
 /* A row of the table of results. The caller owns it. */
 cJSON *table_row_to_json(const struct results_table *table, const struct table_row *row);
 /* Makes a scenario expect these harms, and no others. */

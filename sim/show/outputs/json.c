@@ -161,7 +161,7 @@ static void add_head(cJSON *object, const struct run *run)
     objectives_add_json(object, &answers);
     tree_add_harms(object, run);
     notes_add_json(object, run->scenario);
-    silent_node_add_json(object, silent_node_find(run->silence, run->cluster));
+    add_node_behaviour_warning_json(object, silent_node_find(run->silence, run->cluster));
     last_output_add_json(object, run->last_output.text);
     if (run->why[0])
         cJSON_AddStringToObject(object, "why", run->why);
@@ -184,7 +184,7 @@ static void add_network(cJSON *object, const struct scenario *scenario)
         tree_add_text(network, "connections", scenario->connections.style->name);
     if (least_bandwidth(scenario))
         tree_add_count(network, "least_bits_per_second", least_bandwidth(scenario));
-    transport_caveat(scenario, "--set", &caveat);
+    warn_if_transport_is_unrealistic(scenario, "--set", &caveat);
     if (caveat.count)
         tree_add_text(network, "caveat", text_of(&caveat));
     text_close(&caveat);
@@ -193,7 +193,7 @@ static void add_network(cJSON *object, const struct scenario *scenario)
 static void add_system(cJSON *object, const struct scenario *scenario)
 {
     struct text caveat = {0};
-    system_caveat(scenario, &caveat);
+    warn_of_real_system_differences(scenario, &caveat);
     if (caveat.count)
         tree_add_text(object, "system_caveat", text_of(&caveat));
     text_close(&caveat);

@@ -49,19 +49,19 @@ static void add_head(const struct page *page)
 static void add_all_parts(const struct page *page)
 {
     page_settings(page);
-    page_live(page);
+    page_print_live_run_details(page);
     page_partitions(page);
-    bool partitions_drawn = page_partition_picture(page);
+    bool partitions_drawn = page_draw_partition_timeline(page);
     page_elections(page);
     page_terms(page);
     page_members(page);
     page_snapshots(page);
     page_panics(page);
-    page_processes(page);
+    page_print_process_problems(page);
     if (!partitions_drawn || page->episode_count > 1)
         page_picture(page);
     page_expected(page);
-    (page->report->live ? page_live_footer : page_foot)(page);
+    (page->report->live ? page_print_live_footer : page_foot)(page);
 }
 
 static bool has_failed_term(const struct page *page)
@@ -77,7 +77,7 @@ static bool has_failed_term(const struct page *page)
 static void add_explanation(const struct page *page)
 {
     enum { ROWS_BESIDE_PICTURE = 4 };
-    if (page_partitions(page) || page_partition_picture(page))
+    if (page_partitions(page) || page_draw_partition_timeline(page))
         return;
     if (page->episode_count > 2) {
         page_elections(page);

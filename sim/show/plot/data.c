@@ -199,7 +199,7 @@ void plot_close(struct plot *plot)
         text_close(&plot->faults[i].label);
     free(plot->faults);
     free(plot->readings);
-    led_close(&plot->led);
+    free_led_partitions(&plot->led);
     text_close(&plot->summary);
 }
 

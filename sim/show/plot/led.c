@@ -37,7 +37,7 @@ static struct moves collect_leadership_moves(const struct run *run,
             continue;
         const struct isr_change *change = isr_at(history, partition, run->simulated_ns), *before;
         for (; change; change = before) {
-            before = isr_before(history, change);
+            before = isr_previous_change(history, change);
             uint32_t old = before ? before->leader : 0;
             if (old == change->leader)
                 continue;
@@ -110,7 +110,7 @@ struct led compute_led_partitions(const struct run *run, const struct strip *str
 }
 
 /* Frees the result of compute_led_partitions. */
-void led_close(struct led *led)
+void free_led_partitions(struct led *led)
 {
     free(led->stretches);
 }

@@ -27,6 +27,6 @@ struct led {
  * result is empty if the run has no topics. */
 struct led compute_led_partitions(const struct run *run, const struct strip *strip,
                                   uint32_t lanes_max);
-void led_close(struct led *led);
+void free_led_partitions(struct led *led);
 
 #endif

@@ -135,11 +135,12 @@ static void subtitle(const struct sheet *sheet)
     struct text text = {0}, line = {0};
     size_t second = subtitle_text(run, &text);
     text_bytes(&line, text.data, second);
-    put(sheet, MARGIN, SUBTITLE, text_of(&line), styles[run_light(run)]);
+    put(sheet, MARGIN, SUBTITLE, text_of(&line), styles[run_verdict_colour(run)]);
     text_clear(&line);
     draw_clipped(text.data + second, SUBTITLE_COLUMNS, &line);
     if (line.count)
-        put(sheet, MARGIN, SUBTITLE + SUBTITLE_ROW, text_of(&line), styles[run_light(run)]);
+        put(sheet, MARGIN, SUBTITLE + SUBTITLE_ROW, text_of(&line),
+            styles[run_verdict_colour(run)]);
     text_close(&text);
     text_close(&line);
 }

@@ -58,7 +58,7 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
         text_add(text, deed->both ? " <> " : " > ");
         add_nodes(page, &deed->to, text);
     }
-    if (process_ending_of_fault(deed) == ENDING_POWER)
+    if (how_fault_ends_process(deed) == ENDING_POWER)
         text_add(text, " with power loss");
     if (deed->resets)
         text_add(text, " with resets");

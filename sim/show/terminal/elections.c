@@ -56,7 +56,7 @@ static void add_lost_by(const struct page *page, const struct episode *episode, 
     uint32_t node = of_another ? episode->by : episode->lost;
     const char *cell = cause_info(episode->cause)->cell;
     if (episode->cause == CAUSE_CRASH)
-        cell = ending_words(ending_of_leader(page->scenario, episode))->cell;
+        cell = ending_words(how_leader_process_ended(page->scenario, episode))->cell;
     else if (episode->cause == CAUSE_PAUSE &&
              !(episode->item &&
                action_does(page->scenario->items[episode->item - 1].action, EFFECT(PAUSES))))
@@ -90,7 +90,7 @@ static void election_row(const struct page *page, uint32_t number)
         if (phases.tenths[phase] >= 100000 && phase != PHASE_PREVOTE && !doc_is_narrow(page->doc))
             row.phases[phase].text[strcspn(row.phases[phase].text, ".")] = '\0';
     }
-    outages_add(page->doc, &row);
+    outage_table_add_row(page->doc, &row);
     text_close(&cause);
 }
 
@@ -154,7 +154,7 @@ void page_elections(const struct page *page)
 {
     uint32_t next = 0;
     bool resumed = false;
-    outages_begin(page->doc, ORIGIN_RUN);
+    outage_table_begin(page->doc, ORIGIN_RUN);
     for (uint32_t i = 0; i < page->shown_count; i++) {
         hidden_row(page, next, page->shown[i]);
         election_row(page, page->shown[i]);
@@ -226,15 +226,15 @@ uint32_t page_terms(const struct page *page)
     for (uint32_t i = 1; i < page->campaign_count; i++)
         if (page->campaigns[i].voters != page->campaigns[0].voters)
             voters = VOTERS_CHANGED;
-    campaigns_begin(&table, voters);
+    campaign_table_begin(&table, voters);
     for (uint32_t i = 0; i < page->campaign_count; i++) {
         if (!is_listed(page, &page->campaigns[i]) ||
             (!brief && count > FEW && !page_shows(page, page->campaigns[i].episode)))
             continue;
         struct campaign_row row = row_of(page, &page->campaigns[i]);
-        if (!campaigns_add(&table, &row))
+        if (!campaign_table_add(&table, &row))
             break;
     }
-    campaigns_end(&table, count);
+    campaign_table_end(&table, count);
     return count;
 }

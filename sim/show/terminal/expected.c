@@ -47,5 +47,5 @@ void page_expected(const struct page *page)
         for (uint32_t i = 0; i < run->finding_count; i++)
             if (run->findings[i].held == (held == 1))
                 finding_row(page, &run->findings[i]);
-    objectives_hint(run->findings, run->finding_count, page->doc);
+    suggest_objectives_if_no_failover(run->findings, run->finding_count, page->doc);
 }

@@ -50,7 +50,7 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
 }
 
 /* Prints which real servers a live run used, and what such a run cannot observe. */
-void page_live(const struct page *page)
+void page_print_live_run_details(const struct page *page)
 {
     const struct live_facts *live = page->report->live;
     const struct cluster_state *cluster = page->report->run->cluster;
@@ -108,7 +108,7 @@ static void add_with_wrap_points(struct text *text, const char *line)
     }
 }
 
-static void print_process_event(const struct page *page, const struct live_incident *event)
+static void print_process_event(const struct page *page, const struct unexpected_event *event)
 {
     struct text *text = page_event(page, event->at_ns);
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
@@ -124,22 +124,22 @@ static void print_process_event(const struct page *page, const struct live_incid
 
 /* Prints the terminal report's PROCESSES section, which lists problems of the real processes, such
  * as refused connections and exits. */
-void page_processes(const struct page *page)
+void page_print_process_problems(const struct page *page)
 {
     enum { ROWS_MAX = 12 };
     const struct live_facts *live = page->report->live;
-    if (!live || live->incident_count == 0)
+    if (!live || live->unexpected_count == 0)
         return;
     doc_heading(page->doc, "PROCESSES");
     doc_print(page->doc, "\n");
-    for (size_t i = 0; i < live->incident_count && i < ROWS_MAX; i++)
-        print_process_event(page, &live->incidents[i]);
-    if (live->incident_count > ROWS_MAX)
-        doc_print(page->doc, "  .. %zu more\n", live->incident_count - ROWS_MAX);
+    for (size_t i = 0; i < live->unexpected_count && i < ROWS_MAX; i++)
+        print_process_event(page, &live->unexpected_events[i]);
+    if (live->unexpected_count > ROWS_MAX)
+        doc_print(page->doc, "  .. %zu more\n", live->unexpected_count - ROWS_MAX);
 }
 
 /* Prints a live run's process timings, and the commands that repeat or simulate it. */
-void page_live_footer(const struct page *page)
+void page_print_live_footer(const struct page *page)
 {
     const struct report *report = page->report;
     doc_print(page->doc, "\n");

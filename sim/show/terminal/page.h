@@ -89,7 +89,7 @@ void page_panics(const struct page *page);
 /* False: it has no table. A brief page has one only if leaders were lost at different times. */
 bool page_partitions(const struct page *page);
 /* The leader and the ISR of partitions around their worst outage; false: there was none. */
-bool page_partition_picture(const struct page *page);
+bool page_draw_partition_timeline(const struct page *page);
 void page_picture(const struct page *page);
 void page_expected(const struct page *page);
 void page_foot(const struct page *page);
@@ -104,10 +104,10 @@ void describe_unchecked_harms(uint32_t harms, struct text *text);
 /* Adds a space and a sentence that names each change; nothing if there is none. */
 void describe_live_overrides(const struct settings *changes, struct text *text);
 /* Of a live run; nothing of a simulated one. */
-void page_live(const struct page *page);
+void page_print_live_run_details(const struct page *page);
 void page_warn_of_scheduling_delays(const struct page *page);
-void page_processes(const struct page *page);
-void page_live_footer(const struct page *page);
+void page_print_process_problems(const struct page *page);
+void page_print_live_footer(const struct page *page);
 
 /* The settings of the preset that the node's library does not support: "pre-vote", or "". */
 const char *ignored_settings(const struct scenario *scenario, uint32_t id);

@@ -127,7 +127,7 @@ static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t 
     for (uint32_t i = 0; i < columns_before_run_end(page, &lanes->scope); i++) {
         enum replica_look look = replica_look_at(page, partition, position,
                                                  time_shown_in_column(page, &lanes->scope, i));
-        lanes_glyph(lanes, look, looks[look]);
+        lanes_add_glyph(lanes, look, looks[look]);
     }
     lanes_add_text(lanes, "\n");
 }
@@ -174,7 +174,7 @@ static uint32_t choose_outages(const struct scope *scope, struct partition_outag
 }
 
 /* Draws the leader and ISR of the worst-hit partitions. Returns false if there was no outage. */
-bool page_partition_picture(const struct page *page)
+bool page_draw_partition_timeline(const struct page *page)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
     uint32_t count = run_partition_outages(page->report->run, outages);
@@ -186,7 +186,7 @@ bool page_partition_picture(const struct page *page)
         count = BRIEF_DRAWN_MAX;
     struct lanes lanes = lanes_begin(page->doc, scope);
     picture_axis(&lanes);
-    lanes_ticks(&lanes);
+    lanes_add_tick_marks(&lanes);
     for (uint32_t i = 0; i < count; i++)
         draw_partition(page, &lanes, &outages[i]);
     lanes_end(&lanes, "LEADER AND ISR", page->doc);

@@ -80,8 +80,9 @@ static void causes_row(const struct partitions_page *table)
         if (!table->by_cause[cause])
             continue;
         text_add(text, "%s%s %s", text->count ? ", " : "outages by cause: ",
-                 cause == PARTITION_LOST_CRASH ? broker_endings_name(table->page->report->run).text
-                                               : partition_cause_name((enum partition_cause)cause),
+                 cause == PARTITION_LOST_CRASH
+                     ? broker_process_end_label(table->page->report->run).text
+                     : partition_cause_name((enum partition_cause)cause),
                  short_count(table->by_cause[cause]).text);
         if (table->open[cause])
             text_add(text, " (%s unfinished)", short_count(table->open[cause]).text);
@@ -202,7 +203,7 @@ static void add_lost_by(const struct page *page, const struct partition_episode 
 {
     const char *words =
         episode->cause == PARTITION_LOST_CRASH
-            ? ending_words(ending_of_broker(page->report->run->cluster, episode))->word
+            ? ending_words(how_broker_process_ended(page->report->run->cluster, episode))->word
             : partition_cause_words((enum partition_cause)episode->cause);
     bool of_broker =
         partition_cause_is_fault(episode->cause) || episode->cause == PARTITION_LOST_STOP;

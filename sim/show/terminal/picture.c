@@ -22,10 +22,10 @@ struct scope picture_scope(const struct page *page, uint64_t begin_ns, uint64_t 
     uint64_t over_ns = page->report->run->simulated_ns;
     scope.columns = (page->report->columns - scope.left - RIGHT) / SCOPE_TICK * SCOPE_TICK;
     uint64_t step_ns = (end_ns - begin_ns) / (scope.columns - MARGINS) + 1;
-    scope.step_ns = scope_step(step_ns > NS_PER_MS / 10 ? step_ns : NS_PER_MS / 10);
+    scope.step_ns = round_up_to_1_2_5(step_ns > NS_PER_MS / 10 ? step_ns : NS_PER_MS / 10);
     scope.from_ns = begin_scope(begin_ns, scope.step_ns);
     for (struct scope finer = scope; finer.step_ns > NS_PER_MS / 10; scope = finer) {
-        finer.step_ns = scope_step(scope.step_ns * 2 / 5);
+        finer.step_ns = round_up_to_1_2_5(scope.step_ns * 2 / 5);
         finer.from_ns = begin_scope(begin_ns, finer.step_ns);
         if (scope_ns(&finer, finer.columns) < over_ns)
             break;
@@ -164,7 +164,7 @@ void page_picture(const struct page *page)
     snprintf(title, sizeof title, "ELECTION %u", page->zoom + 1);
     picture_axis(&lanes);
     draw_terms(page, &lanes);
-    lanes_ticks(&lanes);
+    lanes_add_tick_marks(&lanes);
     draw_lanes(page, &lanes);
     lanes_end(&lanes, page->report->brief && !page->zoom ? "COLD START" : title, page->doc);
     picture_faults(page, &scope);

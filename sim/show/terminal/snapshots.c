@@ -27,7 +27,7 @@ static bool snapshot_costs_nothing(const struct cluster_state *cluster,
 void page_snapshots(const struct page *page)
 {
     const struct catch_ups *all = measures_catch_ups(page->report->run->measures);
-    const struct catch_up *worst = catch_ups_worst(all);
+    const struct catch_up *worst = find_worst_catch_up(all);
     size_t shown = 0;
     bool wanted = !page->report->brief;
     for (size_t i = 0; i < all->count; i++)

@@ -114,10 +114,10 @@ static void add_objectives(const struct objective_answers *answers, bool urgent,
 {
     for (uint32_t i = 0; i < answers->count; i++) {
         const struct objective_answer *answer = &answers->items[i];
-        if (urgent != (answer->beyond || objective_paint(answer) == PAINT_WARN))
+        if (urgent != (answer->beyond || objective_result_colour(answer) == PAINT_WARN))
             continue;
         text_add(text, "%s", text->count ? "; " : "");
-        objective_text(answer, text);
+        describe_objective_value(answer, text);
     }
 }
 
@@ -196,7 +196,8 @@ static void add_liveness(const struct run *run, struct text *text)
 void verdict_text(const struct run *run, struct text *text)
 {
     struct objective_answers answers = run_objectives(run);
-    const char *caution = run_light(run) == LIGHT_AMBER ? objectives_amber_reason(&answers) : NULL;
+    const char *caution =
+        run_verdict_colour(run) == LIGHT_AMBER ? objectives_amber_reason(&answers) : NULL;
     struct text outages = {0};
     add_outages(run, &outages);
     if (caution)
@@ -211,9 +212,10 @@ void verdict_text(const struct run *run, struct text *text)
 const char *verdict_joint(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
-    return run_light(run) != LIGHT_AMBER ? ""
-                                         : amber_separator(account_unexpected(&run->account) ||
-                                                           objectives_amber_reason(&answers));
+    return run_verdict_colour(run) != LIGHT_AMBER
+               ? ""
+               : separator_before_harms(account_unexpected(&run->account) ||
+                                        objectives_amber_reason(&answers));
 }
 
 /* The first line has the most serious harm, or else the checks. Everything else gets a line of its
@@ -223,10 +225,10 @@ static void print_headline(const struct page *page)
     const struct run *run = page->report->run;
     const struct account *account = &run->account;
     struct doc *doc = page->doc;
-    bool amber = run_light(run) == LIGHT_AMBER;
+    bool amber = run_verdict_colour(run) == LIGHT_AMBER;
     uint32_t harms = account->harms & ~harms_implied(account->harms);
     if (!amber)
-        doc_print(doc, "%s%s%s", doc_colour(doc, light_paint(run_light(run))),
+        doc_print(doc, "%s%s%s", doc_colour(doc, light_paint(run_verdict_colour(run))),
                   verdict_headline(run), doc_colour(doc, PAINT_NONE));
     struct text *text = doc_paragraph(doc, amber ? "" : "   ", 0);
     if (amber)
@@ -272,14 +274,14 @@ void page_verdict(const struct page *page)
         text_add(doc_paragraph(page->doc, "", 4), "%s", run->why);
     struct objective_answers answers = run_objectives(run);
     objectives_write(&answers, NULL, page->doc);
-    silent_node_print(silent_node_find(run->silence, run->cluster), page->doc);
+    print_node_behaviour_warning(silent_node_find(run->silence, run->cluster), page->doc);
     for (uint32_t i = 0; i < run->cluster->stream->accepted_count; i++) {
         const struct judge *known = &run->cluster->stream->accepted[i];
         text_add(doc_paragraph(page->doc, "ACCEPTED", 10), "%s was violated at %s: %s", known->rule,
                  short_at(known->at_ns).text, known->sentence);
     }
     notes_print(run->scenario, NULL, page->doc);
-    default_limit_print(run->scenario, run_light(run), page->doc);
+    print_default_limit_if_green(run->scenario, run_verdict_colour(run), page->doc);
     doc_print(page->doc, "\n");
     results_print(&results, page->doc);
     if (run->account.ran_on_ns && !run->account.open &&

@@ -109,7 +109,7 @@ static void set_bounds_on_leader_loss_time(const struct incident *incident,
 {
     const struct fact *facts = incident->logs->facts;
     const uint32_t possible = outage->possible ? outage->possible : UINT32_MAX;
-    const bool has_cause = outage_cause(outage) != LOST_COUNT;
+    const bool has_cause = outage_sole_possible_cause(outage) != LOST_COUNT;
     outage->earliest_ns = outage->low_ns;
     outage->latest_ns = outage->high_ns;
     if (!outage->before || !outage->before->leader || (outage->is_dated && has_cause))

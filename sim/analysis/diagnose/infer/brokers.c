@@ -304,7 +304,7 @@ static void apply_broker_event(struct reading *reading, const struct fact *fact,
 /* First pass: applies a log line about a broker's fencing, unfencing, start, stop or failure. */
 static void read_broker_line(struct reading *reading, const struct fact *fact)
 {
-    const struct kafka_line line = kafka_fact_read(fact);
+    const struct kafka_line line = kafka_line_from_stored(fact);
     if (line.event >= KAFKA_SESSION_ENDED && line.event <= KAFKA_TOPIC_REMOVED)
         map_put(&reading->logging_controllers, fact->node, 0, 1);
     if (fact->kind == FACT_START && fact->count)
@@ -505,7 +505,7 @@ static void apply_partition_state(struct reading *reading, const struct fact *fa
  * are applied again, because they can explain leader changes. */
 static void read_partition_line(struct reading *reading, const struct fact *fact)
 {
-    const struct kafka_line line = kafka_fact_read(fact);
+    const struct kafka_line line = kafka_line_from_stored(fact);
     uint64_t topic = line.name ? hash_name_bytes(line.name, line.topic_size) : 0;
     if (line.event == KAFKA_MIN_ISR)
         *map_put(&reading->min_isrs, topic, 0, 0) = (uint64_t)line.number;

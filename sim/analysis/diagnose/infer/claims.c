@@ -100,9 +100,9 @@ void drop_refuted_leaders(struct logs *logs)
             fact->peer = 0;
         }
         if (fact->kind == FACT_LEADER_LOST && !fact->old)
-            fact_drop(fact);
+            parsed_line_drop(fact);
     }
-    facts_remove_dropped(logs);
+    logs_remove_dropped_lines(logs);
     map_close(&terms);
     map_close(&false_leaders);
 }

@@ -112,7 +112,8 @@ static void record_link_failure(struct broken_link *link, const struct logs *log
         return;
     bool replaces = !link->first || should_replace_failure(fact, link->shown);
     if (link->first && replaces &&
-        reason_is_refusal(fact->reason) != reason_is_refusal(link->shown->reason))
+        reason_is_error_reply_from_peer(fact->reason) !=
+            reason_is_error_reply_from_peer(link->shown->reason))
         link->first = NULL; /* a different problem begins, so start a new series */
     link->count = link->first ? link->count + 1 : 1;
     if (replaces)
@@ -518,7 +519,7 @@ static void mark_silent_followers(struct end *end, const struct incident *incide
 static bool peer_responds(const struct broken_link *link)
 {
     enum reason reason = link->shown->reason;
-    return reason_is_refusal(reason) ||
+    return reason_is_error_reply_from_peer(reason) ||
            (reason_specificity(reason) == SPECIFICITY_CONFIG_ERROR && reason != REASON_NAME);
 }
 

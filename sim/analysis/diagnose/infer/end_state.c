@@ -22,7 +22,7 @@ int reason_specificity(enum reason reason)
 
 /* Returns true if the peer received the request and answered with an error. REASON_REFUSED does not
  * count: "connection refused" means that nobody listens on the port. */
-bool reason_is_refusal(enum reason reason)
+bool reason_is_error_reply_from_peer(enum reason reason)
 {
     return reason == REASON_CLUSTER || reason == REASON_STRANGER || reason == REASON_FORBIDDEN ||
            reason == REASON_ERROR;

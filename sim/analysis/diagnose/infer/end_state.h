@@ -106,6 +106,6 @@ enum { SPECIFICITY_CONFIG_ERROR = 4 };
 /* Rates how precisely a failure reason shows what to fix, from 0 to SPECIFICITY_CONFIG_ERROR. */
 int reason_specificity(enum reason reason);
 /* Returns true if the peer received the request and answered with an error. */
-bool reason_is_refusal(enum reason reason);
+bool reason_is_error_reply_from_peer(enum reason reason);
 
 #endif

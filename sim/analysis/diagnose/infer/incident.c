@@ -16,31 +16,31 @@ static const struct cause_texts *cause_texts_of(enum lost_cause cause)
 }
 
 /* Returns the identifier of this cause of a lost leader, such as "exit". */
-const char *lost_name(enum lost_cause cause)
+const char *leader_loss_cause_name(enum lost_cause cause)
 {
     return cause_texts_of(cause)->name;
 }
 
 /* Returns the words that tables print for this cause, such as "crash of". */
-const char *lost_table_label(enum lost_cause cause)
+const char *leader_loss_table_label(enum lost_cause cause)
 {
     return cause_texts_of(cause)->row;
 }
 
 /* Returns what happened to the leader, as a phrase such as "was shut down". */
-const char *lost_sentence(enum lost_cause cause)
+const char *leader_loss_phrase(enum lost_cause cause)
 {
     return cause_texts_of(cause)->sentence;
 }
 
 /* Returns this cause of a lost leader as a noun phrase, such as "a slow disk". */
-const char *lost_noun(enum lost_cause cause)
+const char *leader_loss_cause_noun(enum lost_cause cause)
 {
     return cause_texts_of(cause)->noun;
 }
 
 /* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
-enum lost_cause outage_cause(const struct logged_outage *outage)
+enum lost_cause outage_sole_possible_cause(const struct logged_outage *outage)
 {
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
         if (outage->possible == UINT32_C(1) << cause)

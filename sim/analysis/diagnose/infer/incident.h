@@ -46,10 +46,10 @@ bool suggests_peer_exited(const struct fact *fact);
 
 /* These describe why a leader was lost. For a crash they return, in this order: "exit", "crash of",
  * "crashed or was killed", and "a crashed or killed process". */
-const char *lost_name(enum lost_cause cause);
-const char *lost_table_label(enum lost_cause cause);
-const char *lost_sentence(enum lost_cause cause);
-const char *lost_noun(enum lost_cause cause);
+const char *leader_loss_cause_name(enum lost_cause cause);
+const char *leader_loss_table_label(enum lost_cause cause);
+const char *leader_loss_phrase(enum lost_cause cause);
+const char *leader_loss_cause_noun(enum lost_cause cause);
 
 /* A leader and its term. */
 struct logged_leadership {
@@ -141,7 +141,8 @@ struct incident {
     bool is_unfamiliar;
     bool declared_gone;      /* the user says that missing members never return */
     uint64_t from_ns, to_ns; /* the time range that is reported */
-    /* For each cause of a lost leader, the advice to show to the user. diagnose_advise fills it. */
+    /* For each cause of a lost leader, the advice to show to the user. prepare_outage_advice fills
+     * it. */
     struct text advice[LOST_COUNT];
     /* If the logs begin with a restart of a majority, this stands for the unknown leader before
      * that restart. */
@@ -152,12 +153,13 @@ uint32_t count_voters(const struct end *end, const struct incident *incident,
                       enum activity activity);
 /* Returns true if the line reports a stall that was long enough to cause an election. */
 bool is_long_stall(const struct incident *incident, const struct fact *fact);
-/* Returns the node's latest campaign for that term, or NULL. Use it only during incident_open. */
+/* Returns the node's latest campaign for that term, or NULL. Use it only during
+ * incident_reconstruct_from_logs. */
 struct logged_campaign *campaign_of(const struct incident *incident, uint64_t node, uint64_t term,
                                     bool prevote);
 
 /* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
-enum lost_cause outage_cause(const struct logged_outage *outage);
+enum lost_cause outage_sole_possible_cause(const struct logged_outage *outage);
 
 /* Finds a host reboot that follows the member's last parsed log line, and so ended its process.
  * Only `source` and `line` are set in the result, to give the reboot's place in the logs. `line` is

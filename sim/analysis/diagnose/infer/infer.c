@@ -448,7 +448,7 @@ static void add_outage(struct incident *incident, const struct logged_leadership
     bool unlogged = incident->logs->format->hides_votes && outage.first != SIZE_MAX;
     if (!after && before && !incident->end.leader_is_lost &&
         (incident->end.leading == LEADING_YES ||
-         (outage_cause(&outage) == LOST_COUNT && !unlogged &&
+         (outage_sole_possible_cause(&outage) == LOST_COUNT && !unlogged &&
           !has_campaign_above_leader_term(incident, before))))
         return;
     compute_outage_bounds(incident, &outage);
@@ -466,7 +466,7 @@ static void add_outage(struct incident *incident, const struct logged_leadership
 static void narrow_campaign_times(const struct incident *incident, struct logs *logs,
                                   const struct logged_outage *outage)
 {
-    enum lost_cause cause = outage_cause(outage);
+    enum lost_cause cause = outage_sole_possible_cause(outage);
     if (outage->first == SIZE_MAX || !outage->after ||
         (cause != LOST_EXIT && cause != LOST_PAUSE && cause != LOST_DISK && cause != LOST_REMOVAL))
         return;
@@ -595,7 +595,7 @@ static void trim_downs_and_wipes_to_range(struct incident *incident)
 }
 
 /* Reconstructs the leaders, campaigns, outages and end state from the parsed logs. */
-void incident_open(struct incident *incident, struct logs *logs)
+void incident_reconstruct_from_logs(struct incident *incident, struct logs *logs)
 {
     *incident = (struct incident){.logs = logs};
     drop_refuted_leaders(logs);

@@ -9,7 +9,7 @@
  * timestamps in `logs`, using the rule that an election timeout passes before a member campaigns.
  * Outages and campaigns outside logs->since and logs->until are left out, but their lines still
  * count as evidence. */
-void incident_open(struct incident *incident, struct logs *logs);
+void incident_reconstruct_from_logs(struct incident *incident, struct logs *logs);
 void incident_close(struct incident *incident);
 
 #endif

@@ -265,21 +265,22 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     const struct logs *logs = incident->logs;
     if (!logs->format->followers_fetch || !outage->before || !outage->before->leader)
         return;
-    if (outage_cause(outage) == LOST_STOP)
+    if (outage_sole_possible_cause(outage) == LOST_STOP)
         date_leader_loss_by_resignation(logs, outage);
-    if (outage->is_proven && outage_cause(outage) != LOST_ISOLATE &&
-        outage_cause(outage) != LOST_QUORUM)
+    if (outage->is_proven && outage_sole_possible_cause(outage) != LOST_ISOLATE &&
+        outage_sole_possible_cause(outage) != LOST_QUORUM)
         return;
     const struct timeouts timeouts = find_follower_timeouts(logs, outage);
     const struct fact *own = find_leadership_end(logs, outage->before);
     const struct fact *elected = outage->after ? &logs->facts[outage->after->at] : NULL;
     bool resigned = own && own->kind == FACT_QUORUM_LOST;
     bool had_quorum = incident->voters > timeouts.count + incident->voters / 2;
-    if (elected && !own && outage_cause(outage) == LOST_EXIT && outage->evidence_count)
+    if (elected && !own && outage_sole_possible_cause(outage) == LOST_EXIT &&
+        outage->evidence_count)
         allow_causes_besides_crash(incident, outage);
     if (own && own->kind == FACT_FOLLOWER && (!elected || own < elected) && had_quorum) {
         diagnose_as_rejoined_member(incident, outage, own);
-    } else if (timeouts.last && outage_cause(outage) != LOST_EXIT &&
+    } else if (timeouts.last && outage_sole_possible_cause(outage) != LOST_EXIT &&
                timeouts.last->low_ns > timeouts.fetch_ns) {
         outage->low_ns = timeouts.last->low_ns - timeouts.fetch_ns;
         outage->high_ns = timeouts.last->high_ns - timeouts.fetch_ns + FETCH_WAIT_NS;
@@ -292,7 +293,7 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
     } else if (resigned && !timeouts.last) {
         explain_lone_resignation(incident, outage, own, timeouts.fetch_ns);
     }
-    if (elected && !own && outage_cause(outage) != LOST_EXIT)
+    if (elected && !own && outage_sole_possible_cause(outage) != LOST_EXIT)
         date_leader_loss_by_majority(incident, outage, timeouts.fetch_ns);
     clamp_leader_loss_after_win(incident, outage);
 }

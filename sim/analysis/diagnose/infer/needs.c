@@ -330,10 +330,12 @@ static bool leader_log_has_no_fatal_end(const struct incident *incident)
     const struct fact *last = last_parsed_line_of(incident, incident->end.leader);
     if (final_reboot(incident, incident->end.leader).line)
         return false;
-    for (const struct unread *group = logs->unread;
-         last && group < logs->unread + logs->unread_count && group->level == LEVEL_FATAL; group++)
+    for (const struct unrecognised *group = logs->unrecognised;
+         last && group < logs->unrecognised + logs->unrecognised_count &&
+         group->level == LEVEL_FATAL;
+         group++)
         for (size_t i = 0; i < group->writer_count; i++) {
-            const struct unread_writer *writer = &group->writers[i];
+            const struct line_writer *writer = &group->writers[i];
             bool is_own = writer->node ? writer->node == last->node
                                        : writer->file == logs->sources[last->source].file;
             if (is_own && (writer->at_ns ? writer->at_ns >= last->at_ns : group->line > last->line))

@@ -58,8 +58,8 @@ static const struct fix_kind kinds[] = {
 static bool hits_only_clients(const struct item *entry)
 {
     const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
-    return !fault_applies_to_kinds(&(struct deed){.action = entry->action, .params = entry->params},
-                                   ~of_clients);
+    return !fault_hits_message_kinds(
+        &(struct deed){.action = entry->action, .params = entry->params}, ~of_clients);
 }
 
 /* Returns the first fault that the timeline entry injected in the run, or NULL. */

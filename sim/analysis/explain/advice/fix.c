@@ -134,7 +134,8 @@ uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
 {
     const struct scenario *scenario = fixes->scenario;
     /* With two nodes, a cut link isolates both equally, so neither can be singled out. */
-    if (scenario->node_count < 3 || !item_does(&scenario->items[fault->item], EFFECT(CUTS_LINKS)))
+    if (scenario->node_count < 3 ||
+        !fault_has_effect(&scenario->items[fault->item], EFFECT(CUTS_LINKS)))
         return 0;
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (isolates_only_this_node(fixes->run->cluster, fault, id))

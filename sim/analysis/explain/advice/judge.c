@@ -142,7 +142,7 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
     for (enum harm_id id = HARM_COUNT; id-- > 0;) {
         uint32_t with = sums.harmed[1][id], without = sums.harmed[0][id];
         const struct harm_change change = {.runs = {without, with}, .against = {without, with}};
-        judgement.added = harm_is_added(&change, id, sums.runs) ? id : judgement.added;
+        judgement.added = is_harm_made_worse(&change, id, sums.runs) ? id : judgement.added;
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
     judgement.level = rate_remaining_harm(&sums, goal, &judgement);

@@ -228,7 +228,8 @@ static bool shortens_timeout_too_much(struct advice *advice, const struct fix *f
     if (fix->traits & NEEDS_DELAYS && delays_are_placeholders(&advice->scenario))
         placeholders_text(&advice->scenario, &why);
     else if (fix->shortens && apply_variant(&fix->variant, &advice->scenario, &changed))
-        (cheaply ? shorter_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed, &why);
+        (cheaply ? shorter_timeout_is_ruled_out : shorter_is_vetoed)(&advice->scenario, &changed,
+                                                                     &why);
     bool rejected = why.count > 0;
     if (!advice->why_not_shorter.count)
         text_add(&advice->why_not_shorter, "%s", text_of(&why));
@@ -413,7 +414,8 @@ static bool is_worse_across_seeds(const struct advice *advice, struct fix *fix)
     bool valid = apply_variant(&fix->variant, &advice->scenario, &changed);
     must(valid);
     const struct scenario *const plans[2] = {&advice->scenario, &changed};
-    struct change_trial *trial = change_try(plans, trials->seed, trials->count, trials->jobs, 0);
+    struct change_trial *trial =
+        run_change_trial(plans, trials->seed, trials->count, trials->jobs, 0);
     if (trial->verdict.rating == RATING_WORSE)
         change_loss_text(&trial->verdict, "without it", &loss);
     fix_format(fix, loss, "%s", text_of(&loss));

@@ -111,7 +111,7 @@ static bool is_rolling_restart(const struct fixes *fixes, const struct deed *fau
         const struct raft_set hit = nodes_hit_together(fixes, other);
         if (raft_set_count(&hit) == 1 && !is_permanent_stop(other) &&
             fault_duration_ns(fixes, other) == fault_duration_ns(fixes, fault) &&
-            process_ending_of_fault(other) != ENDING_POWER)
+            how_fault_ends_process(other) != ENDING_POWER)
             raft_set_add(&killed, raft_set_next(&hit, 0));
     }
     return raft_set_count(&fault->hit) == 1 &&

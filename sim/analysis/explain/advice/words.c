@@ -402,7 +402,7 @@ static void list_unhelpful_fixes(const struct advice *advice, const struct fix_k
 static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines)
 {
     struct text why = {0};
-    bool at_risk = needless_exceeds_limit(&advice->scenario, &why);
+    bool at_risk = has_too_many_needless_elections(&advice->scenario, &why);
     if (at_risk)
         text_add(lines_add(lines, "risk"),
                  "This failover was normal, but rare delays can depose a healthy leader. %s Remove "

@@ -231,7 +231,7 @@ static void add_run(const struct explain *explain, cJSON *tree)
     settings_caveat(explain->page.scenario, &text);
     tree_add_text(tree, "settings", text.count ? text_of(&text) : NULL);
     text_clear(&text);
-    transport_caveat(explain->page.scenario, "--set", &text);
+    warn_if_transport_is_unrealistic(explain->page.scenario, "--set", &text);
     tree_add_text(tree, "caveat", text.count ? text_of(&text) : NULL);
     text_close(&text);
     violation_lines(explain, &lines);
@@ -244,18 +244,18 @@ static void add_run(const struct explain *explain, cJSON *tree)
                                cJSON_AddArrayToObject(tree, "partition_outages"));
     partition_lines(explain, &lines);
     add_lines(tree, "partitions", &lines);
-    slow_replica_lines(explain, &lines);
+    add_slow_replica_lines(explain, &lines);
     add_lines(tree, "slow_replica", &lines);
-    records_lost_lines(explain, &lines);
+    add_lost_records_lines(explain, &lines);
     add_lines(tree, "records_lost", &lines);
     snapshot_lines(explain, &lines);
     add_lines(tree, "snapshots", &lines);
     connection_lines(explain, &lines);
     add_lines(tree, "connections", &lines);
-    struct ladder ladder = {.count = 0};
-    list_recovery_steps(explain, &ladder);
-    cJSON_AddItemToObject(tree, "recovery", recovery_steps_json(&ladder));
-    ladder_close(&ladder);
+    struct recovery_steps recovery_steps = {.count = 0};
+    list_recovery_steps(explain, &recovery_steps);
+    cJSON_AddItemToObject(tree, "recovery", recovery_steps_json(&recovery_steps));
+    recovery_steps_close(&recovery_steps);
     warn_if_reordering_hides_losses(explain, &lines);
     add_lines(tree, "if_links_keep_order", &lines);
     add_advice(explain, tree);
@@ -277,7 +277,8 @@ void explain_json(const struct report *report, struct watch *watch,
     } else {
         watch_go(watch, NS_MAX);
         reload_outages_and_campaigns(&explain);
-        silent_node_add_json(tree, silent_node_find(report->run->silence, report->run->cluster));
+        add_node_behaviour_warning_json(
+            tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
     }
     struct text replay = {0};

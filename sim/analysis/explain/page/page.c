@@ -126,15 +126,16 @@ static void head(const struct explain *explain, const struct advice *advice)
     const struct objective_answers objectives = run_objectives(explain->run);
     objectives_write(&objectives, NULL, page->doc);
     stopped_early_text(explain, doc_paragraph(page->doc, "\n", 2));
-    silent_node_print(silent_node_find(explain->run->silence, explain->cluster), page->doc);
+    print_node_behaviour_warning(silent_node_find(explain->run->silence, explain->cluster),
+                                 page->doc);
     notes_print(page->scenario, NULL, page->doc);
     necessary_causes_text(advice, doc_paragraph(page->doc, "\n", 2));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);
     summary_text(explain, doc_paragraph(page->doc, "\n", 2));
     settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
-    protocol_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
-    transport_caveat(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
+    warn_of_protocol_differences(page->scenario, doc_paragraph(page->doc, "\n", 2));
+    warn_if_transport_is_unrealistic(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
 }
 
 /* False: no outage of a partition is the worst part of the run. */
@@ -195,12 +196,12 @@ static void partitions(const struct explain *explain)
 {
     struct page copy = explain->page;
     struct lines lines = {0};
-    records_lost_lines(explain, &lines);
+    add_lost_records_lines(explain, &lines);
     section(&copy, "RECORDS LOST", &lines);
     describe_partition_outages(explain, partition_outage, &copy);
     partition_lines(explain, &lines);
     section(&copy, "OTHER PARTITION ELECTIONS", &lines);
-    slow_replica_lines(explain, &lines);
+    add_slow_replica_lines(explain, &lines);
     section(&copy, "A SLOW REPLICA", &lines);
 }
 
@@ -208,11 +209,12 @@ static void recovery_and_order(const struct explain *explain)
 {
     const struct page *page = &explain->page;
     struct lines lines = {0};
-    struct ladder ladder = {.count = 0};
-    list_recovery_steps(explain, &ladder);
-    for (uint32_t i = 0; i < ladder.count; i++)
-        text_add(lines_add(&lines, ladder.steps[i].what), "%s", text_of(&ladder.steps[i].text));
-    ladder_close(&ladder);
+    struct recovery_steps recovery_steps = {.count = 0};
+    list_recovery_steps(explain, &recovery_steps);
+    for (uint32_t i = 0; i < recovery_steps.count; i++)
+        text_add(lines_add(&lines, recovery_steps.steps[i].what), "%s",
+                 text_of(&recovery_steps.steps[i].text));
+    recovery_steps_close(&recovery_steps);
     section(page, recovery_title(explain), &lines);
     warn_if_reordering_hides_losses(explain, &lines);
     section(page, "IF MESSAGES ARRIVED IN ORDER", &lines);
@@ -239,13 +241,13 @@ static void worst_section(const struct explain *explain)
     struct partition_outage outage;
     struct lines lines = {0};
     if (worst_partition_outage(explain, &outage)) {
-        partition_timeline(explain, &outage, &lines);
+        add_partition_timeline_lines(explain, &outage, &lines);
         section(page, "TIMELINE", &lines);
     } else if (catch_up_is_worst(explain)) {
         snapshot_lines(explain, &lines);
         section(page, "SNAPSHOTS", &lines);
     } else if (page->episode_count == 1 && slow_replica(explain)) {
-        slow_replica_lines(explain, &lines);
+        add_slow_replica_lines(explain, &lines);
         section(page, "A SLOW REPLICA", &lines);
     } else if (!worst_wait(explain)) {
         if (page->episode_count == 1)

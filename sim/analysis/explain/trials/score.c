@@ -44,7 +44,7 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
     const struct episode *start;
     measures_episodes(run->measures, &start);
     bool ordinary =
-        start->outcome != OUTCOME_OPEN && start->end_ns <= harm_failover_ns(view, false);
+        start->outcome != OUTCOME_OPEN && start->end_ns <= ordinary_failover_max_ns(view, false);
     const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
     uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
     /* The metric client.wait_ms leaves out the whole wait for the first leader, including the
@@ -177,7 +177,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .harms = harms_caused_by_cluster(run),
         .outweighed = run->account.outweighed,
         .wait_ns = longest_wait_ns(run, &view),
-        .failover_ns = harm_failover_ns(&view, measures_of_topics(run->measures)),
+        .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
         .terms = measures_terms(run->measures, &terms),
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
@@ -228,10 +228,10 @@ struct goal choose_quantity_to_reduce(const struct run *run)
     struct goal goal = {
         .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
         .finding = find_failed_latency_check(run)};
-    goal.with_start = count == 1
-                          ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
-                                goal.harm == HARM_long_outage
-                          : outage_duration_ns(run, &outages[0]) > harm_failover_ns(&view, false);
+    goal.with_start =
+        count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
+                         goal.harm == HARM_long_outage
+                   : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.with_consumers = run->scenario->consumer_count > 0;
     goal.of_partitions = measures_of_topics(run->measures);
     const struct score score = score_of(run, &goal);

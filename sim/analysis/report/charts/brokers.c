@@ -48,7 +48,7 @@ static void fill_partitions_per_broker_chart(const struct study *study, struct d
         chart_faults(study, diagram);
         add_broker_lanes(study, &led, diagram);
     }
-    led_close(&led);
+    free_led_partitions(&led);
 }
 
 const struct chart chart_brokers = {

@@ -27,7 +27,7 @@ static void add_layer(struct diagram *diagram, const struct scatter *scatter,
 
 static void fill_scatter_plot_of_runs(const struct study *study, struct diagram *diagram)
 {
-    struct scatter scatter = scatter_read(study);
+    struct scatter scatter = load_scatter_plot_dots(study);
     text_add(&diagram->title, "Every run");
     chart_note(study, diagram);
     if (scatter.hidden)

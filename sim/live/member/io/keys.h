@@ -8,6 +8,7 @@
 
 /* Returns the node's true identity if `flaw` is DISCONNECT_NONE. For DISCONNECT_CERTIFICATE,
  * _CLUSTER or _VERSION, returns one that its peers refuse for that reason. */
-struct identity keys_identity(const struct member_keys *keys, uint32_t id, enum disconnect flaw);
+struct identity keys_build_identity(const struct member_keys *keys, uint32_t id,
+                                    enum disconnect flaw);
 
 #endif

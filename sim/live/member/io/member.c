@@ -188,7 +188,8 @@ static void send_output(struct member *member)
  * disk sync. */
 static uint64_t read_raft_clock(struct member *member)
 {
-    return member->blocked ? member->ticker.now_ns : ticker_read(&member->ticker, wall_ns());
+    return member->blocked ? member->ticker.now_ns
+                           : ticker_update_and_read(&member->ticker, wall_ns());
 }
 
 /* Passes one input to Raft and reports the result to raftsim. Then queues the disk write, if any,
@@ -363,7 +364,7 @@ static void propose_command(struct member *member, const struct member_order *or
  * as `why` selects. DISCONNECT_NONE removes the fault. */
 static void set_outgoing_identity_fault(struct member *member, uint32_t peer, enum disconnect why)
 {
-    struct identity shown = keys_identity(member->plan->keys, member->plan->id, why);
+    struct identity shown = keys_build_identity(member->plan->keys, member->plan->id, why);
     mesh_dial_as(member->mesh, peer, &shown);
 }
 
@@ -568,7 +569,8 @@ static struct mesh_limits connection_limits(const struct member_plan *plan)
 static void open_mesh(struct member *member)
 {
     const struct member_plan *plan = member->plan;
-    const struct mesh_plan mesh = {.self = keys_identity(plan->keys, plan->id, DISCONNECT_NONE),
+    const struct mesh_plan mesh = {.self =
+                                       keys_build_identity(plan->keys, plan->id, DISCONNECT_NONE),
                                    .limits = connection_limits(plan),
                                    .addresses = plan->addresses,
                                    .node_count = plan->scenario->node_count,

@@ -31,7 +31,7 @@ const struct harm harm_apply_stalled = {
     .metric = "apply.stall_ms",
     .kind = HARM_EXCESS,
     .counts_in = "apply.stall_ms",
-    .admitted_by = {.high = "apply.stall_ms"},
+    .expected_through = {.high = "apply.stall_ms"},
     .find = detect_apply_stall,
     .text = describe_apply_stall,
 };

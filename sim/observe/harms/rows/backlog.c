@@ -4,7 +4,7 @@
 static bool is_long_backlog(const struct harm_view *view, const struct backlog *backlog)
 {
     return backlog->stretch.to_ns - backlog->stretch.from_ns >
-           max_u64(harm_failover_ns(view, view->cluster->brokers), LONG_WAIT_NS);
+           max_u64(ordinary_failover_max_ns(view, view->cluster->brokers), LONG_WAIT_NS);
 }
 
 /* Returns the backlog to report. A backlog of writes takes priority, as it also delays
@@ -35,7 +35,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
     const struct backlog *backlog = backlog_to_report(view);
     if (backlog->flow.kind == FLOW_CONSUMER) {
         uint32_t partition = flow_partition(measures_service(view->measures), backlog->flow);
-        flow_text(view->cluster->scenario, backlog->flow, text);
+        client_or_partition_text(view->cluster->scenario, backlog->flow, text);
         text_add(text, " lagged behind %s for %s (records arrived up to %s late)",
                  partition_name(view->cluster->scenario, partition).text,
                  short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
@@ -44,7 +44,7 @@ static void describe_backlog(const struct harm_view *view, const struct harm_sig
     }
     text_add(text, "there was a backlog of requests %s ",
              backlog->flow.kind == FLOW_PARTITION ? "to" : "from");
-    flow_text(view->cluster->scenario, backlog->flow, text);
+    client_or_partition_text(view->cluster->scenario, backlog->flow, text);
     text_add(text, " for %s (the slowest request took %s)",
              short_span(backlog->stretch.to_ns - backlog->stretch.from_ns).text,
              short_span(result->length_ns).text);
@@ -63,7 +63,7 @@ const struct harm harm_backlog = {
     .metric = "client.slowest_ms",
     .kind = HARM_EXCESS,
     .counts_in = LATENCIES,
-    .admitted_by = {.high = LATENCIES},
+    .expected_through = {.high = LATENCIES},
     .find = detect_backlog,
     .text = describe_backlog,
 };

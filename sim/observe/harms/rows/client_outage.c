@@ -43,13 +43,13 @@ static struct intervals merged_long_outages(const struct harm_view *view)
     size_t kept = 0;
     for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;)
         add_outage_if_over_limit(&all, leader_outage_interval(view, i),
-                                 harm_failover_ns(view, false));
+                                 ordinary_failover_max_ns(view, false));
     for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
         if (!gaps[i].waits)
             add_outage_if_over_limit(
                 &all,
                 (struct interval){gaps[i].from_ns, min_u64(gaps[i].to_ns, view->cluster->now_ns)},
-                harm_failover_ns(view, true));
+                ordinary_failover_max_ns(view, true));
     stable_sort(all.items, all.count, sizeof *all.items, compare_start_times);
     for (size_t i = 0; i < all.count; i++)
         if (kept && all.items[i].from_ns <= all.items[kept - 1].to_ns)
@@ -97,8 +97,8 @@ static void check_request_waits(struct search *search, const struct service *ser
     const struct harm_view *view = search->view;
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++) {
-        bool lasts = wait->open && (!flow_is_of_client(wait->flow) ||
-                                    flow_waits_since_ns(view, wait->flow) != NS_MAX);
+        bool lasts = wait->open && (!is_client_commands_or_reads(wait->flow) ||
+                                    client_wait_start_ns(view, wait->flow) != NS_MAX);
         uint64_t limit_ns = wait_limit_ns(view, wait);
         if (lasts && wait_length_ns(wait) > limit_ns)
             limit_ns = failover_wait_limit_ns(view, wait->flow);
@@ -125,7 +125,7 @@ static void check_unwritable_periods(struct search *search, const struct partiti
                 (struct interval){gap->since_ns, gap->to_ns},
                 (struct harm_sign){.subject = encode_client_or_partition(
                                        (struct flow_id){gap->partition, FLOW_PARTITION}),
-                                   .limit_ns = harm_failover_ns(search->view, true)});
+                                   .limit_ns = ordinary_failover_max_ns(search->view, true)});
 }
 
 static void check_coordinator_waits(struct search *search, const struct service *service)
@@ -172,8 +172,9 @@ static void describe_client_outage(const struct harm_view *view, const struct ha
                                                   [FLOW_PARTITION] = "acknowledged no writes",
                                                   [FLOW_CONSUMER] = "received nothing from "};
     struct flow_id who = decode_client_or_partition(result->subject);
-    flow_text(view->cluster->scenario, who, text);
-    bool commits = flow_is_of_client(who) && find_consumer_plan(view->cluster->scenario, who);
+    client_or_partition_text(view->cluster->scenario, who, text);
+    bool commits =
+        is_client_commands_or_reads(who) && find_consumer_plan(view->cluster->scenario, who);
     text_add(text, " %s", commits ? "could not commit offsets" : verbs[who.kind]);
     if (who.kind == FLOW_CONSUMER)
         text_add(text, "%s",
@@ -195,7 +196,7 @@ const struct harm harm_client_outage = {
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,
     .counts_in = CLIENT_WAITS,
-    .admitted_by = {.high = CLIENT_WAITS},
+    .expected_through = {.high = CLIENT_WAITS},
     .find = detect_client_outage,
     .text = describe_client_outage,
 };

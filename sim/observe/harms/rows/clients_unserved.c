@@ -43,7 +43,7 @@ static void track_waiting_partitions(const struct harm_view *view, struct search
             search->result.ordinary_ns = min_u64(search->result.ordinary_ns, 1);
             track_longest_wait_and_deadline(search,
                                             (struct flow_id){gaps[i].partition, FLOW_PARTITION},
-                                            gaps[i].since_ns, harm_failover_ns(view, true));
+                                            gaps[i].since_ns, ordinary_failover_max_ns(view, true));
         }
 }
 
@@ -55,7 +55,7 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
     const struct service *service = measures_service(view->measures);
     const struct metadata_topic *offsets = view->cluster->scenario->offsets;
     for (struct flow_id id = {0, FLOW_CONSUMER}; id.number < service->consumer_flows; id.number++) {
-        uint64_t since_ns = consumer_waits_since_ns(service, id.number);
+        uint64_t since_ns = consumer_wait_start_ns(service, id.number);
         if (since_ns == NS_MAX)
             continue;
         track_longest_wait_and_deadline(search, id, since_ns, failover_wait_limit_ns(view, id));
@@ -65,7 +65,7 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
     for (struct flow_id id = {1, FLOW_COMMANDS}; id.number <= view->cluster->scenario->client_count;
          id.number++) {
         uint64_t since_ns = service->coordinators[id.number - 1].since_ns;
-        if (since_ns != NS_MAX && !flow_has_stopped(view->cluster, id))
+        if (since_ns != NS_MAX && !client_has_stopped_sending(view->cluster, id))
             track_longest_wait_and_deadline(search, id, since_ns, failover_wait_limit_ns(view, id));
     }
     search->result.count += stopped_groups(service).count;
@@ -73,7 +73,7 @@ static void track_waiting_consumers(const struct harm_view *view, struct search 
         uint64_t since_ns = coordinator_down_since_ns(view->measures, i);
         if (since_ns != NS_MAX)
             track_longest_wait_and_deadline(search, (struct flow_id){i, FLOW_PARTITION}, since_ns,
-                                            harm_failover_ns(view, true));
+                                            ordinary_failover_max_ns(view, true));
     }
 }
 
@@ -91,7 +91,7 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
     for (uint32_t number = 1; number <= cluster->scenario->client_count; number++) {
         bool waits_long = false;
         for (struct flow_id id = {number, 0}; id.kind < FLOW_PARTITION; id.kind++) {
-            uint64_t since_ns = flow_waits_since_ns(view, id);
+            uint64_t since_ns = client_wait_start_ns(view, id);
             if (since_ns == NS_MAX)
                 continue;
             track_longest_wait_and_deadline(&search, id, since_ns,
@@ -122,9 +122,9 @@ static void describe_consumer_wait(const struct service *service, struct flow_id
 {
     const struct scenario *scenario = service->cluster->scenario;
     const struct consumer_flow *consumer = &service->consumers[id.number];
-    uint64_t since_ns = consumer_waits_since_ns(service, id.number);
+    uint64_t since_ns = consumer_wait_start_ns(service, id.number);
     uint32_t stopped = stopped_groups(service).count;
-    flow_text(scenario, id, text);
+    client_or_partition_text(scenario, id, text);
     if (client_was_served(service, consumer->client))
         text_add(text, " received nothing from %s for the last %s",
                  partition_name(scenario, consumer->lag.partition).text,
@@ -184,7 +184,7 @@ static void describe_unserved_clients(const struct harm_view *view, const struct
         describe_coordinator_wait(view, result, text);
         return;
     }
-    flow_text(scenario, who, text);
+    client_or_partition_text(scenario, who, text);
     if (who.kind == FLOW_PARTITION) {
         text_add(text, " %s writes for the last %s",
                  service->partitions[who.number].flow.pending ? "acknowledged no"
@@ -192,7 +192,7 @@ static void describe_unserved_clients(const struct harm_view *view, const struct
                  length.text);
         return;
     }
-    uint64_t stops_ns = client_stops_ns(&scenario->clients[who.number - 1]);
+    uint64_t stops_ns = client_stop_time_ns(&scenario->clients[who.number - 1]);
     bool served = client_was_served(service, who.number);
     if (served && stops_ns < view->cluster->now_ns)
         text_add(text, " was not served from %s until it stopped sending at %s",
@@ -217,8 +217,8 @@ const struct harm harm_clients_unserved = {
     .kind = HARM_STATE,
     .implies = CLIENT_TROUBLE,
     .counts_in = CLIENT_WAITS " partition.acked_ms",
-    .admitted_by = {.zero = "command.acked produce.acked read.count entries.applied",
-                    .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
+    .expected_through = {.zero = "command.acked produce.acked read.count entries.applied",
+                         .high = "clients.unserved consume.stopped_groups " CLIENT_WAITS},
     .find = detect_unserved_clients,
     .text = describe_unserved_clients,
 };

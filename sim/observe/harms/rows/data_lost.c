@@ -171,7 +171,7 @@ const struct harm harm_data_lost = {
     .needs = KNOWS_LOGS,
     .implies = HARM_BIT(not_survived),
     .counts_in = "data.lost produce.lost",
-    .admitted_by = {.word = "safety=broken:", .high = "data.lost produce.lost"},
+    .expected_through = {.word = "safety=broken:", .high = "data.lost produce.lost"},
     .find = detect_data_loss,
     .text = describe_data_loss,
 };

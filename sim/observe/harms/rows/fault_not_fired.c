@@ -11,7 +11,7 @@
 /* What is needed to decide whether the scenario's actions had any effect in this run. */
 struct action_evidence {
     const struct cluster_state *cluster;
-    const struct item_outcomes *outcomes;
+    const struct action_outcomes *outcomes;
     struct traffic traffic;
     const struct harm_view *view;
 };
@@ -93,8 +93,8 @@ static const char *why_no_message_affected(const struct action_evidence *run,
     bool back = first->both || (all && run->cluster->tcp);
     for (uint32_t a = raft_set_next(&from, 0); a; a = raft_set_next(&from, a))
         for (uint32_t b = raft_set_next(&to, 0); b; b = raft_set_next(&to, b))
-            if (a != b && (traffic_on_link(&run->traffic, a, b) & kinds ||
-                           (back && traffic_on_link(&run->traffic, b, a) & kinds)))
+            if (a != b && (message_kinds_on_link(&run->traffic, a, b) & kinds ||
+                           (back && message_kinds_on_link(&run->traffic, b, a) & kinds)))
                 return NULL;
     if (all)
         return "no messages use those links";
@@ -180,7 +180,7 @@ static const char *why_nothing_to_act_on(const struct action_evidence *run,
                                          const struct item *entry, uint32_t index)
 {
     bool clients = run->cluster->scenario->client_count > 0;
-    if (action_had_something_to_act_on(run->outcomes, run->cluster, index) ||
+    if (action_could_take_effect(run->outcomes, run->cluster, index) ||
         could_act_with_another_seed(run, entry))
         return NULL;
     if (action_does(entry->action, EFFECT(ADDS_MEMBER)))
@@ -346,7 +346,7 @@ const struct harm harm_fault_not_fired = {
     .metric = "timeline.not_fired",
     .kind = HARM_EVENT,
     .counts_in = "timeline.not_fired",
-    .admitted_by = {.high = "timeline.not_fired"},
+    .expected_through = {.high = "timeline.not_fired"},
     .find = detect_unfired_faults,
     .text = describe_unfired_faults,
 };

@@ -58,7 +58,7 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
                               .subject = lag.node,
                               .ordinary_ns =
                                   lag.before_ns > view->timeout_ns ? 0 : view->timeout_ns,
-                              .limit_ns = harm_failover_ns(view, false)};
+                              .limit_ns = ordinary_failover_max_ns(view, false)};
 }
 
 /* Finds lagging followers, and sets cost_ns to the length of the lag. A longer leader outage is
@@ -108,8 +108,9 @@ const struct harm harm_followers_behind = {
      * still catching up from a snapshot is detected. */
     .needs_for_all = KNOWS_LOGS,
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
-    .admitted_by = {.zero = "entries.applied",
-                    .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
+    .expected_through =
+        {.zero = "entries.applied",
+         .high = "followers.* entries.discarded snapshots.behind snapshots.catch_up_ms"},
     .find = detect_followers_behind,
     .text = describe_followers_behind,
 };

@@ -12,7 +12,7 @@ static void count_long_leader_outages(const struct harm_view *view, struct harm_
     for (uint32_t i = 0; i < count; i++) {
         struct interval outage = leader_outage_interval(view, i);
         uint64_t length_ns = outage.to_ns - outage.from_ns;
-        if (length_ns <= harm_failover_ns(view, false))
+        if (length_ns <= ordinary_failover_max_ns(view, false))
             continue;
         result->count++;
         result->cost_ns += length_ns;
@@ -34,7 +34,7 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
     size_t count = view->cluster->brokers ? measures_partition_gaps(view->measures, &gaps) : 0;
     for (size_t i = 0; i < count; i++) {
         uint64_t length_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns) - gaps[i].from_ns;
-        if (gaps[i].waits || length_ns <= harm_failover_ns(view, true))
+        if (gaps[i].waits || length_ns <= ordinary_failover_max_ns(view, true))
             continue;
         result.count++;
         if (length_ns > result.length_ns) {
@@ -43,7 +43,7 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
         }
     }
     result.cost_ns = max_u64(result.cost_ns, result.length_ns);
-    result.limit_ns = harm_failover_ns(view, result.subject != 0);
+    result.limit_ns = ordinary_failover_max_ns(view, result.subject != 0);
     return result;
 }
 
@@ -68,10 +68,10 @@ const struct harm harm_long_outage = {
     .kind = HARM_EXCESS,
     .implies = CLIENT_TROUBLE,
     .counts_in = OUTAGE_TIMES,
-    .admitted_by = {.word = "liveness=absent",
-                    .low = "availability",
-                    .high = OUTAGE_TIMES,
-                    .limit = CLIENT_WAITS},
+    .expected_through = {.word = "liveness=absent",
+                         .low = "availability",
+                         .high = OUTAGE_TIMES,
+                         .limit = CLIENT_WAITS},
     .find = detect_long_outage,
     .text = describe_long_outage,
 };

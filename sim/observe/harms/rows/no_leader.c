@@ -17,7 +17,7 @@ static struct harm_sign detect_missing_leader(const struct harm_view *view)
     must(count > 0);
     return (struct harm_sign){.count = 1,
                               .length_ns = view->cluster->now_ns - outages[count - 1].begin_ns,
-                              .limit_ns = harm_failover_ns(view, false),
+                              .limit_ns = ordinary_failover_max_ns(view, false),
                               .stuck = !any_voter_reaches_quorum(view->cluster)};
 }
 
@@ -50,7 +50,7 @@ const struct harm harm_no_leader = {
                HARM_BIT(step_unfinished) | CLIENT_TROUBLE,
     .counts_in = "startup.* failover* outage.total_ms outage.longest_ms leaderless_ms "
                  "commit_gap_ms",
-    .admitted_by =
+    .expected_through =
         {.word = "liveness=absent",
          .zero = "leaders.count entries.committed",
          .null = "startup.* failover*",

@@ -53,7 +53,7 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
                                         .from = id,
                                         .to = peer,
                                         .both = true,
-                                        .kinds = raft_message_kinds()};
+                                        .kinds = raft_peer_message_mask()};
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &of_node, fault));)
         if (action_does(fault->action, EFFECT(KEEPS_DOWN)) ||
             (set_empty(&fault->from) && !action_does(fault->action, EFFECT(PARTITIONS)) &&
@@ -223,7 +223,7 @@ static void describe_outage_without_failover(const struct harm_view *view,
         text_add(text, "part of the offsets topic had too few replicas, so any group stored there "
                        "could not commit");
     } else {
-        flow_text(view->cluster->scenario, decode_client_or_partition(who), text);
+        client_or_partition_text(view->cluster->scenario, decode_client_or_partition(who), text);
         text_add(text, reason == REQUESTS_STUCK ? " was stalled, without a failover,"
                                                 : " had too few replicas to accept writes");
     }
@@ -240,11 +240,11 @@ const struct harm harm_not_survived = {
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .counts_in = OUTAGE_TIMES " " CLIENT_WAITS,
-    .admitted_by = {.word = "liveness=absent",
-                    .zero = "command.acked produce.acked",
-                    .low = "availability",
-                    .high = OUTAGE_TIMES " " CLIENT_WAITS
-                                         " partition.under_min_isr_ms partition.offline_ms"},
+    .expected_through = {.word = "liveness=absent",
+                         .zero = "command.acked produce.acked",
+                         .low = "availability",
+                         .high = OUTAGE_TIMES " " CLIENT_WAITS
+                                              " partition.under_min_isr_ms partition.offline_ms"},
     .find = detect_outage_without_failover,
     .text = describe_outage_without_failover,
 };

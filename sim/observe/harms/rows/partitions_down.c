@@ -29,7 +29,7 @@ static struct harm_sign detect_leaderless_partitions(const struct harm_view *vie
             result.subject = partition;
         }
     }
-    result.limit_ns = harm_failover_ns(view, true);
+    result.limit_ns = ordinary_failover_max_ns(view, true);
     return result;
 }
 
@@ -60,11 +60,11 @@ const struct harm harm_partitions_down = {
                CLIENT_TROUBLE,
     .counts_in = "partition.unavailable_ms partition.longest_outage_ms partition.offline_ms "
                  "partition.longest_stuck_ms partition.total_ms partition.acked_ms partition[*",
-    .admitted_by = {.zero = "produce.acked",
-                    .null = "partition.* partition[*",
-                    .high = "partition.leaderless partition.unavailable_ms "
-                            "partition.longest_outage_ms partition.longest_stuck_ms "
-                            "partition.offline_ms"},
+    .expected_through = {.zero = "produce.acked",
+                         .null = "partition.* partition[*",
+                         .high = "partition.leaderless partition.unavailable_ms "
+                                 "partition.longest_outage_ms partition.longest_stuck_ms "
+                                 "partition.offline_ms"},
     .find = detect_leaderless_partitions,
     .text = describe_leaderless_partitions,
 };

@@ -28,7 +28,7 @@ const struct harm harm_records_dropped = {
     .metric = "produce.unknown",
     .kind = HARM_EXCESS,
     .counts_in = "produce.unknown",
-    .admitted_by = {.high = "produce.unknown"},
+    .expected_through = {.high = "produce.unknown"},
     .find = detect_dropped_records,
     .text = describe_dropped_records,
 };

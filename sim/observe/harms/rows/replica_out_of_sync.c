@@ -78,7 +78,7 @@ const struct harm harm_replica_out_of_sync = {
     .of_topics = true,
     .needs = KNOWS_REPLICAS,
     .shares_metric = true,
-    .admitted_by = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
+    .expected_through = {.zero = "partition.isr_expands", .high = "partition.under_replicated_ms"},
     .find = detect_out_of_sync_replicas,
     .text = describe_out_of_sync_replica,
 };

@@ -30,7 +30,7 @@ static void describe_failed_requests(const struct harm_view *view, const struct 
              id.kind == FLOW_READS                                      ? "reads"
              : scenario->clients[id.number - 1].kind == CLIENT_PRODUCES ? "records"
                                                                         : "commands");
-    flow_text(scenario, id, text);
+    client_or_partition_text(scenario, id, text);
     text_add(text, " failed");
 }
 
@@ -48,7 +48,7 @@ const struct harm harm_requests_failed = {
     .kind = HARM_EXCESS,
     .implies = HARM_BIT(records_dropped),
     .counts_in = FAILURES_COUNTED,
-    .admitted_by = {.high = FAILURES_COUNTED},
+    .expected_through = {.high = FAILURES_COUNTED},
     .find = detect_failed_requests,
     .text = describe_failed_requests,
 };

@@ -28,7 +28,7 @@ const struct harm harm_safety = {
     .help = "a safety rule was violated, or the library under test failed",
     .metric = "rules.broken",
     .kind = HARM_EVENT,
-    .admitted_by = {.word = "safety=broken:"},
+    .expected_through = {.word = "safety=broken:"},
     .find = detect_safety_violation,
     .text = describe_safety_violation,
 };

@@ -31,7 +31,7 @@ static bool has_exact_count_check(const struct scenario *scenario, const struct 
 static bool is_action_unfinished(const struct harm_view *view, const struct deed *operation)
 {
     const struct scenario *scenario = view->cluster->scenario;
-    const struct item_outcomes *all = measures_state(view->measures, &family_items);
+    const struct action_outcomes *all = measures_state(view->measures, &family_items);
     const struct item *entry = &scenario->items[operation->item];
     if (entry->optional || entry->chaos)
         return false;
@@ -50,7 +50,7 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
 static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *operation)
 {
     uint64_t now_ns = view->cluster->now_ns;
-    uint64_t failover_ns = harm_failover_ns(view, view->cluster->brokers != NULL);
+    uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers != NULL);
     if (action_does(operation->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
         return failover_ns;
     if (!operation->running || !action_does(operation->action, REPEATED_REQUESTS))
@@ -110,7 +110,7 @@ const struct harm harm_step_unfinished = {
             "timeline never completed, or a stopped node exited before handing over leadership",
     .metric = "steps.unfinished",
     .kind = HARM_STATE,
-    .admitted_by = {.high = "steps.unfinished transfers.aborted"},
+    .expected_through = {.high = "steps.unfinished transfers.aborted"},
     .find = detect_unfinished_actions,
     .text = describe_unfinished_actions,
 };

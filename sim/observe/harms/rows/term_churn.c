@@ -97,8 +97,8 @@ const struct harm harm_term_churn = {
     .metric = "terms.begun",
     .kind = HARM_EXCESS,
     .counts_in = "terms.begun term.last elections.unplanned",
-    .admitted_by = {.high = "terms.* term.last campaigns split_votes leaders.count "
-                            "leaders.disrupted elections.unplanned"},
+    .expected_through = {.high = "terms.* term.last campaigns split_votes leaders.count "
+                                 "leaders.disrupted elections.unplanned"},
     .find = detect_term_churn,
     .text = describe_term_churn,
 };

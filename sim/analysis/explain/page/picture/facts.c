@@ -267,7 +267,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
-    silent_node_add_json(tree, silent_node_find(run->silence, run->cluster));
+    add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     verdict_text(run, &verdict);
     move_text_into_json(tree, "judged", &verdict);
     cJSON_AddBoolToObject(tree, "passed", run_verdict_with_objectives(run) == VERDICT_PASS);
@@ -304,7 +304,7 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
         struct text text = {0};
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", objective_answer_word(&answers.items[i]));
-        objective_text(&answers.items[i], &text);
+        describe_objective_value(&answers.items[i], &text);
         move_text_into_json(item, "text", &text);
         cJSON_AddItemToArray(list, item);
     }
