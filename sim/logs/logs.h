@@ -6,7 +6,7 @@
 #include "sim/base/text.h"
 #include "sim/logs/log.h"
 #include "sim/logs/stamp.h"
-#include "sim/logs/unread.h"
+#include "sim/logs/warning_table.h"
 
 enum { NAME_SIZE = 256 };
 

@@ -6,7 +6,7 @@
  *   line.c       rewrites a line to the form that the patterns expect (match.c)
  *   track.c      finds a line's time, and where one log ends and another begins within a file
  *   collect.c    stores a line that matched a pattern
- *   unread.c     groups the errors and warnings that matched none
+ *   warning_table.c     groups the errors and warnings that matched none
  *   owner.c      finds the member that wrote each line */
 #include <stdio.h>
 #include <stdlib.h>

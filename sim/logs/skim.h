@@ -1,4 +1,4 @@
-/* Skims large files: decides which lines to decode, after the prefilter (sieve.h) has ruled out
+/* Skims large files: decides which lines to decode, after the prefilter (prefilter.h) has ruled out
  * that they match a pattern.
  *
  * Only errors, warnings and their stack traces are decoded; other lines are just counted. The first
@@ -8,7 +8,7 @@
 #ifndef SIM_LOGS_SKIM_H
 #define SIM_LOGS_SKIM_H
 
-#include "sim/logs/unread.h"
+#include "sim/logs/warning_table.h"
 
 struct skim;
 

@@ -1,15 +1,15 @@
 /* Splits a log file into lines, and strips what collectors such as Docker put around each line.
  *
  * A file is read in blocks of 1 MiB. Decoding every line of a large file would take too long, so
- * after the first block only these lines are decoded: lines that may match a pattern (sieve.h),
+ * after the first block only these lines are decoded: lines that may match a pattern (prefilter.h),
  * each pod's or host's last line in a block, and a sample of the errors and warnings (skim.h). */
 #ifndef SIM_LOGS_SPLIT_H
 #define SIM_LOGS_SPLIT_H
 
 #include "sim/logs/entry.h"
-#include "sim/logs/sieve.h"
+#include "sim/logs/prefilter.h"
 #include "sim/logs/stream.h"
-#include "sim/logs/unread.h"
+#include "sim/logs/warning_table.h"
 
 enum { SPLIT_BLOCK = 1 << 20 }; /* bytes read at once; a longer line is cut there */
 

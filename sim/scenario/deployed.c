@@ -498,27 +498,6 @@ bool settings_file_apply_and_extract(struct json *json,
     return ok;
 }
 
-/* Reads only the numbers of nodes, zones and replicas from a settings file into `shape`. */
-bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
-                                 struct error *error)
-{
-    struct json json = {.file = "", .root = cJSON_Parse("{\"topics\": []}")};
-    struct deployment *deployment = allocate(1, sizeof *deployment);
-    struct text text = {0};
-    *deployment = (struct deployment){
-        .json = &json, .caller_sizes_cluster = true, .lookup = {.file = file, .preset = preset}};
-    list_settings_to_search(deployment);
-    bool ok = read_and_decode_text_file(file, FILE_MAX, &text, error) &&
-              lookup_find_settings(&deployment->lookup, text_of(&text), error);
-    *shape = deployment->lookup.shape;
-    lookup_close(&deployment->lookup);
-    free(deployment->topics);
-    free(deployment);
-    text_close(&text);
-    json_close(&json);
-    return ok;
-}
-
 /* ---- --set NAME=VALUE ---- */
 
 /* Holds one parsed --set argument, NAME=VALUE. */

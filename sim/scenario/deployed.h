@@ -32,10 +32,6 @@ bool settings_file_apply_and_extract(struct json *json,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
                                      struct deployed_file *found, struct error *error);
 
-/* Reads only the numbers of nodes, zones and replicas from a settings file, without a scenario. */
-bool settings_file_read_topology(const char *preset, const char *file, struct cluster_shape *shape,
-                                 struct error *error);
-
 /* Returns true if a --set argument is NAME=VALUE or cluster.raft.NAME=VALUE, where NAME is a real
  * system's setting (election-timeout) rather than one of raftsim's options (election_ticks). */
 bool assigns_system_setting(const struct json *json, const char *argument);

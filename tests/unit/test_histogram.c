@@ -16,7 +16,7 @@ static bool read_histogram_text(const char *text, const struct histogram_name *n
     char path[] = "/tmp/raftsim-XXXXXX";
     struct error error;
     int file = mkstemp(path);
-    FILE *stream = file < 0 ? NULL : fopen(path, "w");
+    FILE *stream = file < 0 ? NULL : fdopen(file, "w");
     ck_assert_ptr_nonnull(stream);
     ck_assert_int_ge(fputs(text, stream), 0);
     ck_assert_int_eq(fclose(stream), 0);

@@ -2,7 +2,7 @@
  * how many runs execute in parallel. */
 #include <stdlib.h>
 
-#include "sim/analysis/live/pace.h"
+#include "sim/analysis/live/concurrency_limit.h"
 #include "sim/analysis/live/study.h"
 #include "sim/base/json.h"
 #include "tests/unit/unit.h"

@@ -7,8 +7,8 @@
 
 #include "sim/analysis/schedule/draw.h"
 #include "sim/analysis/schedule/excuse.h"
-#include "sim/analysis/schedule/phrase.h"
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
+#include "sim/analysis/schedule/template.h"
 #include "sim/base/json.h"
 #include "sim/observe/run/run.h"
 #include "sim/scenario/settings.h"

@@ -1,6 +1,6 @@
 /* Finds the network, disk and processing delays, and the recurring random ("chaos") faults, that
- * can be long enough to cause an election. Importance sampling (tilt.h) then draws them more often
- * than they really occur. */
+ * can be long enough to cause an election. Importance sampling (biased_simulator.h) then draws them
+ * more often than they really occur. */
 #ifndef SIM_ANALYSIS_BATCH_DELAYS_H
 #define SIM_ANALYSIS_BATCH_DELAYS_H
 

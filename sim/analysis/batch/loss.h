@@ -1,6 +1,7 @@
 /* Calculates an upper bound on how often a series of lost packets deposes a healthy leader. A
- * formula is used because importance sampling (tilt.h) makes only long delays more frequent, not
- * lost packets. On an unordered link, a message that arrives too late counts as lost. */
+ * formula is used because importance sampling (biased_simulator.h) makes only long delays more
+ * frequent, not lost packets. On an unordered link, a message that arrives too late counts as lost.
+ */
 #ifndef SIM_ANALYSIS_BATCH_LOSS_H
 #define SIM_ANALYSIS_BATCH_LOSS_H
 

@@ -1,12 +1,12 @@
 /* Estimates the rate of needless elections: those that replace a healthy leader. `tune` uses it,
  * and so does the check that rejects risky shorter timeouts (shorter.h). Frequent elections are
- * counted in ordinary runs. Rare ones are measured by importance sampling (tilt.h), which makes
- * long delays more frequent and weights the runs to compensate. loss.h gives an upper bound for the
- * elections that neither method finds. Rates are per day. */
+ * counted in ordinary runs. Rare ones are measured by importance sampling (biased_simulator.h),
+ * which makes long delays more frequent and weights the runs to compensate. loss.h gives an upper
+ * bound for the elections that neither method finds. Rates are per day. */
 #ifndef SIM_ANALYSIS_BATCH_NEEDLESS_H
 #define SIM_ANALYSIS_BATCH_NEEDLESS_H
 
-#include "sim/analysis/batch/tilt.h"
+#include "sim/analysis/batch/biased_simulator.h"
 #include "sim/base/sampling.h"
 #include "sim/observe/run/objective.h"
 

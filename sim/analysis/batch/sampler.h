@@ -1,10 +1,10 @@
-/* Estimates an election rate from rounds of importance-sampled runs (tilt.h). Delays that caused
- * elections in earlier rounds are drawn more often in the next round (the cross-entropy method,
- * Rubinstein 1997). */
+/* Estimates an election rate from rounds of importance-sampled runs (biased_simulator.h). Delays
+ * that caused elections in earlier rounds are drawn more often in the next round (the cross-entropy
+ * method, Rubinstein 1997). */
 #ifndef SIM_ANALYSIS_BATCH_SAMPLER_H
 #define SIM_ANALYSIS_BATCH_SAMPLER_H
 
-#include "sim/analysis/batch/tilt.h"
+#include "sim/analysis/batch/biased_simulator.h"
 #include "sim/base/statistics.h"
 
 /* Totals over many importance-sampled runs. Each run has a weight that corrects for its bias. */

@@ -1,8 +1,8 @@
 /* Works out the recovery steps for a cluster that is in trouble where its logs end, and prints them
- * as text and JSON. This file sums up the trouble, such as a lost majority; remedy/ladder.h chooses
- * the steps. */
+ * as text and JSON. This file sums up the trouble, such as a lost majority; remedy/recovery_steps.h
+ * chooses the steps. */
 #include "sim/analysis/diagnose/parts.h"
-#include "sim/analysis/remedy/ladder.h"
+#include "sim/analysis/remedy/recovery_steps.h"
 #include "sim/scenario/system_tools.h"
 #include "sim/show/json/tree.h"
 

@@ -3,7 +3,7 @@
 #define SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 
 #include "sim/analysis/explain/words.h"
-#include "sim/analysis/remedy/ladder.h"
+#include "sim/analysis/remedy/recovery_steps.h"
 
 /* Adds the lines that explain one outage. */
 void episode_lines(const struct explain *explain, uint32_t outage_index, struct lines *lines);

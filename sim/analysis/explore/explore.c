@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/analysis/explore/steps.h"
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 

@@ -5,7 +5,7 @@
 #include "sim/analysis/explore/trial.h"
 #include "sim/analysis/schedule/draw.h"
 #include "sim/analysis/schedule/excuse.h"
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_ANALYSIS_LIVE_DISTANCE_H
 #define SIM_ANALYSIS_LIVE_DISTANCE_H
 
-#include "sim/analysis/live/figures.h"
+#include "sim/analysis/live/metrics.h"
 
 /* A relative difference below this fraction counts as slight. */
 #define SLIGHT_SHARE 0.1

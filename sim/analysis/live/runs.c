@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "sim/analysis/change/criteria.h"
-#include "sim/analysis/live/pace.h"
+#include "sim/analysis/live/concurrency_limit.h"
 #include "sim/analysis/live/study.h"
 #include "sim/analysis/store/results.h"
 #include "sim/base/interrupt.h"

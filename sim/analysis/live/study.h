@@ -83,7 +83,7 @@ static inline uint64_t live_study_max_repeats(const struct live_study *study)
 enum live_end live_study_run(struct live_study *study);
 void live_study_judge(struct live_study *study);
 /* Returns true if the metric has real and simulated samples that can be compared. A metric whose
- * samples are all 0 is not compared. The exceptions are the counts that figures.c computes itself,
+ * samples are all 0 is not compared. The exceptions are the counts that metrics.c computes itself,
  * such as terms per run. */
 bool live_study_can_compare_metric(const struct live_study *study, size_t metric);
 /* Returns true if the metric has comparable samples and counts towards the verdict. */

@@ -2,7 +2,7 @@
 #ifndef SIM_ANALYSIS_LIVE_TRIAL_H
 #define SIM_ANALYSIS_LIVE_TRIAL_H
 
-#include "sim/analysis/live/keep.h"
+#include "sim/analysis/live/kept_files.h"
 #include "sim/live/driver/live.h"
 #include "sim/observe/judge/evidence.h"
 #include "sim/observe/run/run.h"

@@ -1,8 +1,8 @@
 #include "sim/analysis/schedule/partitions.h"
 
 #include "sim/analysis/schedule/excuse.h"
-#include "sim/analysis/schedule/phrase.h"
 #include "sim/analysis/schedule/schedule.h"
+#include "sim/analysis/schedule/template.h"
 #include "sim/base/json.h"
 #include "sim/show/json/tree.h"
 

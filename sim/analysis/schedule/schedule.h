@@ -1,6 +1,6 @@
-/* Scattered schedules of faults; storm.h has the other kind. As in swarm testing, each seed omits
- * some kinds of fault and uses others often. After the faults, at least a quorum is healed and must
- * elect a leader. The other nodes stay broken.
+/* Scattered schedules of faults; random_scenario.h has the other kind. As in swarm testing, each
+ * seed omits some kinds of fault and uses others often. After the faults, at least a quorum is
+ * healed and must elect a leader. The other nodes stay broken.
  *
  * A schedule is a plan in the user's own format. It depends on the seed and on `struct swarm`. */
 #ifndef SIM_ANALYSIS_SCHEDULE_SCHEDULE_H

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
 #include "sim/analysis/shrink/parts.h"
 #include "sim/backends/library.h"
 #include "sim/base/quantity.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/analysis/batch/batch.h"
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
 #include "sim/backends/library.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"

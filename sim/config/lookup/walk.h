@@ -4,7 +4,7 @@
 #ifndef SIM_CONFIG_LOOKUP_WALK_H
 #define SIM_CONFIG_LOOKUP_WALK_H
 
-#include "sim/config/lookup/owners.h"
+#include "sim/config/lookup/scopes.h"
 #include "sim/config/lookup/shape_keys.h"
 
 /* A setting that is looked for. */

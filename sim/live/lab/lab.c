@@ -26,11 +26,11 @@ struct short_text lab_address(uint32_t host)
 
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
+#include "sim/live/lab/delay_monitor.h"
 #include "sim/live/lab/firewall.h"
 #include "sim/live/lab/folders.h"
 #include "sim/live/lab/process.h"
 #include "sim/live/lab/relay.h"
-#include "sim/live/lab/sleeper.h"
 #include "sim/live/lab/syncs.h"
 #include "sim/live/lab/timing.h"
 

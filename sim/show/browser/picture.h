@@ -7,8 +7,8 @@
 
 #include "sim/show/output.h"
 
-/* One trace event on the page. `flags` holds bits of `enum shot_flag`. `cause` and `besides` are
- * the 1-based positions of up to two events that caused this one, or 0. */
+/* One trace event on the page. `flags` holds bits of `enum recorded_flag`. `cause` and `besides`
+ * are the 1-based positions of up to two events that caused this one, or 0. */
 struct picture_record {
     uint64_t at_us; /* time since the page's start; records are sorted by it */
     uint64_t term;

@@ -1,13 +1,13 @@
 /* Generates a random Raft scenario: a period of recurring faults, then a fault-free period in which
  * the cluster must recover. */
-#include "sim/analysis/schedule/storm.h"
+#include "sim/analysis/schedule/random_scenario.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/schedule/excuse.h"
 #include "sim/analysis/schedule/partitions.h"
-#include "sim/analysis/schedule/storm_tables.h"
+#include "sim/analysis/schedule/random_scenario_tables.h"
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/settings.h"

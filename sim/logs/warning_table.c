@@ -1,4 +1,4 @@
-#include "sim/logs/unread.h"
+#include "sim/logs/warning_table.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Defines the metrics, such as the failover time, by which real runs are compared with simulated
  * ones. Also collects their samples. */
-#ifndef SIM_ANALYSIS_LIVE_FIGURES_H
-#define SIM_ANALYSIS_LIVE_FIGURES_H
+#ifndef SIM_ANALYSIS_LIVE_METRICS_H
+#define SIM_ANALYSIS_LIVE_METRICS_H
 
 #include "sim/base/statistics.h"
 #include "sim/base/workers.h"

@@ -1,4 +1,4 @@
-#include "sim/analysis/live/keep.h"
+#include "sim/analysis/live/kept_files.h"
 
 #include <inttypes.h>
 #include <string.h>

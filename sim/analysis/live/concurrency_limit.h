@@ -2,8 +2,8 @@
  * idle CPU time alone would start too many. The limit therefore adapts like TCP's congestion
  * window: it halves after a run whose timing the machine's load disturbed, and grows after any
  * other run. */
-#ifndef SIM_ANALYSIS_LIVE_PACE_H
-#define SIM_ANALYSIS_LIVE_PACE_H
+#ifndef SIM_ANALYSIS_LIVE_CONCURRENCY_LIMIT_H
+#define SIM_ANALYSIS_LIVE_CONCURRENCY_LIMIT_H
 
 #include "sim/base/system.h"
 

@@ -1,7 +1,7 @@
 /* Writes the files of `live --keep`: each node's log, the faults as they happened, and all trace
  * events. */
-#ifndef SIM_ANALYSIS_LIVE_KEEP_H
-#define SIM_ANALYSIS_LIVE_KEEP_H
+#ifndef SIM_ANALYSIS_LIVE_KEPT_FILES_H
+#define SIM_ANALYSIS_LIVE_KEPT_FILES_H
 
 #include "sim/base/file.h"
 #include "sim/cluster/stream.h"

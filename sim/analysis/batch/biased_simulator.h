@@ -3,8 +3,8 @@
  * with a long delay in a calm cluster, and lasts until no long delay or election is under way. A
  * run's weight is the exact likelihood ratio of its random draws, so the mean weighted number of
  * elections is the true rate. The sampling probabilities (`chances`) affect only the variance. */
-#ifndef SIM_ANALYSIS_BATCH_TILT_H
-#define SIM_ANALYSIS_BATCH_TILT_H
+#ifndef SIM_ANALYSIS_BATCH_BIASED_SIMULATOR_H
+#define SIM_ANALYSIS_BATCH_BIASED_SIMULATOR_H
 
 #include "sim/analysis/batch/delays.h"
 #include "sim/observe/run/run.h"

@@ -1,4 +1,4 @@
-#include "sim/config/lookup/owners.h"
+#include "sim/config/lookup/scopes.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "sim/analysis/live/figures.h"
+#include "sim/analysis/live/metrics.h"
 
 #include <math.h>
 #include <stdlib.h>

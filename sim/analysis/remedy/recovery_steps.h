@@ -2,8 +2,8 @@
  * like the rungs of a ladder. `diagnose` and `explain` supply their findings, and this module
  * chooses the steps. A step that can lose data is listed only with evidence, comes after a step
  * that checks that evidence, and says what is lost. */
-#ifndef SIM_ANALYSIS_REMEDY_LADDER_H
-#define SIM_ANALYSIS_REMEDY_LADDER_H
+#ifndef SIM_ANALYSIS_REMEDY_RECOVERY_STEPS_H
+#define SIM_ANALYSIS_REMEDY_RECOVERY_STEPS_H
 
 #include <cjson/cJSON.h>
 

@@ -1,9 +1,9 @@
 /* Builds the parts of a random Raft scenario from tables of choices: a small cluster, its
  * recurring faults, and the requests and node losses that follow the faults. */
-#ifndef SIM_ANALYSIS_SCHEDULE_STORM_TABLES_H
-#define SIM_ANALYSIS_SCHEDULE_STORM_TABLES_H
+#ifndef SIM_ANALYSIS_SCHEDULE_RANDOM_SCENARIO_TABLES_H
+#define SIM_ANALYSIS_SCHEDULE_RANDOM_SCENARIO_TABLES_H
 
-#include "sim/analysis/schedule/phrase.h"
+#include "sim/analysis/schedule/template.h"
 
 /* Fills an empty `draft` (a cluster configuration under construction) with a small cluster. That
  * cluster is cheap to simulate: it makes few calls into the Raft library per election timeout. */

@@ -1,4 +1,4 @@
-#include "sim/analysis/schedule/phrase.h"
+#include "sim/analysis/schedule/template.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "sim/analysis/batch/tilt.h"
+#include "sim/analysis/batch/biased_simulator.h"
 
 #include <math.h>
 #include <stdlib.h>

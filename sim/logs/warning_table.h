@@ -4,8 +4,8 @@
  * known error (reason.h) is included whatever its log level.
  *
  * A second table summarises the warnings that did match a pattern, by subject and reason. */
-#ifndef SIM_LOGS_UNREAD_H
-#define SIM_LOGS_UNREAD_H
+#ifndef SIM_LOGS_WARNING_TABLE_H
+#define SIM_LOGS_WARNING_TABLE_H
 
 #include "sim/logs/entry.h"
 #include "sim/logs/level.h"

@@ -1,4 +1,4 @@
-#include "sim/analysis/remedy/ladder.h"
+#include "sim/analysis/remedy/recovery_steps.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 #include "sim/live/lab/linux.h"
 
-#include "sim/live/lab/sleeper.h"
+#include "sim/live/lab/delay_monitor.h"
 
 #ifdef LAB_LINUX
 #include <stdatomic.h>

@@ -1,7 +1,7 @@
 /* Measures the machine's scheduling delays with a process that only sleeps and records how late it
  * wakes. It is scheduled like the hosts' processes. */
-#ifndef SIM_LIVE_LAB_SLEEPER_H
-#define SIM_LIVE_LAB_SLEEPER_H
+#ifndef SIM_LIVE_LAB_DELAY_MONITOR_H
+#define SIM_LIVE_LAB_DELAY_MONITOR_H
 
 #include "sim/base/interval.h"
 #include "sim/live/lab/hosts.h"

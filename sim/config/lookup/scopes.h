@@ -5,8 +5,8 @@
  * An unknown name does not prove that a program or section is other software, because a program of
  * any name may embed etcd. It counts as other software only if etcd appears elsewhere in the file,
  * or if its name is that of another known system. */
-#ifndef SIM_CONFIG_LOOKUP_OWNERS_H
-#define SIM_CONFIG_LOOKUP_OWNERS_H
+#ifndef SIM_CONFIG_LOOKUP_SCOPES_H
+#define SIM_CONFIG_LOOKUP_SCOPES_H
 
 #include "sim/config/lookup/names.h"
 

@@ -1,4 +1,4 @@
-#include "sim/analysis/schedule/storm_tables.h"
+#include "sim/analysis/schedule/random_scenario_tables.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "sim/logs/sieve.h"
+#include "sim/logs/prefilter.h"
 
 #include <stdlib.h>
 #include <string.h>

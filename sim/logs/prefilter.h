@@ -1,7 +1,7 @@
 /* The prefilter: a fast scan of raw bytes for the log lines worth decoding. For each known pattern,
  * it searches for a substring that stays the same however the line was wrapped or escaped. */
-#ifndef SIM_LOGS_SIEVE_H
-#define SIM_LOGS_SIEVE_H
+#ifndef SIM_LOGS_PREFILTER_H
+#define SIM_LOGS_PREFILTER_H
 
 struct prefilter;
 

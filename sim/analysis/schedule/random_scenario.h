@@ -1,7 +1,7 @@
 /* Generates random scenarios with recurring faults, after which the cluster must recover and serve
  * requests. The same seed and the same options (`struct swarm`) always give the same scenario. */
-#ifndef SIM_ANALYSIS_SCHEDULE_STORM_H
-#define SIM_ANALYSIS_SCHEDULE_STORM_H
+#ifndef SIM_ANALYSIS_SCHEDULE_RANDOM_SCENARIO_H
+#define SIM_ANALYSIS_SCHEDULE_RANDOM_SCENARIO_H
 
 #include "sim/analysis/schedule/schedule.h"
 

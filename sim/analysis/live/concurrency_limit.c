@@ -1,4 +1,4 @@
-#include "sim/analysis/live/pace.h"
+#include "sim/analysis/live/concurrency_limit.h"
 
 enum { FIRST_RUNS_PER_PROCESSOR = 4 };
 #define MEMORY_RESERVE (UINT64_C(1) << 30)

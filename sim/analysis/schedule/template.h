@@ -4,8 +4,8 @@
  *   +N  is a time: `from_ns` plus the duration @N;
  *   ?N  is a random number from 1 to N;
  *   $   is the name of `node`. */
-#ifndef SIM_ANALYSIS_SCHEDULE_PHRASE_H
-#define SIM_ANALYSIS_SCHEDULE_PHRASE_H
+#ifndef SIM_ANALYSIS_SCHEDULE_TEMPLATE_H
+#define SIM_ANALYSIS_SCHEDULE_TEMPLATE_H
 
 #include "sim/analysis/schedule/draw.h"
 
