@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/analysis/batch/fault_effect.h"
 #include "sim/analysis/batch/quiet.h"
 #include "sim/base/rng.h"
 #include "sim/cluster/stream.h"
@@ -342,15 +343,6 @@ static void subscribe_observers(void *context, const struct cluster_state *clust
 }
 
 /* ---- runs ---- */
-
-static double distribution_mean_ns(const struct distribution *distribution)
-{
-    enum { POINTS = 256 };
-    double sum = 0;
-    for (uint64_t i = 0; i < POINTS; i++)
-        sum += (double)distribution_sample(distribution, (2 * i + 1) * (UINT64_MAX / 2 / POINTS));
-    return sum / POINTS + 1;
-}
 
 /* Resets the state for a new run, and sets the run's initial weight. The weight converts the run's
  * elections to a daily rate, so it is proportional to a day divided by the time that the run

@@ -119,7 +119,7 @@ static void compute_tolerated_delay(struct delays *delays, const struct scenario
         update_timeout_extremes(margins, timer_least_ns(own, own->election_min), longest_ns,
                                 beat_ns);
         margins->spare_link &= refuses_pre_votes(own);
-        if (own->check_quorum && own->quorum_timeout)
+        if (own->quorum_timeout)
             update_timeout_extremes(margins, own->quorum_timeout * unit_ns,
                                     own->quorum_timeout * unit_ns, beat_ns);
     }

@@ -116,3 +116,12 @@ bool ends_partly_connected(const struct scenario *scenario)
     run_free(run);
     return partly;
 }
+
+double distribution_mean_ns(const struct distribution *distribution)
+{
+    enum { POINTS = 256 };
+    double sum = 0;
+    for (uint64_t i = 0; i < POINTS; i++)
+        sum += (double)distribution_sample(distribution, (2 * i + 1) * (UINT64_MAX / 2 / POINTS));
+    return sum / POINTS + 1;
+}

@@ -9,10 +9,11 @@
 
 /* The number of points at which the latency and the timeout distributions are evaluated. */
 enum { ARRIVALS = 4, TIMEOUTS = 32 };
-/* Over TCP, the calculated election rate is multiplied by this safety factor to keep it an upper
- * bound, because the formula is rough. At 1 to 3 % loss, runs show about as many elections as the
- * formula predicts; at higher loss they show fewer. */
-enum { TCP_MARGIN = 4 };
+/* Where a lost packet stalls those behind it, the calculated election rate is multiplied by this
+ * safety factor to keep it an upper bound, because the formula is rough. Over TCP, runs show about
+ * as many elections as the formula predicts at 1 to 3 % loss, and fewer at higher loss. KRaft
+ * without TCP shows up to 2.5 times as many. */
+enum { STALL_MARGIN = 4 };
 #define HEAVY_LOSS 0.25
 /* The highest packet loss from faults for which an election rate is calculated. The formula looks
  * at the wait after each heartbeat that arrives, so it is wrong if few heartbeats arrive. */
@@ -79,7 +80,7 @@ static double long_gap_probability(const struct heartbeat_path *path, double hea
 
 static double heartbeats_per_day(const struct heartbeat_path *path, double heartbeat_ns)
 {
-    return (double)DAY_NS / heartbeat_ns * (1 - path->lost);
+    return (double)DAY_NS / heartbeat_ns * (1 + path->extra_fetches) * (1 - path->lost);
 }
 
 /* Returns how many times per day a follower's election timer expires on this path. */
@@ -169,15 +170,41 @@ static void set_retransmission_times(const struct calculation *calc, const struc
     path->repair_ns = calls ? path->resend_ns : fmin(path->resend_ns, heartbeat_ns + trip_ns);
 }
 
-/* Returns the probability that no heartbeat gets a reply within one timeout. Over TCP, either
- * direction may stall. */
+/* A KRaft follower has one fetch in flight. Without TCP, it repeats a lost fetch only after the
+ * request timeout, so a lost packet stalls it like a slow retransmission. Each write adds two
+ * fetches that can be lost: one for the record, and one for the new high watermark. */
+static void set_fetch_retry_times(const struct calculation *calc, struct heartbeat_path *path)
+{
+    const struct scenario *scenario = calc->scenario;
+    double heartbeat_ns = (double)(calc->timers->heartbeat * timer_unit_ns(calc->timers));
+    path->resend_ns = path->repair_ns = (double)RAFT_KRAFT_REQUEST_NS;
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].kind == CLIENT_PROPOSES)
+            path->extra_fetches +=
+                2 * heartbeat_ns / distribution_mean_ns(&scenario->clients[i].every);
+}
+
+/* Returns the probability that no heartbeat gets a reply within one timeout. If lost packets are
+ * resent, either direction may stall. */
 static double no_reply_probability(const struct heartbeat_path *path,
                                    const struct raft_options *timers)
 {
     uint64_t timeout = timers->quorum_timeout ? timers->quorum_timeout : timers->election_base;
     if (path->resend_ns > 0)
         return fmin(1, 2 * silent_time_fraction(path, timers, timeout));
-    return pow(path->unanswered, floor((double)timers->election_base / (double)timers->heartbeat));
+    return pow(path->unanswered, floor((double)timeout / (double)timers->heartbeat));
+}
+
+/* Returns the probability that the leader does not hear from a follower within one timeout.
+ * Separate heartbeats are a second, independent chance. They are at most a fifth of the election
+ * timeout apart, as in hashicorp/raft. */
+static double no_contact_probability(const struct heartbeat_path *path,
+                                     const struct raft_options *timers)
+{
+    struct raft_options separate = *timers;
+    separate.heartbeat = max_u64(timers->heartbeat, timers->election_base / 5);
+    return no_reply_probability(path, timers) *
+           (timers->separate_heartbeats ? no_reply_probability(path, &separate) : 1);
 }
 
 /* Returns the effects of packet loss between the leader and follower `id`, such as the follower's
@@ -203,11 +230,13 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     bool in_time = path.ordered && path.unanswered == 0;
     if (calc->scenario->tcp)
         set_retransmission_times(calc, link, back, &path);
+    else if (timers->protocol != RAFT_ORDINARY)
+        set_fetch_retry_times(calc, &path);
     one->back = back;
     one->timeouts = in_time ? 0 : timeouts_per_day(&path, timers);
     one->willing =
         one->timeouts > 0 ? silent_time_fraction(&path, timers, timers->election_base) : 0;
-    one->missed = in_time ? 0 : no_reply_probability(&path, timers);
+    one->missed = in_time ? 0 : no_contact_probability(&path, timers);
     return one;
 }
 
@@ -239,11 +268,10 @@ static double loss_elections_per_day(const struct calculation *calc, uint32_t le
         timeouts *= binomial_tail(count / 2, count - 2, willing);
     /* `period` is the time between two occasions on which the leader can lose its quorum. Normally
      * the leader checks its quorum once per election timeout. A separate quorum timeout runs all
-     * the time instead, so a TCP stall that begins at any heartbeat can depose the leader. */
-    uint64_t period =
-        calc->scenario->tcp && timers->quorum_timeout ? timers->heartbeat : timers->election_base;
+     * the time instead, so a silence that begins at any heartbeat can depose the leader. */
+    uint64_t period = timers->quorum_timeout ? timers->heartbeat : timers->election_base;
     double checks_a_day = (double)DAY_NS / ((double)period * (double)timer_unit_ns(timers));
-    if (timers->check_quorum && others > 0)
+    if ((timers->check_quorum || timers->quorum_timeout) && others > 0)
         timeouts += checks_a_day * binomial_tail(others - count / 2 + 1, others, missed);
     return timeouts;
 }
@@ -290,7 +318,7 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
     for (uint32_t leader = 0; (leader = raft_set_next(&scenario->members.voters, leader));)
         most = fmax(most, loss_elections_per_day(&calc, leader));
     free(calc.link_rates);
-    return scenario->tcp ? TCP_MARGIN * most : most;
+    return scenario->tcp || timers->protocol != RAFT_ORDINARY ? STALL_MARGIN * most : most;
 }
 
 /* Returns an upper bound on the elections per day that packet loss causes. Tries each voter's

@@ -11,11 +11,12 @@
 struct heartbeat_path {
     const struct distribution *latency;
     bool ordered;
-    double lost;       /* probability that a packet is lost */
-    double unanswered; /* probability that a packet or its reply is lost */
-    double longest_ns; /* latencies above this are ignored; importance sampling covers them */
-    double resend_ns;  /* TCP's first retransmission timeout; 0 without TCP */
-    double repair_ns;  /* time until a lost heartbeat is first resent; at most resend_ns */
+    double lost;          /* probability that a packet is lost */
+    double unanswered;    /* probability that a packet or its reply is lost */
+    double longest_ns;    /* latencies above this are ignored; importance sampling covers them */
+    double resend_ns;     /* the first retransmission timeout; 0 if nothing is resent */
+    double repair_ns;     /* time until a lost heartbeat is first resent; at most resend_ns */
+    double extra_fetches; /* KRaft: the fetches that writes cause, per heartbeat interval */
 };
 
 /* Returns how many times per day a follower's election timer expires on this path. */
