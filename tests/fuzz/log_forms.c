@@ -44,8 +44,8 @@ static void check_skipped_file(void *context, const char *name, const char *why)
 }
 
 /* Files are split into lines in blocks of SPLIT_BLOCK bytes. Some inputs are padded so that they
- * cross the end of the first block. This tests lines that span two blocks, and the filter (`prefilter`)
- * that skips irrelevant lines in later blocks. */
+ * cross the end of the first block. This tests lines that span two blocks, and the prefilter,
+ * which skips irrelevant lines in later blocks. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     size_t noise = size % 128 == 127 && size < SPLIT_BLOCK ? SPLIT_BLOCK - size / 4 : 0;
