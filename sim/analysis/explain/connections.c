@@ -215,8 +215,8 @@ static void add_delay_lines(const struct explain *explain, struct found_delays f
         delayed_message_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
 }
 
-/* Adds a line for each delayed message between the old leader and a voter. Of the messages that a
- * network partition blocked, lists only the first. */
+/* Adds one line per voter, for up to WAITS_SHOWN voters, on a delayed message between the old
+ * leader and that voter. Of the messages that a network partition blocked, lists only the first. */
 void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
@@ -228,7 +228,8 @@ void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_i
     add_delay_lines(explain, kept, lines);
 }
 
-/* Adds a line for each delayed message that slowed the new leader's first commit. */
+/* Adds lines on the delayed messages that slowed the new leader's first commit, at most one per
+ * voter. */
 void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
@@ -337,8 +338,8 @@ static void append_connection_failure(const struct explain *explain, const struc
         likely_cause_text(explain, fault, NULL, text);
 }
 
-/* Adds a line for each node and reason for which connections failed. If `dials` is true, lists
- * failed attempts to connect; otherwise lists open connections that broke. */
+/* Adds a line for each node and reason for which connections failed, up to WAITS_SHOWN. If `dials`
+ * is true, lists failed attempts to connect; otherwise lists open connections that broke. */
 static void add_connection_failure_lines(const struct explain *explain, bool dials,
                                          struct lines *lines)
 {
@@ -376,8 +377,8 @@ void connection_lines(const struct explain *explain, struct lines *lines)
         delayed_message_text(explain, longest, lines_add(lines, "longest"));
 }
 
-/* Adds a line for each link on which TCP is delaying a message right now, and lines for the dials
- * that have failed so far. */
+/* Adds a line for each link on which TCP is delaying a message right now, up to LINKS_SHOWN. Then
+ * adds lines for the dials that have failed so far. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_SHOWN = 6 };

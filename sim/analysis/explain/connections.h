@@ -31,11 +31,12 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
 /* Explains how TCP affected the outage: describes the failed connection attempts, or else the most
  * relevant message delay. */
 void connections_summary(const struct explain *explain, uint32_t outage_index, struct text *text);
-/* Adds a line for each delayed message between the old leader and a voter at the start of the
- * outage. */
+/* Adds lines on the delayed messages between the old leader and the voters at the start of the
+ * outage, at most one per voter. */
 void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines);
-/* Adds a line for each delayed message that slowed the new leader's first commit. */
+/* Adds lines on the delayed messages that slowed the new leader's first commit, at most one per
+ * voter. */
 void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines);
 /* Lists the messages that are currently delayed, and the dials that have failed so far. */

@@ -122,7 +122,6 @@ static const struct isr_change *last_isr_transition(const struct outage_context 
     return change;
 }
 
-/* Appends the reason why a replica left the ISR in this change. */
 static void append_why_replica_left_isr(const struct outage_context *ctx,
                                         const struct isr_change *change, struct text *text)
 {
@@ -143,11 +142,11 @@ static void append_why_replica_left_isr(const struct outage_context *ctx,
         return;
     uint64_t lag_ns = explain->page.scenario->elector_options.lag_ns;
     for (uint32_t i = 1; i < explain->page.episode_count; i++) {
-        const struct episode *outage = &explain->page.episodes[i];
-        if (outage->end_ns > ctx->outage->from_ns + lag_ns && outage->end_ns <= change->at_ns &&
-            change->at_ns - outage->end_ns < lag_ns) {
+        const struct episode *raft_outage = &explain->page.episodes[i];
+        if (raft_outage->end_ns > ctx->outage->from_ns + lag_ns &&
+            raft_outage->end_ns <= change->at_ns && change->at_ns - raft_outage->end_ns < lag_ns) {
             text_add(text, ". The ISR could not shrink until a controller was available, at %s",
-                     short_at(outage->end_ns).text);
+                     short_at(raft_outage->end_ns).text);
             return;
         }
     }

@@ -173,7 +173,8 @@ static uint64_t quorum_regained_ns(const struct watch *watch, const struct no_qu
 }
 
 /* Returns the longest period of the outage's longest quorum loss, or NULL if the quorum was never
- * lost. A quorum loss is split into a new period whenever the voters' state changes. */
+ * missing during the outage. A quorum loss is split into a new period whenever the voters' state
+ * changes. */
 static const struct no_quorum *longest_quorum_loss(const struct explain *explain,
                                                    uint32_t outage_index)
 {

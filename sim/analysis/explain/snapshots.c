@@ -120,7 +120,7 @@ static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfe
            snapshot_transfer->sent_ns <= one->end_ns;
 }
 
-/* Among the snapshots of this catch-up that were out of date on arrival, returns the one during
+/* Among the snapshots of this catch-up that were out of date when restored, returns the one during
  * whose transfer the most entries were written, or NULL. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one)

@@ -13,24 +13,24 @@ void summary_text(const struct explain *explain, struct text *text);
  * false for a system that elects partition leaders without a controller. */
 bool has_controller(const struct run *run);
 /* Returns true if the run's worst problem concerns Kafka partitions rather than Raft: partitions
- * stayed down, lost acknowledged records, or had an outage. A partition outage counts only if
- * clients waited longer for it than for Raft leaders. A safety violation, or a lasting lack of a
- * Raft leader, ranks above lost records and partition outages. */
+ * stayed down, lost acknowledged records, or had an outage. In a system without a controller, a
+ * partition outage counts only if it was longer than all Raft outages after startup together. A
+ * safety violation, or a lasting lack of a Raft leader, ranks above lost records and partition
+ * outages. */
 bool partitions_are_worst(const struct explain *explain);
 /* Returns true if a follower's slow catch-up is the run's worst problem: it needed snapshots for
  * longer than the cluster was leaderless, and the snapshots caused no leader loss. */
 bool catch_up_is_worst(const struct explain *explain);
 /* Returns the index of the outage that the summary describes, which is normally the longest. The
- * startup election counts only if there is no other outage, or if it was itself reported as a long
- * outage.
+ * startup election counts only if there is no other outage, or if the run has the harm long-outage
+ * for the Raft leader.
  *
  * A run that ends in an outage may be continued past its duration to see how the outage ends. The
  * added time counts towards that outage's length. That outage is always chosen if the quorum was
  * missing and the added time brought no leader. */
 uint32_t worst_outage_index(const struct explain *explain);
 
-/* Appends a sentence if the run is undecided because it hit a resource limit, such as the maximum
- * number of events. */
+/* Appends a sentence if the run is undecided because it hit a limit on events or simulated time. */
 void stopped_early_text(const struct explain *explain, struct text *text);
 
 #endif

@@ -272,7 +272,6 @@ void list_recovery_steps(const struct explain *explain, struct recovery_steps *a
     add_offline_partition_advice(explain, advice);
 }
 
-/* Returns the heading for the recovery advice. */
 const char *recovery_title(const struct explain *explain)
 {
     return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"

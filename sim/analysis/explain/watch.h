@@ -183,8 +183,8 @@ struct watched_node {
     uint32_t writing;
     /* The following fields hold the values from before the current step. */
     uint64_t timeout; /* the randomly chosen election timeout */
-    /* how far the node's Raft clock is ahead of its own clock, because the application
-     * fast-forwarded it by some ticks */
+    /* how far the node's Raft clock is ahead of its own clock: the ticks that the application
+     * fast-forwarded, minus those missed while the node was blocked */
     uint64_t ahead_ns;
     bool follows;
     struct restart restart;

@@ -72,9 +72,9 @@ static bool has_long_been_leaderless(const struct incident *incident,
            state->since->low_ns + persistence_threshold_ns(incident) <= until_ns;
 }
 
-/* Returns true if every voter seems to have a log. If the logs do not give the number of voters,
- * incident->voters is an estimate: the number of members that they name, but at least three. So
- * three logs that name no fourth member count as the whole cluster. */
+/* Returns true if every voter seems to have a log. If the logs give neither the voters nor the
+ * quorum size, incident->voters is an estimate: the number of members that they name, but at least
+ * three. So three logs that name no fourth member count as the whole cluster. */
 static bool has_all_logs(const struct incident *incident)
 {
     return count_voters_where(incident, has_own_log) >= incident->voters;
@@ -407,7 +407,8 @@ static bool would_logs_show_reelection(const struct incident *incident)
 
 /* Returns true if no restart can have kept a change of leader out of the logs. A member logs
  * nothing about the time when it was down. So either the last leader's own log must be given, or no
- * member may have started after the first election. Also, no member may have lost its data. */
+ * member may have started in the reported time range after the first election. Also, no member may
+ * have lost its data. */
 static bool no_restart_hides_leader_loss(const struct incident *incident)
 {
     return !incident->wipe_count && (has_own_log(incident, last_leader(incident)) ||
