@@ -241,8 +241,7 @@ static void add_run_summary(const struct live_study *study, struct text *text)
 }
 
 /* Prints the verdict, its reason and any caveats. Also reports the harms of the real runs, such as
- * a long outage, because the real and the simulated cluster can agree and both be broken. With exit
- * status 0 the harms are an amber warning; otherwise (red) they get their own paragraph. */
+ * a long outage, because the real and the simulated cluster can agree and both be broken. */
 static void add_verdict(const struct live_study *study, struct doc *doc)
 {
     enum light light = sweep_light(&study->all, live_verdict_exit_status(study->agreement));

@@ -306,8 +306,8 @@ static void describe_metric_range(const struct matrix *matrix, struct text *text
              has_gaps ? " where it was measured" : "");
 }
 
-/* Appends a sentence that names the parameter combinations that acknowledge writes with fewer
- * copies than the best combination, as with acks=1 instead of acks=all. They rank lower even if no
+/* Appends a sentence that names the parameter combinations whose write acknowledgements risk more
+ * data than the best combination's, as with acks=1 instead of acks=all. They rank lower even if no
  * data was lost, and the printed results table does not show why. */
 static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
 {

@@ -24,8 +24,9 @@ static void store_change_if_visible(struct metric_delta *slot, struct metric_del
         *slot = delta;
 }
 
-/* Stores the change in a metric's typical value (p50 or mean) or its p99 in deltas[statistic],
- * unless rounding hides the change. The two values come from the metric's series. */
+/* Stores the change in a metric's typical value (p50, mean or count) or its p99 in
+ * deltas[statistic], unless rounding hides the change. The two values come from the metric's
+ * series. */
 static void store_typical_or_p99_change(struct metric_delta *deltas, struct metric_delta delta,
                                         int statistic, enum rating rating)
 {

@@ -256,8 +256,8 @@ static void add_membership_steps(struct recovery_steps *recovery,
 /* ---- a new cluster ---- */
 
 /* Adds the recovery steps to restore a snapshot, for when no voter has usable data. With several
- * voters, a restore is the last resort (RECOVERY_FORCE). With a single voter, it only replaces that
- * member's data, so it is listed like the replacement of a member (RECOVERY_MEMBERS). */
+ * voters, a restore is the last resort (RECOVERY_FORCE). With a single voter, it is listed like the
+ * replacement of a member (RECOVERY_MEMBERS). */
 static void add_restore_steps(struct recovery_steps *recovery, const struct advice_context *advice)
 {
     bool is_alone = advice->trouble->voters == 1;

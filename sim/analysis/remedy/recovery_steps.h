@@ -13,7 +13,7 @@
 /* The kinds of recovery step, from the safest to the most dangerous. */
 enum recovery_kind {
     RECOVERY_LOOK,    /* inspect the cluster, and change nothing */
-    RECOVERY_START,   /* start the members that are down */
+    RECOVERY_START,   /* start the members that are down, or fix their disks */
     RECOVERY_NETWORK, /* repair the connections between members */
     RECOVERY_MEMBERS, /* replace or remove members */
     RECOVERY_FORCE    /* the last resort, such as forcing a new cluster or an unclean election */

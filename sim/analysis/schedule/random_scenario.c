@@ -68,7 +68,7 @@ static bool entry_has_effect(const cJSON *entry, uint64_t effects)
     return action_does(action_find(json_member(entry, "do")->valuestring), effects);
 }
 
-static bool scenario_has_action_with_effect(const cJSON *plan, uint64_t effects)
+static bool plan_has_action_with_effect(const cJSON *plan, uint64_t effects)
 {
     static const char *const lists[] = {"timeline", "chaos"};
     for (size_t i = 0; i < countof(lists); i++)
@@ -134,7 +134,7 @@ static void stop_removed_nodes(struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     schedule->stopped = !has_pre_vote(cluster) &&
-                        scenario_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
+                        plan_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER));
     for (uint32_t id = schedule->permanent_voters + 1;
          schedule->stopped && id <= cluster->node_count; id++)
         if (id != find_joining_node(cluster))
@@ -148,7 +148,7 @@ static void maybe_add_node_loss(struct schedule *schedule, uint64_t at_ns)
 {
     struct draft *draft = schedule->draft;
     bool tolerates_loss = raft_set_count(&draft->cluster.members.voters) > 2 ||
-                          scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER));
+                          plan_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER));
     schedule->loses_nodes = tolerates_loss && dice_once_in(&draft->dice, 3) && !schedule->stopped &&
                             !find_joining_node(&draft->cluster) && draft->cluster.node_count > 2;
     if (schedule->loses_nodes)
@@ -250,7 +250,7 @@ static void add_recovery_requests(struct schedule *schedule, bool silent)
 static void add_proposals_for_learners(const struct schedule *schedule)
 {
     if (raft_set_next(&schedule->draft->cluster.members.learners, 0) ||
-        scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
+        plan_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)))
         append_entries_from_template(
             schedule, "chaos", "{'every': @400, 'from': +0, 'until': +2000, 'do': 'propose'}", 0);
 }
@@ -333,13 +333,13 @@ static bool can_non_member_disrupt(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
     return has_non_member_node(cluster) &&
-           scenario_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)) &&
+           plan_has_action_with_effect(schedule->plan, EFFECT(ADDS_MEMBER)) &&
            !has_pre_vote(cluster) && !schedule->stopped;
 }
 
 static bool may_remove_member(const struct schedule *schedule)
 {
-    return scenario_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
+    return plan_has_action_with_effect(schedule->plan, EFFECT(REMOVES_MEMBER)) ||
            can_auto_remove_members(&schedule->draft->cluster);
 }
 
@@ -372,7 +372,7 @@ static bool must_recover(const struct schedule *schedule)
 static bool must_have_leader(const struct schedule *schedule)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
-    bool changes = scenario_has_action_with_effect(schedule->plan, EFFECTS_ON_MEMBERS);
+    bool changes = plan_has_action_with_effect(schedule->plan, EFFECTS_ON_MEMBERS);
     if (can_auto_remove_members(cluster) || can_non_member_disrupt(schedule))
         return false;
     if (schedule->loses_nodes)
@@ -394,7 +394,8 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
 
 /* Returns true if a crash can leave a node in a joint configuration. That happens if the node keeps
  * a snapshot of the joint configuration, but loses the log entry that ends it. Simulated snapshots
- * allow this, because they are durable at once. A real server would have stored the entry first. */
+ * allow this, because they are durable at once. The Raft library's own server would have stored the
+ * entry first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
     return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
@@ -450,10 +451,10 @@ static void add_expectations(const struct schedule *schedule, uint64_t end_ns)
         cJSON_AddStringToObject(expected, "availability@calm", ">= 99%");
     put_value(schedule->plan, "windows", windows);
     put_value(schedule->plan, "expect", expected);
-    /* A run that ends without a leader is continued past its duration for the liveness check,
-     * unless "no-leader" is an expected harm. List that harm where continuing is not wanted: in a
-     * brief run, or if the cluster need not recover. Under --strict, also list it if no leader is
-     * required, because an unexpected harm would fail the run. */
+    /* A run that ends without a leader is normally continued past its duration for the liveness
+     * check. Listing "no-leader" as an expected harm turns that off. List it in a brief run, or if
+     * the cluster need not recover. Under --strict, also list it if no leader is required, because
+     * an unexpected harm would fail the run. */
     bool may_continue_run =
         recovers && !schedule->brief && (must_have_leader(schedule) || !schedule->strict);
     uint32_t harms = may_continue_run ? 0 : HARM_BIT(no_leader);

@@ -163,8 +163,9 @@ static const struct alternatives triggers = {{
 #define DEPOSE(node) AT(0, ON("isolate", node) ", 'for': @250")
 
 /* These faults provoke stale reads, which need a deposed leader that still receives something: old
- * replies, or messages from non-voters. The last alternative drops appends instead. It checks that
- * a read cannot make a follower commit entries that differ from the leader's. */
+ * replies, or messages from non-voters. The last alternative isolates the leader and then drops
+ * appends. It checks that a read cannot make a follower commit entries that differ from the new
+ * leader's. */
 static const struct alternatives faults_for_reads = {
     {"",
      AT(0, "'do': 'hold', 'to': 'leader', 'for': @220") ", " AT(
