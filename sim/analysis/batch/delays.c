@@ -330,8 +330,8 @@ static bool loses_packets(const struct scenario *crash_free)
     return false;
 }
 
-/* Sets delays->missed_cause if the scenario has a cause of elections that importance sampling
- * cannot find. */
+/* Sets delays->missed_cause for two causes of elections that importance sampling cannot find:
+ * delays beyond the last bucket of a histogram, and lost broker heartbeats. */
 static void note_cause_that_sampling_misses(struct delays *delays,
                                             const struct scenario *crash_free, bool of_elector)
 {

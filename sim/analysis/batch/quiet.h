@@ -18,7 +18,7 @@ struct quiet_plan {
     uint64_t duration_ns; /* counted from the start of the last node */
     bool standing;        /* also keep permanent slowdowns and brief link cuts */
     /* Always keep the Kafka topics. By default they are dropped, unless their traffic can slow a
-     * voter that is also a broker. */
+     * voter that is also a broker, or the scenario is invalid without them. */
     bool topics;
     struct settings changes;
 };

@@ -32,8 +32,8 @@ struct job_head {
 /* Offsets into a job's array of sums over its runs, which has three parts. `by_elections` counts
  * how often each delay distribution was drawn from, and then how often each range of long delays
  * came up. Each run's counts are multiplied by its weighted elections. `by_near_misses` has the
- * same counts for runs whose delays nearly reached the timeout, multiplied by the run's weight.
- * `causes` has the weighted elections per delay distribution. */
+ * same counts for runs whose delays came close to the timeout or exceeded it, multiplied by the
+ * run's weight. `causes` has the weighted elections per delay distribution. */
 struct sums_layout {
     size_t draw_count, range_count;
     size_t by_elections, by_near_misses, causes, count;
@@ -321,9 +321,10 @@ static struct confidence weighted_count_confidence(double sum, double squares)
 
 /* Estimates the election rate from the last two rounds (batches) of importance-sampled runs. The
  * upper bound assumes one more election than was seen (Fay and Feuer 1997). Each run has a weight
- * that corrects for its bias. The extra election gets the typical weight of a run whose delays
- * nearly reached the timeout, or of a run with an election if that is larger. Otherwise the bound
- * would be too low whenever a run with a large weight narrowly avoided an election. */
+ * that corrects for its bias. The extra election gets the typical weight of a run whose delays came
+ * close to the timeout or exceeded it. If runs with an election typically weigh more, it gets their
+ * weight instead. Without the extra election, the bound would be too low whenever a run with a
+ * large weight narrowly avoided an election. */
 struct sampled_rate sampler_rate(const struct sampler *sampler)
 {
     struct biased_run_sums sums = sampler->last[0];

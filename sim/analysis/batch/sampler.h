@@ -13,7 +13,8 @@ struct biased_run_sums {
      * cluster was not calm when the long delays were to begin. */
     double runs, events, cut_short, found_busy;
     double sum, squares; /* the weighted elections of each run, and their squares */
-    /* The weights of the runs whose delays nearly reached the timeout, and their squares. */
+    /* The weights of the runs whose delays came close to the timeout or exceeded it, and their
+     * squares. */
     double near_miss, near_miss_squares;
     /* Added to `runs`, this gives the total time that the runs represent; see biased_result. */
     double extra_windows;

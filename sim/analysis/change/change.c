@@ -86,8 +86,9 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
 /* Sets the overall rating of B (the changed scenario) to the worse of its ratings for harms and for
  * metrics. Avoiding a harm can then improve the rating:
  * - MIXED if B worsens one harm but reduces a more serious one.
- * - BETTER if B at least halves a harm, even if B is slower.
- * - MIXED if B is slower but reduces a harm by less than half, or avoids a rare harm.
+ * - BETTER if B significantly reduces a harm and has it in at most half as many runs, even if B is
+ *   slower.
+ * - MIXED if B is slower, but has a smaller significant reduction of a harm, or avoids a rare harm.
  * The last two rules do not apply if B worsens a harm, breaks safety or leaves more outages
  * unfinished, or if a metric given with --metric decided the rating. */
 static void adjust_for_harms(struct change_verdict *verdict)
@@ -244,8 +245,8 @@ static enum verdict gate_verdict_for(enum rating rating)
     return rating == RATING_MIXED || rating == RATING_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
-/* Returns true if the changed scenario breaks safety, though no more often than the original, and
- * is also slower in some metric. */
+/* Returns true if the changed scenario breaks safety, though not significantly more often than the
+ * original, and is also slower in some metric. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
     for (uint32_t i = 0; verdict->rating == RATING_UNSAFE && i < verdict->count; i++)

@@ -14,7 +14,7 @@ enum change_reason {
     REASON_NONE,
     REASON_TRADED_HARMS, /* B avoids a harm, but has a less serious one or fails a check */
     REASON_OBJECTIVE,    /* only one of A and B meets an objective */
-    /* Only one of A and B replaces healthy leaders more often than needless_limit allows. */
+    /* B changes the risk that healthy leaders are replaced; see weigh_timeout_risk. */
     REASON_NEEDLESS,
     /* One of A and B stores a write on fewer replicas than the other before acknowledging it. */
     REASON_COPIES
@@ -70,15 +70,16 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
  * objectives. */
 void add_objectives_as_setting(const struct scenario *scenario, struct text *setting);
 /* Returns the result of a CI gate for this change. The result is VERDICT_EXPECTATION if the change
- * is worse, VERDICT_UNDECIDED if it is mixed or inconclusive, and otherwise VERDICT_PASS. A warning
- * about a risky shorter timeout does not by itself fail the gate. */
+ * is worse, VERDICT_UNDECIDED if it is mixed or inconclusive, and normally VERDICT_PASS otherwise.
+ * change_is_unsafe_and_slower and pass_if_only_issue_is_timeout make exceptions. A warning about a
+ * risky shorter timeout does not by itself fail the gate. */
 enum verdict change_gate(const struct change_verdict *verdict);
 /* Returns the number of seeds with which an undecided gate should retry, or 0 if no affordable
  * number would help. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict);
-/* Returns true if B (the changed scenario) breaks safety, though no more often than A (the original
- * scenario), and is also slower. A run that breaks safety ends early, so a faster B would prove
- * nothing, but a slower B must not pass. */
+/* Returns true if B (the changed scenario) breaks safety, though not significantly more often than
+ * A (the original scenario), and is also slower. A run that breaks safety ends early, so a faster B
+ * would prove nothing, but a slower B must not pass. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict);
 /* Returns true if a change deserves a warning even if it passes. That is so if the changed scenario
  * has a harm, fails a check, has a risky shorter timeout, or has a regression that a gain
@@ -110,10 +111,10 @@ struct change_verdict judge_study_combinations(const struct runs *runs,
 /* Makes the verdict MIXED if the faster scenario's timeouts are too short. */
 void downgrade_if_timeout_too_short(struct change_verdict *verdict,
                                     const struct scenario *const plans[2]);
-/* If `after` shortens a timeout so much that healthy leaders may be replaced, stores the
- * explanation in `verdict->veto`. Also compares how often both scenarios replace a healthy leader.
- * The verdict becomes WORSE if that rate rises above needless_limit, and can become BETTER if a
- * rate that was too high falls. */
+/* If `after` shortens a timeout and that is too risky (batch/shorter.h), stores the explanation in
+ * `verdict->veto`. Also compares how often both scenarios replace a healthy leader. The verdict
+ * becomes WORSE if that rate rises above needless_limit, and can become BETTER if a rate that was
+ * too high falls. */
 void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
                         const struct scenario *after);
 /* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter

@@ -259,8 +259,7 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
 }
 
 /* Returns how much longer client waits may be in the changed scenario just because its clients send
- * more often. A client's wait begins only with its first request during an outage, so a client that
- * sends more often measures more of the same outage. */
+ * more often. Frequent requests see more of the same outage. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2])
 {

@@ -50,8 +50,8 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
  * the changed one, or NEITHER. `has` is the index of the run that reports the harm. For an event
  * such as lost data (HARM_EVENT), that run is worse. Other harms are reported only above a
  * threshold that depends on the timeouts, so their measured sizes, such as an outage's length,
- * decide. The other run can then even be worse, because its longer timeout may hide a longer
- * outage. */
+ * decide. For an excess of something normal (HARM_EXCESS), the other run can even be worse, because
+ * its longer timeout may hide a longer outage. */
 static int worse_run_if_only_one_has_harm(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
@@ -364,8 +364,8 @@ uint32_t harms_headline_row(const struct harm_comparison *comparison)
     return HARM_ROWS;
 }
 
-/* Appends the names of some of the changed scenario's checks in parentheses, such as "
- * (produce.lost)". `checks` has one bit per check. */
+/* Appends the names of some of the changed scenario's checks in parentheses, such as
+ * " (produce.lost)". `checks` has one bit per check. */
 static void add_check_names(const struct harm_comparison *comparison, uint64_t checks,
                             struct text *text)
 {

@@ -1,4 +1,4 @@
-/* This file revises the verdict on a change according to both scenarios' objectives. */
+/* Revises the verdict on a change according to both scenarios' objectives. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -19,8 +19,8 @@ enum { NO_METRIC_INDEX = -1 };
 
 struct ranked {
     enum rating rating;
-    int deciding; /* index of the metric that decided `rating`, or NO_METRIC_INDEX if all are SAME
-                   */
+    /* Index of the metric that decided `rating`, or NO_METRIC_INDEX if all are SAME. */
+    int deciding;
     /* Index of the metric that changed most in the opposite direction to the deciding metric, or
      * NO_METRIC_INDEX. */
     int against;

@@ -1,5 +1,5 @@
-/* This file revises the verdict on a change to account for timeouts that are too short. Such
- * timeouts cause needless elections, in which a healthy leader is replaced. */
+/* Revises the verdict on a change to account for timeouts that are too short. Such timeouts cause
+ * needless elections, in which a healthy leader is replaced. */
 #include <math.h>
 
 #include "sim/analysis/batch/shorter.h"
@@ -85,7 +85,8 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
 
 /* Overrides the verdict if the change affects how often a healthy leader is replaced (a needless
  * election). A rise above the allowed rate makes the verdict WORSE. A fall from above that rate
- * makes it BETTER, unless `after` is slower than necessary. */
+ * makes it BETTER, unless `after` has another drawback or is slower than necessary. A verdict that
+ * is already WORSE is not changed. */
 static void weigh_needless_elections(struct change_verdict *verdict, const struct scenario *before,
                                      const struct scenario *after)
 {
@@ -115,9 +116,9 @@ static void weigh_needless_elections(struct change_verdict *verdict, const struc
     }
 }
 
-/* If scenario `after` shortens a timeout so much that healthy leaders may be replaced, stores the
+/* If scenario `after` shortens a timeout and that is too risky (batch/shorter.h), stores the
  * explanation in `verdict->veto`. Unless a run broke safety, also revises the verdict if the rate
- * of such needless elections changes. */
+ * of needless elections changes. */
 void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
                         const struct scenario *after)
 {

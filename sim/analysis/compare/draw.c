@@ -1,5 +1,5 @@
-/* This file draws the charts that compare A (the original scenario) and B (the changed one). They
- * show the metric or harm on which the verdict rests. */
+/* Draws the charts that compare A (the original scenario) and B (the changed one). They show the
+ * metric or harm on which the verdict rests. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>

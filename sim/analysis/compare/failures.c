@@ -1,5 +1,5 @@
-/* This file reports the runs that failed in any compared scenario, whatever the comparison shows.
- * Every output format begins with these failures. */
+/* Reports the runs that failed in any compared scenario, whatever the comparison shows. Every
+ * output format begins with these failures. */
 #include <inttypes.h>
 
 #include "sim/analysis/compare/report.h"

@@ -256,8 +256,8 @@ static void compare_under_fault(const struct fault_comparison *all, struct compa
 /* ---- all faults ---- */
 
 /* Removes min.insync.replicas from the list of untested settings, which would leave the verdict
- * undecided. No standard fault can test a raised value that is still below the number of replicas:
- * it takes effect only after a second failure. It then protects data, so it is accepted. */
+ * undecided. A raised value that is still below the number of replicas takes effect only once at
+ * least two replicas have failed. It then protects data, so it is accepted untested. */
 static void remove_min_isr_difference(struct differences *found)
 {
     size_t kept = 0;

@@ -36,7 +36,8 @@ static enum light traffic_light_of_fault(const struct compared_fault *fault)
 
 /* Returns the result to show in a fault's table row, with its values for both clusters. That is
  * normally the harm or metric that decided the fault's verdict. If the clusters did equally well,
- * it is the client wait, which is measured under every fault. */
+ * it is the most serious harm that both have. Without such a harm it is the client wait, which is
+ * measured under every fault. */
 static struct result_summary summarise_fault_result(const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
@@ -98,7 +99,8 @@ static enum light overall_traffic_light(const struct fault_comparison *all)
 }
 
 /* Appends "NOT JUDGED: ..." if there are changes that no standard fault tests: changed settings
- * that had no effect, or a cluster that tolerates fewer simultaneous failures. */
+ * that no run tested or that are not simulated, or a cluster that tolerates fewer simultaneous
+ * failures. */
 static void describe_untested_changes(const struct fault_comparison *all, struct text *text)
 {
     if (!all->unexercised.count && !all->lost_reserve.count)
