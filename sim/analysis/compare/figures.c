@@ -30,8 +30,8 @@ struct result_summary summarise_harm(const struct harm_comparison *harms, uint32
     return summary;
 }
 
-/* Returns, for each scenario, the number of runs in which it stored records on fewer replicas than
- * the other scenario before acknowledging them, as with acks=1 instead of acks=all. */
+/* Returns, for each scenario, the number of runs in which its acknowledgements were riskier than
+ * the other scenario's, as with acks=1 instead of acks=all. */
 struct result_summary summarise_riskier_ack_runs(const struct harm_comparison *harms)
 {
     struct result_summary summary = {SUMMARY_OF_AMOUNT, "weaker acknowledgements (runs)", "runs",
@@ -62,8 +62,7 @@ static struct result_summary summarise_needless_elections(const struct change_ve
     return summary;
 }
 
-/* Returns how often something happened in each scenario, as counts such as "3 of 20", with a title
- * for display. */
+/* Returns how often something happened in each scenario, as counts such as "3 of 20". */
 static struct result_summary summarise_rate(const struct rate *rate)
 {
     struct result_summary summary = {SUMMARY_OF_AMOUNT, .unit = rate->of,
@@ -74,8 +73,7 @@ static struct result_summary summarise_rate(const struct rate *rate)
     return summary;
 }
 
-/* Returns one statistic of a metric, such as failover p99, for each scenario, with a title for
- * display. */
+/* Returns one statistic of a metric, such as failover p99, for each scenario. */
 static struct result_summary summarise_statistic(const struct comparison *c,
                                                  const struct change *change)
 {

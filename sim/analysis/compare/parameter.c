@@ -106,9 +106,9 @@ static bool parse_range(const char *text, struct range *range)
     return range->from.unit != AMOUNT_NONE;
 }
 
-/* Returns the step for a range that gives none: 1, 2 or 5 times a power of ten. If the range starts
- * and ends at whole numbers, the step is whole too, because nodes and bytes cannot be
- * fractional. */
+/* Returns the step for a range that gives none: 1, 2 or 5 times a power of ten. Node and byte
+ * counts cannot be fractional. So the step is at least 1 if the ends are whole plain numbers or
+ * byte sizes, and the range goes above 1. */
 static double default_step(const struct range *range)
 {
     double least = (range->to.number - range->from.number) / USUAL_STEPS;

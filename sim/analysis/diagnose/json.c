@@ -182,7 +182,6 @@ void print_only_log_errors_json(const struct logs *logs, FILE *out)
     cJSON_Delete(tree);
 }
 
-/* Prints the whole diagnosis as JSON. */
 void print_diagnosis_json(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;

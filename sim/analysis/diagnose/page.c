@@ -188,7 +188,6 @@ void print_only_log_errors(const struct logs *logs, FILE *out)
     doc_write(&doc, out);
 }
 
-/* Prints the whole diagnosis as text. */
 void print_diagnosis_text(const struct diagnosis *diagnosis)
 {
     const struct incident *incident = diagnosis->incident;

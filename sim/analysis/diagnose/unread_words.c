@@ -10,8 +10,8 @@ enum { SHOWN_MAX = 5 };
 
 /* ---- errors that contradict a cause ---- */
 
-/* Returns true if this group of similar lines recurs (4 warnings or 2 errors), is not routine, and
- * comes from the cluster's own program. */
+/* Returns true if this group of similar lines has at least 4 warnings or 2 errors, is not routine,
+ * and comes from the cluster's own program. */
 static bool is_recurring_problem(const struct unrecognised *group)
 {
     return !group->is_foreign && !group->is_routine &&

@@ -70,7 +70,7 @@ static struct broker *find_or_add_broker(struct reading *reading, int32_t id)
     return &reading->items[position];
 }
 
-/* Returns the handover (a broker's loss of its partitions) at index `number` - 1, or NULL for 0. */
+/* Returns the handover at index `number` - 1, or NULL if `number` is 0. */
 static struct handover *handover_by_number(const struct reading *reading, size_t number)
 {
     return number ? &reading->brokers->handovers[number - 1] : NULL;
@@ -659,8 +659,8 @@ static int by_name(const void *a, const void *b)
 }
 
 /* Completes the result after all lines are read. Computes each partition's health, and infers the
- * missing causes of handovers (brokers' losses of their partitions). Drops the handovers that ended
- * before --since, and sorts both lists. */
+ * missing causes of handovers. Drops the handovers that ended before --since, and sorts both
+ * lists. */
 static void compute_health_and_sort_results(struct reading *reading)
 {
     struct logged_brokers *brokers = reading->brokers;

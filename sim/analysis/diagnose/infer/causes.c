@@ -436,8 +436,8 @@ static const struct fact *find_slow_sync(const struct context *context)
 }
 
 /* Returns true if the leader logged that it stepped down because too few members replied. In that
- * case it also records why they did not reply, with the evidence. Returns false if the step-down
- * came so late that the leader must have been paused. */
+ * case it also records the possible causes, with the evidence. Returns false if the step-down came
+ * so late that the leader must have been paused. */
 static bool diagnose_as_quorum_step_down(const struct context *context)
 {
     enum { SLACK_S = 3 };

@@ -79,9 +79,9 @@ static bool is_stale_failure(const struct broken_link *link, const struct logs *
      * "connected" line per second, so it may have dropped one that followed the failure. */
     if (contact->kind == FACT_CONNECTED && contact->at_ns / NS_PER_S == fact->at_ns / NS_PER_S)
         return true;
-    /* Only a temporary error can be out of date. "Unknown member" is rated as a configuration
-     * error, but can be temporary: a starting member does not know its peers until it has read its
-     * log. */
+    /* Otherwise only a temporary error can be out of date. "Unknown member" is rated as a
+     * configuration error, but can be temporary: a starting member does not know its peers until it
+     * has read its log. */
     bool is_temporary = reason_specificity(fact->reason) < SPECIFICITY_CONFIG_ERROR ||
                         fact->reason == REASON_STRANGER;
     return is_temporary && fact->reason != REASON_GONE && fact->reason != REASON_SILENT &&
@@ -270,8 +270,8 @@ static bool is_during_shutdown(const struct member_state *state, const struct fa
 
 /* Returns true if a "no leader" error should be ignored. Such an error is ignored for some seconds
  * after an election, because earlier requests may still fail then. It is also ignored if the leader
- * itself logs it. A leader knows who leads its own cluster, so the request must have gone to
- * another cluster, such as another Consul datacenter. */
+ * itself logs it. A leader knows who leads its own cluster, so the failed request was meant for
+ * another cluster. */
 static bool is_stale_no_leader_error(const struct end *end, const struct member_state *state,
                                      const struct fact *fact)
 {
@@ -646,7 +646,6 @@ void compute_end_state(struct incident *incident, uint64_t until_ns)
     sort_links(end, logs);
 }
 
-/* Frees the cluster's end state. */
 void free_end_state(struct end *end)
 {
     free(end->member_states);
