@@ -14,7 +14,7 @@ enum live_metric_kind {
      * directly after its LIVE_METRIC_FAILOVER entry. */
     LIVE_METRIC_PHASE,
     LIVE_METRIC_TIME,   /* any other duration */
-    LIVE_METRIC_COUNTER /* a number of events, such as terms per run */
+    LIVE_METRIC_COUNTER /* a count, such as terms per run */
 };
 
 /* When a metric can be compared: real servers do not log everything that the simulation sees. */
@@ -78,8 +78,7 @@ struct metric_estimate {
     double value;
     struct confidence interval;
 };
-/* Both functions need at least one sample. quantile_with_confidence also needs the samples sorted.
- */
+/* Both functions need at least one sample. For a quantile, the samples must also be sorted. */
 struct metric_estimate quantile_with_confidence(const struct metric_sample_list *samples,
                                                 uint64_t percent);
 struct metric_estimate mean_with_confidence(const struct metric_sample_list *samples);

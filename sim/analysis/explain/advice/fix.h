@@ -39,8 +39,8 @@ enum fix_trait {
     KEEPS_SAFE = 1 << 0,
     KEEPS_DATA = 1 << 1,
     MOVES_LEADER = 1 << 2, /* the fix may cause a deliberate failover */
-    /* The fix shortens a timeout, so it is tried only if the scenario's network and disk delays
-     * were measured. Default or invented delays would make the fix look too good. */
+    /* The fix shortens a timeout, so it is skipped if the scenario's network and disk delays are
+     * defaults or invented. Such delays would make the fix look too good. */
     NEEDS_DELAYS = 1 << 3,
     REMOVES_FAULTS = 1 << 4, /* the fix removes faults instead of tolerating them */
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
@@ -73,9 +73,9 @@ struct judgement {
     /* On the original seed, the runs with and without the fix cannot be compared: one of the
      * scenario's faults no longer fired with the fix, or a run gave no result. */
     bool other_faults;
-    /* `seeds` counts the reruns, apart from the original seed's, in which the problem occurred
-     * either before or after the fix was applied. `better` counts those reruns in which the fix
-     * reduced the problem. */
+    /* `seeds` counts the reruns in which the problem occurred, with or without the fix. It leaves
+     * out the repeat of the original run, and reruns that skip forcing the first leader (see
+     * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
     uint32_t seeds, better;
     /* the median over those reruns of the quantity to reduce, with the fix and without it */
     uint64_t median, median_before;

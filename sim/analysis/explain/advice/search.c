@@ -453,8 +453,8 @@ static bool misses_objective(const struct search *search, struct fix *fix)
 
 /* Reruns the best fixes on all seeds, in order of rank, and sets fix->helps for those that are
  * confirmed. A fix is rerun even if it added a harm on the first few seeds, because that may have
- * been chance. Stops when enough fixes are confirmed. If none of them is a configuration change,
- * also tries the EXTRA_SETTINGS_MAX best remaining configuration changes. */
+ * been chance. Stops when enough fixes are confirmed or the event budget is spent. If no confirmed
+ * fix is a configuration change, then tries up to EXTRA_SETTINGS_MAX more configuration changes. */
 static void confirm_best_fixes(struct search *search)
 {
     struct advice *advice = search->advice;

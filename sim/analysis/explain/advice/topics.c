@@ -1,5 +1,5 @@
 /* Proposes fixes that change topics, the controller and clients. If the scenario simulates Kafka,
- * each fix also gives the Kafka setting to change. */
+ * most fixes also give the Kafka setting to change. */
 #include <inttypes.h>
 #include <string.h>
 

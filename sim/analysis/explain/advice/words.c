@@ -357,8 +357,8 @@ static const struct fix_kind *suggest_risk_reducing_action(const struct advice *
 }
 
 /* Returns true if the fix may help, and so must not be listed among the changes that did not help.
- * An operator's intervention during the incident always counts, whatever its rating. The rating
- * reflects only the longest wait, and an intervention that is too late for that wait can still
+ * An operator's intervention during the incident always counts, whatever its rating. The rating may
+ * reflect only the longest wait, and an intervention that is too late for that wait can still
  * prevent later waits. */
 static bool may_help(const struct advice *advice, const struct fix *fix)
 {

@@ -33,8 +33,8 @@ static uint64_t consumer_wait_ns(const struct run *run)
 }
 
 /* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
- * Without topics, leaves out the client's own pause between commands. Also leaves out the wait for
- * the first leader, if that election took no longer than a normal failover. */
+ * Without topics, leaves out two things: the client's own pause between commands, and the wait for
+ * the first leader if that election took no longer than a normal failover. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
@@ -130,8 +130,8 @@ static void score_raft_leader_losses(const struct run *run, const struct goal *g
 }
 
 /* Adds to score->deposed the partition leaders that were replaced while running. Sets
- * score->ordinary to false if a partition lost a leader that was healthy, was paused, or let its
- * session expire. */
+ * score->ordinary to false if a partition's leader was paused, let its session expire, or was
+ * replaced for no good reason. */
 static void score_partition_leader_losses(const struct run *run, struct score *score)
 {
     const uint32_t abnormal =

@@ -107,9 +107,9 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Ensures that some client writes and waits for replies. Giving a Raft client a timeout makes
- * it wait. A leader whose disk hangs may keep committing entries without answering
- * clients, which only a waiting client reveals. Returns false if no change is needed. */
+/* Ensures that some client writes and waits for replies. A leader whose disk hangs may keep
+ * committing entries without answering clients, which only a waiting client reveals. A Raft client
+ * is made to wait by giving it a timeout. Returns false if no change is needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     const struct short_text timeout =
