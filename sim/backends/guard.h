@@ -25,7 +25,7 @@ const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *cont
  * reaches that call, guard_call reports the failure instead of making the call.
  *
  * Worker processes run many seeds in parallel. To save time, each worker does a trial only for its
- * first few runs. If a worker dies in a later run, a new worker repeats that run with a trial. Once
+ * first few runs. If a worker dies in a later run, a new worker repeats its job with trials. Once
  * user code has crashed or changed any process, all workers do a trial for every run. */
 void guard_try_run_in_fork(void (*run)(void *context), void *context);
 /* If the guarded call with this `id` killed the trial run's process, returns the last line that the
@@ -36,7 +36,7 @@ const char *guard_last_output(const struct guard *guard, uint64_t id);
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context);
 /* Call this after each run. In a worker process (one of those that run seeds in parallel), checks
  * whether the run changed the process's descriptors, directory, locale or signal handlers. If so,
- * the worker exits, and a new worker repeats the run with a trial run first. */
+ * the worker exits, and a new worker repeats its job with trial runs. */
 void guard_exit_if_state_changed(void);
 
 /* A resource that lasts as long as the process, such as a loaded library (library.h). Embed it as

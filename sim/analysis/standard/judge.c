@@ -69,9 +69,9 @@ static struct result_time median_failover(const struct suite_case *test_case)
     return failover ? failover->times.p50 : (struct result_time){0};
 }
 
-/* Returns true if failovers or client waits take over twice as long as in `larger`, the runs of the
- * same fault with more voters or replicas. The harm then comes from the cluster's size, and is not
- * a weakness of the system. */
+/* Returns true if the median failover or client wait is over twice as long as in `larger`, the runs
+ * of the same fault with more voters or replicas. The harm then comes from the cluster's size, and
+ * is not a weakness of the system. */
 static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
                                           const struct suite_case *larger)
 {

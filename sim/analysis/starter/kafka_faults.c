@@ -31,8 +31,8 @@ struct kafka_times {
     /* The time allowed for a partition's failover, and the same if the active controller fails
      * too. */
     uint64_t failover_ns, with_controller_ns;
-    /* The producer's longest acceptable wait. silent_ns applies if a broker stops answering but
-     * leaves its connections open, as after a power loss. calm_ns applies to milder faults. */
+    /* The producer's longest acceptable wait. silent_ns applies if a broker stops working without
+     * resetting its connections, as after a power loss. calm_ns applies to milder faults. */
     uint64_t silent_ns, calm_ns;
     uint64_t rejoin_ns; /* the time allowed for a broker to rejoin the ISR */
 };
@@ -114,8 +114,7 @@ static void add_topic(struct fault_plan *plan, const char *name, uint64_t partit
     if (must_inline_value(given, SPEC_MIN_ISR))
         text_add(text, ", \"min_insync_replicas\": %" PRIu64, given->min_isr);
     if (given->topic && !given->follows)
-        append_extra_json_members(text,
-                                  given->topic->child->next); /* skip the topic's "name" key */
+        append_extra_json_members(text, given->topic->child->next); /* skip "name" */
 }
 
 /* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about

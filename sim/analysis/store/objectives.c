@@ -121,9 +121,9 @@ static bool limits_longest_time(const struct expectation *objective)
 
 /* Counts a stuck partition leader as a failover. A leader is stuck if it cannot acknowledge writes
  * and is not being replaced, for example because its disk hangs. A results file holds only each
- * run's longest such period, `stuck_ms`, measured up to the end of the run. If that is not enough
- * to judge the objective, the sample is marked SAMPLE_NOT_STORED. In older files `stuck_ms` is NaN,
- * and the longest outage, `outage_ms`, is its upper bound. */
+ * run's longest such period, `stuck_ms`, measured up to the scenario's duration. If that is not
+ * enough to judge the objective, the sample is marked SAMPLE_NOT_STORED. In older files `stuck_ms`
+ * is NaN, and the longest outage, `outage_ms`, is its upper bound. */
 static void sample_stuck_leader(const struct sampling *at, double stuck_ms, double outage_ms)
 {
     const struct expectation *objective = &at->tally->scenario->objectives.items[at->position];

@@ -15,8 +15,8 @@ struct packed_results {
         uint32_t outage, convergence, first_term, announce; /* columns of outages */
         uint32_t partition_failover, partition_convergence; /* columns of partitions */
     } at;
-    /* Set this after packed_results_open if the runs come from real servers. Their logs do not time
-     * the first election or the followers, so the results leave those times out. */
+    /* Set this after packed_results_open if the runs come from real servers. Their logs show less,
+     * so the results omit the startup times, and convergence ends at the first commit. */
     bool of_servers;
     struct unpacking unpacking;
 };

@@ -129,10 +129,10 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
         baseline_name_worst_regression(check, key);
 }
 
-/* Compares the scenario's runs with its baseline. Returns true if the result, pass or fail, is
- * final. Returns false if a setting differs from the baseline but was never exercised in these
- * runs. The result must then wait for the suite's other scenarios, which may exercise that
- * setting. */
+/* Compares the scenario's runs with its baseline. Returns true if the check can be completed now,
+ * whether or not it passes. Returns false if a setting differs from the baseline but was never
+ * exercised in these runs. The result must then wait for the suite's other scenarios, which may
+ * exercise that setting. */
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;

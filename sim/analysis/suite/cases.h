@@ -69,8 +69,8 @@ struct suite_failure {
      * otherwise the lowest failing seed. For a sweep or baseline, it is the worst seed. UINT64_MAX
      * means that no single seed shows the failure. */
     uint64_t seed;
-    /* For a group of runs, how many runs of the sweep failed. For a baseline failure, how many
-     * seeds the baseline check ran in total. */
+    /* For a group of runs, how many runs of the sweep failed. For a failure of the whole sweep
+     * or of the baseline check, how many runs that had in total. */
     uint64_t runs;
     uint64_t least[SUITE_SEEDS_KEPT]; /* the lowest failing seeds, in order */
     bool own;                         /* the scenario's own seed has this failure */
@@ -94,8 +94,8 @@ struct suite_case {
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;
-    /* The sweep and baseline check were skipped, because the run with the scenario's own seed
-     * failed without ever electing a leader. */
+    /* A long sweep and the baseline check were skipped, because the run with the scenario's own
+     * seed failed without ever electing a leader. */
     bool sweep_dropped;
     enum suite_kind kind;
     char *refusal; /* why it was refused or skipped, or NULL */
@@ -137,7 +137,7 @@ struct suite_case {
 struct suite_accepted {
     const char *rule;
     uint64_t runs;
-    /* the lowest index of a run that violated the rule, among all runs of the suite */
+    /* The index of the first job (run) of the suite that violated the rule. */
     uint64_t job;
 };
 

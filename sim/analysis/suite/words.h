@@ -5,8 +5,8 @@
 
 #include "sim/analysis/suite/cases.h"
 
-/* Adds the seeds of the most serious failure, or of all runs if the test case passed, such as "seed
- * 7" or "12 of 1,000 seeds". The caller closes the text. */
+/* Adds the seeds of the most serious failure, or of all runs if the test case passed, such as
+ * "seed 7" or "12 of 1,000 seeds". The caller closes the text. */
 void suite_describe_seeds(const struct suite_case *one, struct text *text);
 /* Returns the name of the test case's outcome, such as "passed". If the test case fails only
  * because "strict" forbids a harm, returns that harm's name. */
