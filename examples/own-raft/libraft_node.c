@@ -518,8 +518,8 @@ static void transfer(struct node *node, uint64_t to)
         raft_free(request);
 }
 
-/* Runs the pending send callbacks, and appends a barrier if the node has just become leader. Fails
- * the run if libraft has become unavailable. */
+/* Runs the pending send callbacks, and appends a barrier if the node has just become leader
+ * (unless LIBRAFT_BARRIER=0). Fails the run if libraft has become unavailable. */
 static void finish_step(struct node *node)
 {
     int leads = node->raft.state == RAFT_LEADER;

@@ -156,9 +156,8 @@ void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 }
 
 /* Chooses the node's state when it starts or restarts. A former leader resigns, because it may have
- * lost records that its followers hold, and would write different records at those offsets. Its
- * EndQuorumEpoch names every voter as the first-ranked successor, so all its followers campaign
- * without waiting. */
+ * lost records that its followers hold, and would write different records at those offsets. It
+ * ranks no successors (every `place` is 0), so all its followers campaign without waiting. */
 void kraft_start(struct kraft *kraft)
 {
     if (kraft->leader && kraft->leader != kraft->id) {

@@ -483,7 +483,7 @@ void baseline_check_objectives(struct baseline_check *check)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
-/* If the check rejected a shorter timeout as too risky, appends a warning with the reason. */
+/* If a shortened timeout looks too risky, appends a warning with the reason. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
     if (check->change.veto.count)

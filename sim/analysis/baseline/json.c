@@ -83,8 +83,9 @@ static void add_changes(cJSON *list, const struct change_verdict *verdict)
     for (uint32_t i = 0; i < verdict->count; i++) {
         const struct comparison *c = &verdict->comparisons[i];
         add_statistic_changes(list, c);
-        /* The rates and supporting metrics below are added only for the built-in comparisons of
-         * Raft elections. Only those have a title and also judge term churn. */
+        /* The rates and supporting metrics below are added only for the built-in criteria that
+         * also judge term churn: Raft's failover and cold-start times. A metric that the user named
+         * has no title. */
         if (!c->tolerance.title || c->tolerance.without_churn)
             continue;
         for (const struct rate *rate = c->rates; rate < c->rates + RATES; rate++) {

@@ -12,9 +12,9 @@
 #define TWO_TO_64 18446744073709551616.0
 #define RUN_EVENTS_MAX 2000000
 /* Some runs measure the effect of a recurring fault. They force the fault to occur about
- * FAULT_TIMEOUTS election timeouts after the start. Any run waits at most WAIT_TIMEOUTS timeouts
- * for its first leader, and equally long for its delays and elections to end. Both constants are
- * multiples of the longest election timeout. */
+ * FAULT_TIMEOUTS election timeouts after the last node starts. An importance-sampled run waits at
+ * most WAIT_TIMEOUTS timeouts for its first leader, and equally long for its delays and elections
+ * to end. Both constants are multiples of the longest election timeout. */
 enum { FAULT_TIMEOUTS = 3, WAIT_TIMEOUTS = 30 };
 /* Heartbeat intervals to wait after the first leader is elected, before injecting long delays. */
 enum { WARM_BEATS = 3 };
@@ -60,8 +60,8 @@ struct biased_run {
      * began with such a delay, each election in the last of those timeouts counts this many times,
      * to make up for the rest of the delay. Otherwise the factor is 1. */
     double extrapolation;
-    /* A long delay began so late that an election after it would be multiplied by
-     * `extrapolation`. */
+    /* A long delay began so late in the burst that `extrapolation` may apply to an election that
+     * it causes. */
     bool has_late_delay;
     uint64_t elections, counted_ns;
 };

@@ -27,7 +27,8 @@ struct biased_result {
      * the rest of the delay. That may be too many, because a new leader may not use the slow link.
      * `least_elections` counts only the simulated elections. */
     double elections, least_elections;
-    /* The run's weight if its delays came close to the election timeout or exceeded it, else 0. */
+    /* The run's weight if its delays came close to causing an election, else 0. Close means at
+     * least three quarters of margins.slack_ns, the longest delay that causes no election. */
     double near_miss;
     /* True if the cluster was not calm when the long delays were to begin: a delay or an election
      * was already under way, or there had been no working leader yet. */
@@ -36,7 +37,8 @@ struct biased_result {
     /* The election rate divides the elections by the time that the runs represent. A run normally
      * represents one window, the period in which its first long delay may occur. This value
      * corrects that time, in windows. It is the weighted time from the window's end to the burst's
-     * end, or -1 if `found_busy` is true. */
+     * end, or -1 if `found_busy` is true. It stays 0 if there was no burst, or if a recurring fault
+     * began it. */
     double extra_windows;
     uint64_t end_ns;
     uint32_t delay_count;
