@@ -41,7 +41,7 @@
     X(DISCONNECTED, "disconnected")   /* lost or cannot reach `peer`, for `reason` */              \
     X(DENIED, "denied")               /* denied a request of `peer`, for `reason` */               \
     X(JOIN_FAILED, "join failed")     /* cannot join or query `host`, for `reason` */              \
-    X(JOINED, "joined")               /* the server at `host` joined the gossip pool */            \
+    X(JOINED, "joined")               /* the process at `host` joined the gossip pool */           \
     X(NO_LEADER, "no leader")         /* a request failed because the node knows no leader */      \
     X(NO_VOTER, "no voter")           /* does not campaign: it is in no configuration */           \
     X(FATAL, "fatal")                 /* the process exits by itself, for `reason` */              \
@@ -197,8 +197,7 @@ struct log_format {
     /* A candidate logs all its vote requests in one line. The pattern reads only the first
      * recipient, so these lines do not reveal the voters. */
     bool asks_in_one_line;
-    /* No line shows a granted vote. Clock skew then cannot be measured, because that relies on
-     * pairing a vote with its request in another log. */
+    /* No line shows a granted vote. Without votes, the members' clocks cannot be compared. */
     bool hides_votes;
     bool hides_following; /* a member logs nothing when it first hears from a leader */
     bool has_brokers;     /* FACT_KAFKA lines describe brokers and partitions */

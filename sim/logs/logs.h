@@ -68,7 +68,8 @@ struct log_index {
 struct logs {
     /* The period to report: the values of --since and --until. A value that was not given has a
      * grain_ns of 0. A time of day without a date refers to the day on which the logs begin, or to
-     * the next day if the time is over an hour before their start. */
+     * the next day if the time is over an hour before their start. If both values are given,
+     * --until takes its day from --since in the same way. */
     struct stamp since, until;
     const struct log_format *format; /* the same for all files */
     const struct log_program *program;
@@ -85,8 +86,8 @@ struct logs {
     size_t file_count; /* without those that were skipped */
     struct skipped *skipped;
     size_t skipped_count, skipped_room;
-    struct unrecognised
-        *unrecognised; /* unrecognised errors and warnings, the most important first */
+    /* The errors and warnings that no pattern matched, the most important first. */
+    struct unrecognised *unrecognised;
     size_t unrecognised_count;
     struct unrecognised *warnings; /* warnings that a pattern did match */
     size_t warning_count;
@@ -110,7 +111,7 @@ struct logs {
 struct log_reader;
 struct log_reader *log_reader_new(struct logs *logs);
 /* Reads a file, a folder or an archive; "-" is standard input. Returns false if the path cannot be
- * opened, or holds too many files, too many nested archives or too much packed data. */
+ * opened, or holds too many files, archives nested too deeply or one that expands too much. */
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error);
 /* Finishes reading and frees the reader; call it after the last file. Assigns the lines to members,
  * and infers missing terms. Returns false if no file was usable or the members' lines cannot be

@@ -1,13 +1,13 @@
 /* Reads log files and parses their lines about elections. Each stage has its own file:
  *
- *   container.c  finds the plain files under a path
- *   split.c      splits a file into lines, and strips what log collectors such as Docker added
- *                (envelope.c, document.c)
- *   line.c       rewrites a line to the form that the patterns expect (match.c)
- *   track.c      finds a line's time, and where one log ends and another begins within a file
- *   collect.c    stores a line that matched a pattern
- *   warning_table.c     groups the errors and warnings that matched none
- *   owner.c      finds the member that wrote each line */
+ *   container.c      finds the plain files under a path
+ *   split.c          splits a file into lines, and strips what log collectors such as Docker added
+ *                    (envelope.c, document.c)
+ *   line.c           rewrites a line to the form that the patterns expect (match.c)
+ *   track.c          finds a line's time, and where one log ends and another begins within a file
+ *   collect.c        stores a line that matched a pattern
+ *   warning_table.c  groups the errors and warnings that matched none
+ *   owner.c          finds the member that wrote each line */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

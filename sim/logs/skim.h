@@ -12,8 +12,8 @@
 
 struct skim;
 
-/* Creates the state for one file. Lines that are not decoded are counted by category in the array
- * that is passed. */
+/* Creates the state for one file. Lines that are not decoded are counted by category in
+ * `line_counts`. */
 struct skim *skim_new(struct warning_table *unrecognised, uint64_t *line_counts);
 void skim_next_block(struct skim *skim);
 /* Returns true if the caller should decode the line; otherwise counts it. The line ends at `end`.

@@ -16,7 +16,6 @@ struct known {
     enum fact_kind kind;
 };
 
-/* Allocates a zeroed `struct known` for each log in logs->sources. */
 static struct known *allocate_state_per_log(const struct logs *logs)
 {
     return allocate(logs->source_count + 1, sizeof(struct known));

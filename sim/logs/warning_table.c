@@ -37,7 +37,6 @@ struct warning_table {
     struct line_classification result;
 };
 
-/* Creates an empty table for grouping similar errors and warnings. */
 struct warning_table *warning_table_new(void)
 {
     return allocate(1, sizeof(struct warning_table));
@@ -156,7 +155,7 @@ static bool contains_any(const char *text, const char *const *words)
     return words && *words;
 }
 
-/* Returns whether the message is about certificates, authorisation or a disk, or TOPIC_NONE. */
+/* Returns what the message is about: certificates, authorisation, a disk, or none of these. */
 static enum topic topic_of(const char *text)
 {
     static const char *const words[][16] = {
@@ -542,7 +541,6 @@ struct unrecognised *warning_table_take_groups(struct warning_table *table, size
     return groups;
 }
 
-/* Frees groups of similar errors and warnings. */
 void warning_groups_free(struct unrecognised *groups, size_t count)
 {
     for (size_t i = 0; i < count; i++) {

@@ -84,10 +84,10 @@ struct harm {
     uint32_t needs;
     uint32_t needs_for_all; /* further KNOWS_* bits that are needed to find every case */
     uint32_t implies; /* lesser harms that follow from this one and are not reported with it */
-    /* The metrics that this harm increases, separated by spaces; a trailing * matches any suffix. A
-     * scenario that sets an upper bound on such a metric accepts the harm if it fits within that
-     * bound. If the harm is still going on at the end of the run, these metrics could grow
-     * further. */
+    /* The metrics that this harm increases, separated by spaces; a trailing * matches any suffix.
+     * An upper bound on such a metric makes the harm expected, if the run meets the bound and the
+     * harm fits within it. While a HARM_STATE harm is still going on, these metrics could grow
+     * further, so a bound does not excuse it. */
     const char *counts_in;
     struct implicit_expectations expected_through;
     /* Checks the run for this harm. It may be called in the middle of a run. */

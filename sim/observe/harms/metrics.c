@@ -31,8 +31,8 @@ static const struct metric metrics[] = {
                 UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-/* data.lost and followers.behind need access to the nodes' logs. If a run on real servers does not
- * reveal the logs, expectations on these two metrics are skipped. */
+/* data.lost and followers.behind need access to the nodes' Raft logs. If a run on real servers does
+ * not reveal them, expectations on these two metrics are skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
 static struct value harm_metric_value(const void *state, const struct measures *measures,

@@ -30,8 +30,8 @@ bool short_outages_add_up(const struct harm_view *view);
  * client's request timeout. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id);
 /* Returns how long a client or partition may wait for a successful request before the wait counts
- * as an outage. The client's request timeout is included only if a node failure or a leader outage
- * explains the wait. */
+ * as an outage. The client's request timeout is included only if a node failure, or an outage of
+ * the Raft leader or of a partition, explains the wait. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait);
 /* Returns how much of the wait is explained by leaders' outages and by the client's timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait);

@@ -104,8 +104,8 @@ static const char *why_no_message_affected(const struct action_evidence *run,
 }
 
 /* Returns true if `fault` could not affect the node, because the node was down. The node must have
- * crashed before `fault` began, and stayed down until its effect ended. Only a timeline crash with
- * a fixed target, such as "n2", counts. */
+ * crashed before `fault` began, and stayed down until the effect of `fault` ended. Only a timeline
+ * crash with a fixed target, such as "n2", counts. */
 static bool was_already_down(const struct cluster_state *cluster, const struct deed *fault,
                              uint32_t node)
 {

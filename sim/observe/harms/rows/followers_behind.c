@@ -104,8 +104,8 @@ const struct harm harm_followers_behind = {
             "election timeout late",
     .metric = "followers.behind",
     .kind = HARM_STATE,
-    /* Finding every lagging follower needs the nodes' logs. Without them, only a follower that is
-     * still catching up from a snapshot is detected. */
+    /* Finding every lagging follower needs the nodes' Raft logs. Without them, only a follower that
+     * is still catching up from a snapshot is detected. */
     .needs_for_all = KNOWS_LOGS,
     .counts_in = "followers.lag_ms snapshots.catch_up_ms snapshots.delivery_ms",
     .expected_through =

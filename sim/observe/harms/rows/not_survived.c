@@ -137,16 +137,14 @@ static void check_leader_outages(const struct harm_view *view, struct harm_sign 
         uint64_t without_ns = stopwatch_ns(&leaderless->no_quorum, outage.to_ns);
         const struct fault_query so_far = {.during = timespan_until(outage.to_ns), .lasting = true};
         bool has_fault = leaderless->item || fault_find(cluster, so_far);
-        /* Outage 0 is the startup. Subtract the time until a majority of the voters had booted,
-         * because no fault caused that lack of a quorum. Without any fault, subtract all of the
-         * time. */
+        /* Outage 0 is the startup. Subtract the time until a quorum had started, because no fault
+         * caused that wait. Without any fault, subtract all of the time. */
         if (i == 0)
             without_ns -=
                 has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* If a quorum was up and connected for nearly the whole outage, check instead whether its
-         * voters were unable to work, for example because their disks hung. Before the run's first
-         * fault, a quorum may seem to be missing for up to STALL_MAX_NS, because a slow disk write
-         * can look like a lost node. */
+        /* If the quorum was missing for no longer than the limit, check instead whether its voters
+         * were unable to work, for example because their disks hung. Before the run's first fault,
+         * the limit is STALL_MAX_NS, because a slow disk write can look like a lost node. */
         if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
             without_ns = quorum_impaired_ns(cluster, outage, leaderless->item);
         if (without_ns > NO_FAILOVER_MAX_NS)
