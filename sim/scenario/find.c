@@ -274,8 +274,8 @@ bool scenario_is_shipped(const char *found)
 }
 
 /* Returns the path of the first "scenarios" folder that contains a scenario, or NULL. Looks in the
- * current folder first, then among raftsim's embedded or installed files. The caller frees the
- * path. */
+ * current folder first, then at raftsim's own scenarios: embedded, in its checkout or installed.
+ * The caller frees the path. */
 char *scenario_folder(void)
 {
     struct paths roots = {0}, found = {0};

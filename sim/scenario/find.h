@@ -27,8 +27,8 @@ size_t scenario_stem_size(const char *path);
 bool list_scenarios_below(struct paths *paths, const char *folder, struct error *error);
 
 /* Returns the path of the first "scenarios" folder that contains a scenario, or NULL. Looks in the
- * current folder first, then among raftsim's embedded or installed files. The caller frees the
- * path. */
+ * current folder first, then at raftsim's own scenarios: embedded, in its checkout or installed.
+ * The caller frees the path. */
 char *scenario_folder(void);
 
 #endif

@@ -15,7 +15,8 @@ static struct node_options preset_with_raft_options(const char *preset,
 
 /* ---- what differs ---- */
 
-/* Returns true if `a` and `b` differ in an option that no real system's setting controls. */
+/* Returns true if `a` and `b` differ in one of these options, which no SETTING row of
+ * systems/systems.def controls. */
 static bool unconfigurable_options_differ(const struct raft_options *a,
                                           const struct raft_options *b)
 {

@@ -70,7 +70,7 @@ static void describe_sample_columns(const struct scenario *scenario, struct text
     }
 }
 
-/* For each file of measured samples that has a warning (`remark`) about what the samples leave out,
+/* For each file of measured samples that has a warning (`remark`), such as about skipped cells,
  * appends the number of samples and the warning. */
 static void describe_sample_file_warnings(const struct scenario *scenario, struct text *text)
 {
@@ -129,7 +129,8 @@ static const struct note *next_note(const struct scenario *scenario, const struc
 }
 
 /* Returns true if the scenario has a note other than the last one, about accepted rules. That note
- * does not count because `raftsim test` reports accepted rules once, for all scenarios together. */
+ * does not count, because `raftsim test` reports violations of accepted rules once, for all
+ * scenarios together. */
 bool scenario_has_notes(const struct scenario *scenario)
 {
     struct text text = {0};
@@ -191,9 +192,9 @@ void notes_add_json(cJSON *object, const struct scenario *scenario)
         add_note(list, note->name, text_of(&text));
 }
 
-/* Prints the warning in `silence`, unless its text is empty. The warning says that a node of the
- * user's Raft library never sent requests, replied or campaigned, or that it campaigned before its
- * election timeout. */
+/* Prints the warning in `silence`, unless its text is empty. The warning is about a node of the
+ * user's Raft library. Either the node was silent (it sent no requests, sent no replies or never
+ * campaigned), or it campaigned before its election timeout. */
 void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
 {
     if (!*silence.text)
@@ -203,8 +204,7 @@ void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
 }
 
 /* Appends the warning in `silence` to the JSON list "notes", unless its text is empty. Creates the
- * list if needed. The warning is named "silent-node" if a node never sent requests, replied or
- * campaigned, and "early-campaign" if a node campaigned before its election timeout. */
+ * list if needed. The note is named "silent-node" or "early-campaign". */
 void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence)
 {
     cJSON *list = cJSON_GetObjectItem(object, "notes");

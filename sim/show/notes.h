@@ -19,13 +19,12 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
 
-/* Prints the warning in `silence`, unless its text is empty. The warning says that a node of the
- * user's Raft library never sent requests, replied or campaigned, or that it campaigned before its
- * election timeout. */
+/* Prints the warning in `silence`, unless its text is empty. The warning is about a node of the
+ * user's Raft library. Either the node was silent (it sent no requests, sent no replies or never
+ * campaigned), or it campaigned before its election timeout. */
 void print_node_behaviour_warning(struct silent_node silence, struct doc *doc);
 /* Appends the warning in `silence` to the JSON list "notes", unless its text is empty. Creates the
- * list if needed. The warning is named "silent-node" if a node never sent requests, replied or
- * campaigned, and "early-campaign" if a node campaigned before its election timeout. */
+ * list if needed. The note is named "silent-node" or "early-campaign". */
 void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence);
 
 /* These add the standard error of a failed program (sim/base/last_output.h), or nothing if `lines`

@@ -38,10 +38,9 @@ static void add_scenario_identity(const struct scenario *scenario, const char *f
     free(from);
 }
 
-/* Returns true if `name` belongs to a scenario in scenarios/ other than `file`, the scenario being
- * run. The two count as different if their file names differ. For example, mine.json copied from
- * scenarios/split-vote.json still has the name "split-vote", but must not overwrite the original's
- * output. */
+/* Returns true if `name` belongs to a scenario in scenarios/ whose file name differs from that of
+ * `file`, the scenario being run. For example, mine.json copied from scenarios/split-vote.json
+ * still has the name "split-vote", but must not overwrite the original's output. */
 static bool is_name_of_other_scenario(const char *name, const char *file)
 {
     char *found = NULL;

@@ -147,9 +147,9 @@ static void add_first_term_wins(const struct results *results, struct first_term
 }
 
 /* Returns true if there were more than ten terms without a winner for each election that needed
- * several terms or did not converge. So many terms mean that a node kept campaigning while it could
- * not reach a quorum. The caller then says that "won in the first term" covers only elections that
- * had a quorum. */
+ * several terms or did not converge. This happens when a node keeps campaigning while it cannot
+ * reach a quorum. The caller then says that "won in the first term" covers only elections that had
+ * a quorum. */
 static bool has_unexplained_failed_terms(const struct results *results)
 {
     enum { TERMS_PER_RETRIED_ELECTION = 10 };

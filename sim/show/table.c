@@ -190,8 +190,8 @@ struct layout {
     size_t key_width, verdict_width; /* used only for terminal output */
 };
 
-/* Returns the title of a column that identifies the rows: "scenario", or a swept parameter such as
- * "election-timeout (ms)". `key` is the index of that column. */
+/* Returns the title of a column that identifies the rows, such as "scenario" or, for a swept
+ * parameter, "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key)
 {
     return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];

@@ -71,8 +71,8 @@ struct table_row *table_add(struct results_table *table, const struct results *r
                             const struct result_cause *failover);
 /* Adds a separator to the row's details if needed, and returns them for appending. */
 struct text *table_begin_detail(struct table_row *row);
-/* Returns the title of a column that identifies the rows: "scenario", or a swept parameter such as
- * "election-timeout (ms)". `key` is the index of that column. */
+/* Returns the title of a column that identifies the rows, such as "scenario" or, for a swept
+ * parameter, "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key);
 /* Prints the rows from `first` up to, but excluding, `end`. In HTML they can be sorted, and
  * filtered if there are many. */

@@ -415,9 +415,9 @@ static struct result_times summarise_times(struct results_tally *tally, struct t
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
         curve[percent] =
             value_at_rank(sorted, percent ? quantile_rank(result.count, percent, 100) : 1);
-    /* Go from the lowest percentile to the highest. quantile_of needs `items` sorted for low
-     * percentiles, but may reorder `items` for high ones, which fall on times that were still going
-     * on when their run ended. */
+    /* Go from the lowest percentile to the highest. quantile_of needs `items` sorted, but reorders
+     * them if a percentile falls on an unfinished time. All higher percentiles then fall on
+     * unfinished times too, and need no order. */
     result.p50 = quantile_of(items, &result, 50);
     if (result.count >= RESULT_P99_SAMPLES)
         result.p99 = quantile_of(items, &result, 99);

@@ -13,8 +13,8 @@ enum { SPREAD_SAMPLES_MIN = 5 };
 
 struct key {
     const char *name, *words;
-    /* A second argument for --set, or NULL. It makes the simulation apply the time only where it
-     * was measured, such as only to steps of elections. */
+    /* A second argument for --set, or NULL. It makes the simulation match how the time was
+     * measured. For example, the step time then applies only to steps of elections. */
     const char *extra_setting;
     enum process_time time, fallback;
     double averaged; /* each sample is a mean of this many timings, so it varies less */
