@@ -18,8 +18,8 @@ struct log_origin {
 struct log_entry {
     struct log_origin origin;
     struct stamp received; /* the collector's time; grain_ns is 0 if there is none */
-    /* How far the zone of timestamps without one is ahead of UTC, as inferred from the first lines
-     * of the file; 0 if unknown. */
+    /* The UTC offset to assume for timestamps that have no zone. It is inferred from the first
+     * lines of the file, and is 0 if unknown. */
     int64_t east_ns;
     uint64_t number;          /* the line number at which it begins in the file */
     bool is_long, is_damaged; /* is_long: too long for `line`; is_damaged: cut off or has zeros */

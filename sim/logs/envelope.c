@@ -1,8 +1,8 @@
 /* Strips envelopes: the text that log collectors put around a program's line. Envelopes may be
  * nested.
  *
- * The table lists each tool, its envelope, and the part of the tool's source code that the envelope
- * was checked against. raftsim's tests do not run the tools; they wrap real logs in these forms.
+ * The table lists each tool, its envelope, and the source code that the envelope was checked
+ * against. raftsim's tests do not run the tools; they wrap real logs in these forms.
  *
  *   journalctl      TIME [HOST] PROGRAM[PID]: LINE, or MESSAGE      systemd, logs-show.c
  *   syslog          the same with [FACILITY.LEVEL], and RFC 5424    Vector's tests, for RFC 5424

@@ -145,9 +145,9 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
     /* Count a removed value as a difference. raftsim assumes a value in its place, and the assumed
      * value may equal the old one only by chance. */
     bool is_removed = old->state == SHAPE_STATED && !new->state;
-    /* A cluster that grows is no risk, so SHAPE_RISKS_ONLY does not report it. If the new file
-     * gives only "at least N" servers, N must exceed the old count. N must also exceed 2, because
-     * two servers are no safer than one. */
+    /* If the new file gives only "at least N" servers, SHAPE_RISKS_ONLY does not report it when the
+     * cluster has surely grown. N must exceed the old count. N must also exceed 2, because two
+     * servers are no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
     if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
         !stated_values_differ(old, new) || (grows && pair->comparison == SHAPE_RISKS_ONLY))

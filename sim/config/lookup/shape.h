@@ -80,8 +80,9 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
-    /* Leaves out safe changes: a higher server or replica count, and min.isr raised to 2 while no
-     * replica count is below three. */
+    /* Leaves out safe changes: a new "at least N" servers with N above both the old count and 2, a
+     * higher replica count in a setting that is not simulated, and min.isr raised to 2 while no
+     * such replica count is below three. */
     SHAPE_RISKS_ONLY
 };
 /* Appends the differences between two files that the simulation does not reflect, as in

@@ -11,7 +11,7 @@ struct live_plan {
     /* If not NULL, this is called with each line that a node prints. */
     void (*line)(void *context, uint32_t id, const char *line);
     void *context;
-    /* If not NULL, the run waits until this returns true, after all processes have started. */
+    /* If not NULL, the run's clock starts only once the cluster is ready and this returns true. */
     bool (*may_begin)(void *gate);
     void *gate;
 };

@@ -79,20 +79,17 @@ struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
     return (struct lab_event){.kind = LAB_TIME, .at_ns = until_ns};
 }
 
-/* Stub: there are no processes, so there are no events to defer. */
 struct lab_event lab_wait_deferring_later_events(struct lab *lab, uint64_t until_ns)
 {
     return lab_wait(lab, until_ns);
 }
 
-/* Stub: nothing measures when the machine is too busy, so there is no such period to return. */
 bool lab_pop_machine_stall(struct lab *lab, struct interval *stall)
 {
     (void)lab, (void)stall;
     return false;
 }
 
-/* Stub: nothing measures the machine's scheduling delays, so there are none to return or reset. */
 struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
     (void)lab;

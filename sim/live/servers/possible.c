@@ -92,8 +92,9 @@ struct node_options requested_options(const struct server *server, const struct 
     if (snapshot->interval_ns == preset.interval_ns)
         snapshot->interval_ns = own.interval_ns;
     /* If remove_dead_after is off or comes from the scenario's preset, copy the value of the
-     * server's preset, so that the option is not refused as a mismatch. The value has no other
-     * effect: no live server removes dead members. */
+     * server's preset, so that the option is not refused as a mismatch. No live server removes dead
+     * members, so live_add_required_overrides turns a preset's value off if the run may last that
+     * long. */
     if (!options.host.dead_after_ns || options.host.dead_after_ns == preset_dead_after_ns(scenario))
         options.host.dead_after_ns =
             *server->preset ? server_preset_options(server).host.dead_after_ns : 0;

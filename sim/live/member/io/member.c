@@ -52,14 +52,13 @@ struct member {
     /* Sequence numbers of disk writes. `durable` is the last write that is on disk; `persisted` is
      * the last write that Raft has been told is on disk. */
     uint64_t durable, persisted;
-    /* True while the node waits for a blocking disk sync. During that wait the Raft clock stands
-     * still, no message is sent and no entry is applied. */
+    /* True during a disk sync that blocks the Raft loop (SYNC_BLOCKS_LOOP). The Raft clock then
+     * stands still, no message is sent and no entry is applied. */
     bool blocked;
 
     struct mesh *mesh;
-    /* Only labels connect and disconnect events, so that they match a simulated run. The simulation
-     * numbers the connections between two nodes; this is the number of the connection that carries
-     * appends. */
+    /* The simulation numbers the connections between two nodes; this is the number of the one that
+     * carries appends. It only labels connect and disconnect events, to match a simulated run. */
     uint32_t channel;
     struct held *held, **held_end;
     uint64_t message_count;
@@ -184,8 +183,7 @@ static void send_output(struct member *member)
 
 /* ---- stepping ---- */
 
-/* Updates and returns the time that the Raft code sees. This clock stands still during a blocking
- * disk sync. */
+/* Updates and returns the time that the Raft code sees. It stands still while `blocked`. */
 static uint64_t read_raft_clock(struct member *member)
 {
     return member->blocked ? member->ticker.now_ns
