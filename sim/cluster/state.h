@@ -30,8 +30,9 @@ struct clock {
     int64_t ppm;
     uint64_t highest_own_ns;  /* a clock that was set back stands still at this value */
     uint64_t stands_until_ns; /* when the clock catches up, or 0 if it was never set back */
-    /* A blocked node misses Raft ticks, which is simulated by setting its clock back. This is the
-     * total time so removed. The node's clock plus this time is the operating system's time. */
+    /* A node misses Raft ticks while its whole process is stopped, such as by a pause, or when its
+     * clock jumps forward. That is simulated by setting the clock back, in total by this much. The
+     * node's clock plus this time is the operating system's time. */
     uint64_t skipped_ns;
 };
 
@@ -75,7 +76,9 @@ struct node_state {
     bool applies_late;     /* a slow disk can delay its state machine: see world/database.h */
     struct packet *queued; /* messages that the server is about to send, in order */
     uint64_t busy_since_ns, busy_until_ns; /* a slow node's latest unbroken busy period */
-    uint64_t overloaded_until_ns;          /* when a slow node has caught up with its input, or 0 */
+    /* A node is overloaded if an input must wait for half the shortest election timeout or more.
+     * This is when the latest such input is done, or 0. */
+    uint64_t overloaded_until_ns;
     /* A step is the processing of one input, such as a message. This is the start of the latest
      * unbroken series of steps that each took longer than the shortest election timeout. */
     uint64_t step_from_ns;
@@ -111,7 +114,7 @@ struct deed {
     bool both;                /* the reverse links are affected too */
     bool resets;              /* the cut links answer each packet with a TCP reset */
     /* The fault stops replication on its links: it drops or holds back every message of a kind that
-     * replication needs, such as appends or their replies. */
+     * replication needs, such as appends or their replies. Not set for cut links (see `cuts`). */
     bool withholds;
     struct raft_set healed; /* links with both ends in this set are no longer affected */
     uint32_t side_count;    /* number of sides of a network partition */

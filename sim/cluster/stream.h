@@ -72,11 +72,12 @@ struct subscription_group {
 };
 
 struct stream {
-    /* The run must end: a rule was violated, the scenario's `until` is met, or a timeline entry
-     * found nothing to act on, such as a crash of the leader while there is no leader. */
+    /* The run must end: a rule was violated, the scenario's `until` is met, or a required
+     * timeline entry found nothing to act on, such as a crash of the leader while there is no
+     * leader. */
     bool stopped;
-    uint64_t
-        deadline_ns; /* when observers next check their deadlines; see cluster_check_deadlines_by */
+    /* When observers next check their deadlines; see cluster_check_deadlines_by. */
+    uint64_t deadline_ns;
     struct trace_hash hash;
     /* Counts sent, delivered, lost and duplicated messages, at [message kind * MESSAGE_RECORDS +
      * record kind]. */
@@ -84,7 +85,7 @@ struct stream {
     struct unanswered unanswered; /* for sim/observe/judge/stall.h */
     struct subscription_group first;
     struct judge judge; /* the run's first violation, if judge.broken is set */
-    /* The call and answer of a user's elector that caused the run's first violation. */
+    /* The call and answer of a user's elector that are blamed for the run's first violation. */
     struct exchange_text blamed;
     struct judge *damage; /* later violations of other rules, oldest first */
     uint32_t damage_count;

@@ -86,8 +86,9 @@ struct group_member {
 struct coordinated_group {
     bool has_member;
     uint64_t session_ends_ns;
-    /* The log end of the offsets partition after the latest group assignment or offset commit. The
-     * coordinator answers that request once the high watermark reaches this offset. */
+    /* The log end of the offsets partition after the latest group assignment or offset commit, or 0
+     * if that write was refused. The coordinator acknowledges the write once the high watermark
+     * reaches this offset. */
     uint64_t written;
 };
 

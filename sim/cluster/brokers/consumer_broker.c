@@ -132,9 +132,9 @@ static void serve_group_write(struct world *world, struct consumer *consumer,
         send_reply(world, consumer, request, ANSWER_NOT_LEADER);
 }
 
-/* Serves a JoinGroup, SyncGroup, heartbeat or offset commit at the group coordinator. Under Kafka's
- * rules (rules->epochs), SyncGroup and offset commits are written to the offsets partition, and
- * wait for replication. Under the rules of other servers, they are answered at once. */
+/* Serves a JoinGroup, SyncGroup, heartbeat or offset commit at the group coordinator. If the
+ * brokers use leader epochs, as Kafka's do, SyncGroup and offset commits are written to the offsets
+ * partition, and wait for replication. Otherwise they are answered at once. */
 static void serve_group_request(struct world *world, struct consumer *consumer,
                                 struct consumer_request *request)
 {

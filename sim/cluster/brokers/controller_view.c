@@ -174,9 +174,9 @@ static void receive_isr_request(struct controller_view *view, const struct elect
     requests[0] = request;
 }
 
-/* Restarts the time limit (the permit) within which the elector may carry out each partition
- * election that an operator has requested. Called when Raft has dropped the elector's commands,
- * because the elector then cannot work through its queue. */
+/* Gives the elector more time for the partition elections that operators have requested, by
+ * renewing those permits that have not expired. Called when Raft has dropped the elector's
+ * commands, because the elector then cannot work through its queue. */
 static void renew_election_permits(struct controller_view *view)
 {
     for (uint32_t i = 0; i < view->applied->layout->partition_count; i++) {
