@@ -80,8 +80,8 @@ void guard_try_run_in_fork(void (*run)(void *context), void *context)
     (void)run, (void)context;
 }
 
-/* Stub that does nothing. The native version checks whether a user's library damaged the
- * process. */
+/* Stub that does nothing. The native version exits a worker process if a user's library changed
+ * process-wide state, such as file descriptors. */
 void guard_exit_if_state_changed(void)
 {
 }

@@ -106,8 +106,7 @@ refused "and what describes the snapshots of raftsim for any" 'supports only "ev
     "$folder/compacts.json" --backend "$folder/libminimal.so" --set cluster.raft.snapshot.make=1s
 
 # Writes NAME.py, a Raft program that prints each "start" call to stderr. The program sends "save_commit": 1 together
-# with a log write, which makes that index durable. Its later "save_commit": 2 comes with no write, so a restart loses
-# it.
+# with a log write, which makes that index durable. A restart loses the later "save_commit": 2, which has no write.
 # Arguments: name, additional keys for its answer to "hello".
 write_start_logger()
 {

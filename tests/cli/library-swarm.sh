@@ -27,8 +27,8 @@ saved_schedule "  and leads as the only voter" only-voter \
     '.["leaders.count"] == 2 and .["messages.vote.sent"] == 0' --backend $example/minimal.py
 mkdir -p "$folder/own/scenarios/library"
 cp scenarios/library/storm-of-cuts.json "$folder/own/scenarios/library"
-# `test` adds random scenarios to a folder only if the real path of every file in it is under scenarios/library/. This
-# link points elsewhere, so the checks below run no random scenarios.
+# `test` adds random scenarios to a folder only if the real path of every scenario in it is under scenarios/library/.
+# This link points elsewhere, so the next three checks run no random scenarios.
 ln -s "$PWD/scenarios/cold-start.json" "$folder/own/scenarios/library"
 # Succeeds if `test` runs the scenario storm-of-cuts on the expected number of seeds.
 # Arguments: seed count, scenario folder, flags.

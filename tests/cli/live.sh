@@ -131,7 +131,7 @@ expect "a cut, a pause, SIGTERM and a kill of all break no rule" 0 "$program" li
 holds "each of them costs an election" assert_json "r['metrics']['leaders.count'] >= 4"
 
 # The next run ends when the leader n1 has applied three entries, and a command must be acknowledged by then. With
-# followers=refuse, the client sends its commands to n1 directly, and n1 replies as soon as it applies them.
+# followers=refuse, no follower forwards a command, so n1 itself acknowledges each one that it applies.
 write_scripted_scenario timed '"clients": [{"propose": {"every": "10ms"}, "timeout": "60s"}], "timeline": [
 {"at": "1ms", "do": "stop", "node": "n1", "for": "1ms"},
 {"when": {"record": "started", "count": 4}, "after": "10ms", "do": "campaign", "node": "n1"}],

@@ -1,5 +1,5 @@
 # Tests that `test` runs each seed only once for both a sweep and its baseline check. Also tests a changed setting that
-# affects no run of one scenario: the verdict is undecided, unless the setting affects another scenario in the suite.
+# affects no run of one scenario: the verdict is undecided, unless it affects another scenario of the same system.
 . tests/cli/lib/claims.sh
 
 mkdir "$folder/suite" "$folder/other"

@@ -1,8 +1,8 @@
 """Checks that a shortcut in the TCP simulation changes no result.
 
-While no fault affects the connections between two nodes, raftsim delivers whole messages (the fast path) instead of
-simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path everywhere.
-Random TCP scenarios must give the same mean metrics with and without these settings.
+While no fault affects the connections between two nodes, raftsim normally delivers whole messages (the fast path)
+instead of simulating packets (the slow path). A negligible bandwidth limit and duplication rate force the slow path
+everywhere. Random TCP scenarios must give the same mean metrics with and without these settings.
 
 usage: calm_routes.py PROGRAM FOLDER FIRST_SEED LAST_SEED [RUNS]
 Fails if a metric differs, and prints its mean on the fast path ("calm") and on the slow path ("awake").

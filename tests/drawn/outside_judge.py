@@ -1,7 +1,7 @@
 """Checks raftsim's verdicts against an independent judge, which sees only the clients' requests and replies.
 
 usage: outside_judge.py PROGRAM FOLDER FIRST_SEED LAST_SEED
-Prints one line per claim and each disagreement; those scenarios stay in FOLDER. The last line has the counts.
+Prints one line per test and each disagreement; those scenarios stay in FOLDER. The last line has the counts.
 
 The limits come from docs/measures.md and the scenario, never from raftsim's output. The margin is 10 % each way:
 a green run must stay below 1.1 times each limit, and a run with a client harm must exceed 0.9 times that harm's limit.

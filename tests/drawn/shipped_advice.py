@@ -1,4 +1,4 @@
-"""Applies the fixes that `explain` advises, and checks that `compare` never finds the fixed scenario worse.
+"""Checks that `compare` never finds a scenario worse after the best fix or the best setting that `explain` advises.
 
 usage: shipped_advice.py PROGRAM RUNS FILE_OR_FOLDER...
 Prints the command for each failure, and for each fix that leaves some runs unsafe. The last line has the counts."""

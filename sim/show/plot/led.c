@@ -109,7 +109,6 @@ struct led compute_led_partitions(const struct run *run, const struct strip *str
     return led;
 }
 
-/* Frees the result of compute_led_partitions. */
 void free_led_partitions(struct led *led)
 {
     free(led->stretches);

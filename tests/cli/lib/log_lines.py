@@ -260,7 +260,7 @@ def check_known_warnings() -> None:
 
 
 def check_reasons_and_unicode_spaces() -> None:
-    """Checks that diagnose finds why a connection failed in any kind of line, and treats Unicode spaces as plain."""
+    """Checks that diagnose finds why a connection failed in various lines, and reads Unicode spaces as plain."""
     filler = [etcd_line(1, "I", "x " * 100)] * 6000
     for words, reason in {"gate: lookup m2: no such host": "does not resolve", "gate: cluster ID mismatch": "cluster ids differ"}.items():
         bare = f"2026-03-04 {format_clock_time(9)} {words}"

@@ -14,7 +14,7 @@ folder = Path(sys.argv[1])
 study = json.loads((folder / "results.json").read_text())
 rows, main_result = study["rows"], study["main_result"]
 STATISTICS = [("convergence", "p50"), ("convergence", "p99"), ("term_churn", "mean"), ("failover", "p50"),
-           ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
+              ("failover", "p99"), ("client_wait", "p50"), ("client_wait", "p99")]
 
 
 def statistic_with_bounds(group, name):
