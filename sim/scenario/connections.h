@@ -66,10 +66,9 @@ extern const struct channel_rule common_channels[COMMON_CHANNELS];
 struct connection_style {
     const char *systems; /* the systems that use this style by default; may be "" */
     const char *name, *help;
-    /* `versions` is set if only some releases of a system use TCP this way, such as "etcd
-     * 3.5.0-3.5.36". `affected_presets` lists the presets that cover those releases. Reports for
-     * these presets warn that the releases can take longer to reconnect. Otherwise both are NULL.
-     */
+    /* If only some releases of a system use TCP this way, `versions` names them, and
+     * `affected_presets` lists the presets that cover them. Otherwise both are NULL. Reports for
+     * these presets may warn that those releases take longer to reconnect. */
     const char *versions, *affected_presets;
     uint64_t append_bytes, append_entries; /* limits per append message, or 0 for none */
     struct channel_rule channels[STYLE_CHANNELS_MAX + 1];

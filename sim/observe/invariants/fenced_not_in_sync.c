@@ -5,7 +5,6 @@ struct fences {
     bool fresh; /* a broker is being fenced; check all partitions once the entry is applied */
 };
 
-/* Resets the rule's state for a new run. */
 static void reset_fence_flag(void *state, const struct cluster_state *cluster)
 {
     (void)cluster;

@@ -7,8 +7,8 @@
 /* The members that are connected to the leader but have not applied all that they should have. */
 struct lag {
     uint32_t count; /* the number of lagging members */
-    /* The lagging member with the lowest id. It is 0 if all members lag, because the leader has
-     * committed entries that no node has applied. */
+    /* The lagging member with the lowest id. It is 0 if the members have applied the same entries,
+     * but none has applied the leader's latest commits. */
     uint32_t node;
     uint64_t since_ns;  /* when the lag began, or when a fault restarted its measurement */
     uint64_t before_ns; /* after such a restart, how long the lag had lasted before; otherwise 0 */

@@ -26,7 +26,8 @@ static bool has_unfinished_failover(struct begun_elections *begun, const struct 
 
 /* Returns the time at which to stop waiting for unfinished failovers. It is the sum of:
  * - the time of the last fault or failover;
- * - the time allowed for an ordinary failover, which is a few election timeouts;
+ * - the time allowed for an ordinary failover: a few election timeouts, plus the time to expire a
+ *   broker's session if there are partitions;
  * - if there is no leader, the time within which liveness requires one.
  * The result is never before the scenario's `duration`, even if `until` ended the run earlier. */
 static uint64_t completion_limit_ns(const struct begun_elections *begun,
@@ -77,8 +78,8 @@ static void run_until_complete(struct begun_elections *begun, struct run *contin
  * stopped. Otherwise the seed is replayed in a second run. A replay is also needed if:
  * - a sweep will read this run's harms or time windows later, so its state must not change;
  * - the run has topics, whose logs are closed at its end;
- * - the run uses a user's library, which must first be tried in a forked process in case it crashes
- *   (sim/backends/guard.h). */
+ * - the run uses a user's library, which may first have to be tried in a forked process in case it
+ *   crashes (sim/backends/guard.h). */
 static bool can_resume(const struct run *run)
 {
     const struct scenario *scenario = run->scenario;

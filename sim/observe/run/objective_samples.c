@@ -44,8 +44,8 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
 }
 
 /* Returns true if the user insists that the objective be decided, by giving --strict or the
- * objective itself on the command line. Being unable to measure it then makes the verdict
- * undecided. */
+ * objective itself on the command line. If the runs end too early to measure such an objective, the
+ * verdict is undecided. */
 bool objective_must_be_decided(const struct scenario *scenario, const struct expectation *objective)
 {
     /* Count "strict" only if it came from the command line, because every scenario that `raftsim
@@ -105,10 +105,10 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
            elections[0].outcome == OUTCOME_OPEN;
 }
 
-/* Returns true if an objective on this metric also treats the time behind a stuck partition leader
- * as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for example
- * because its disk hangs. The metric must measure a partition's whole failover time, and must not
- * be limited to one cause. */
+/* Returns true if an objective on this metric also counts the time for which a partition's leader
+ * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
+ * example because its disk hangs. The metric must measure a partition's whole failover time, and
+ * must not be limited to one cause. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
     if (ref->metric->kind == METRIC_PARTITION)

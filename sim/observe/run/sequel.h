@@ -11,8 +11,9 @@
 enum { CONTINUATION_EVENTS_MAX = 5000000 };
 
 /* Returns the options for running the seed again, past the original run's end. `limit_ns` is the
- * caller's estimate of when it will stop that second run. The estimate matters only with a user's
- * library, which is first tried up to `limit_ns` in a forked process in case it crashes. */
+ * caller's estimate of when it will stop that second run. The estimate matters only if a user's
+ * library runs in raftsim's own process. That library is first tried up to `limit_ns` in a fork, in
+ * case it crashes. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns);
 /* Reruns the seed past the run's end if that can change the result. Stores in run->account how long
  * each ongoing condition, such as a missing leader, lasted, and which never ended. Call it after

@@ -97,8 +97,8 @@ struct run_options {
     /* never simulate past the duration; for callers that need only metrics */
     bool stops_at_duration;
     uint64_t run_on_ns; /* how long the run may continue past its duration; normally 0 */
-    /* A user's library is first tried in a forked process, in case it crashes. That trial stops at
-     * this time, or at the end of the run if this is 0. */
+    /* A user's library that runs in raftsim's own process is first tried in a fork, in case it
+     * crashes. That trial stops at this time, or at the end of the run if this is 0. */
     uint64_t rehearsal_end_ns;
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */
@@ -110,8 +110,8 @@ struct run_options {
 struct account {
     uint32_t harms;    /* 0 if the run had no harm */
     uint32_t expected; /* the harms that the scenario lists, or that an expectation allows */
-    /* The harms that normally rank above long-outage, but not in this run, because its outage cost
-     * more time. See harms_ranked_below_long_outage. */
+    /* The harms that normally rank above long-outage, but below it in this run. See
+     * harms_ranked_below_long_outage. */
     uint32_t outweighed;
     /* the result of checking for each harm at the run's end */
     struct harm_sign signs[HARM_COUNT];

@@ -78,7 +78,6 @@ static void mark_state_changing_messages(struct recording *recording)
     }
 }
 
-/* Links each trace event to its cause, and marks the messages that diagrams draw as arrows. */
 static void link_causes_and_mark_arrows(struct recording *recording)
 {
     recording_link_event_causes(recording);
