@@ -2,7 +2,7 @@
 scenario, without asking raftsim.
 
 They cover every action, but use fewer features than the scenarios of tests/drawn/generator.py. That module's Generator
-is used only to list the actions and their requirements, such as TCP or topics."""
+lists the actions and their requirements, such as TCP or topics, and picks each seed's first action."""
 import random
 from dataclasses import dataclass
 

@@ -225,8 +225,8 @@ static void append_comment_or_other_setting(struct text *text, const struct shap
 }
 
 /* Generates a random file in `text`, and returns the number of the line with the setting's value.
- * Stores in `expected` the expected output up to the line number. For example: ": election-timeout
- * = 4000 (line ". */
+ * Stores in `expected` the output that must precede that line number, such as
+ * ": election-timeout = 4000 (line ". */
 static unsigned generate_settings_file(const struct shape *shape, struct dice *dice,
                                        struct text *text, struct text *expected)
 {

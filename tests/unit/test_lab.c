@@ -337,8 +337,8 @@ static void check_cut_and_healed_link(struct script_state *state)
     send_and_log(state, 2, (struct command){SEND, 1, 5});
 }
 
-/* Like the other link tests, this test runs twice. In the second run, `delays` is set, so packets
- * pass through the relay process that delays them. */
+/* This test and the next three run twice. In the second run, `delays` is set, so packets pass
+ * through the relay process that delays them. */
 TEST_EACH(a_cut_drops_the_packets_of_its_direction_until_it_heals, 0, 2)
 {
     expect_transcript(check_cut_and_healed_link, (struct lab_plan){.delays = _i},

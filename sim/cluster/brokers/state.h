@@ -62,7 +62,7 @@ struct news {
 struct fetch_session {
     uint64_t number, received_ns;
     uint64_t incarnation; /* incarnation of the follower that sent the fetch */
-    bool parked;          /* the leader holds the fetch until it has records */
+    bool parked;          /* the fetch waits at the leader for records, at most 500 ms */
     bool due;             /* a partition in `news` has records to send */
     struct news *news;
     size_t news_count, news_room;
@@ -171,9 +171,9 @@ struct broker {
     struct data_disk disk;
     uint64_t *decided; /* the elector's commands not yet proposed to Raft, oldest first */
     size_t decided_count, decided_room;
-    /* If not 0, Raft has dropped a command of a user's elector. The elector is told only after the
-     * node has applied this log index. The elector then discards its pending proposals, so its
-     * earlier commands must be applied first. */
+    /* If not 0, Raft has dropped a command of a user's elector. The elector discards its pending
+     * proposals when it is told, so its earlier commands must be applied first. A node that still
+     * leads therefore tells the elector only after applying this log index. */
     uint64_t dropped_index;
     uint64_t proposes_ns; /* the elector's commands are not proposed before this time */
     uint32_t silenced;    /* number of active faults that stop the broker's heartbeats */
@@ -197,8 +197,8 @@ struct produced {
     uint32_t tries;
     uint32_t next; /* its client's next record for this partition; 0: none yet */
     /* The client's previous record for this partition, if that was still pending when this record
-     * was last sent; else 0. To keep the order, a broker that lacks that record refuses this
-     * one. */
+     * was last sent; else 0. To keep the order, a broker that lacks that record refuses this one,
+     * except with acks=0. */
     uint32_t after;
     uint32_t with;       /* the next record of the same request; 0: none */
     uint32_t blocked_ms; /* how long it waited for room in the producer's buffer */
@@ -248,7 +248,8 @@ struct brokers {
 };
 
 /* Returns true if the Raft entry with this id carries a controller's metadata command. Lower ids
- * are clients' commands. Higher ids are Raft's internal entries, such as membership changes. */
+ * are clients' commands, or 0 for a new leader's empty entry. Higher ids are Raft's internal
+ * entries, such as membership changes. */
 static inline bool is_metadata_command(uint64_t id)
 {
     return id >= COMMAND_FIRST && id < RAFT_OWN;

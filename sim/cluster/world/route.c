@@ -53,8 +53,7 @@ struct channel {
     uint64_t beat_ns;         /* time of the next keep-alive or heartbeat, or 0 */
 };
 
-/* The state that a route, which is one sender's connections to one node, needs to simulate TCP
- * packets. */
+/* The state that a route needs while it simulates TCP packets. */
 struct packet_state {
     uint32_t nodes[2];                /* indexed by enum end_name; RAFT_NONE for a client */
     const struct client_plan *client; /* the sending client, or NULL if the sender is a node */
@@ -798,9 +797,9 @@ bool route_is_recovering(const struct world *world, const struct route *route)
     return route->packet_state && is_route_healthy(world, route);
 }
 
-/* Chooses how to simulate the route's connections. If both ends are up and nothing disturbs their
- * links (is_route_healthy), messages take the fast path: they are delivered in order, without
- * packets. Otherwise packet simulation starts. Does nothing if packets are already simulated. */
+/* Chooses how to simulate the route's connections. On a healthy route (is_route_healthy), messages
+ * take the fast path: they are delivered in order, without packets. Otherwise packet simulation
+ * starts. Does nothing if packets are already simulated. */
 void route_choose_mode(struct world *world, struct route *route)
 {
     if (route->packet_state)

@@ -242,9 +242,9 @@ void transport_change_address(struct world *world, uint32_t id)
     }
 }
 
-/* Closes the sender's idle connection if its request has waited `ns` at the receiver, and that
- * reaches the request timeout. Applies only where the scenario's connection rules say that senders
- * give up in this way (channel_rule.negotiates), such as in KRaft. */
+/* Handles a request that has waited `ns` at its receiver. If that reaches the request timeout, the
+ * sender closes its idle connection. Applies only to channels with channel_rule.negotiates, such as
+ * KRaft's. */
 void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
                                   uint64_t ns)
 {

@@ -223,9 +223,8 @@ static void count_server_in_zone(const struct outline_walk *walk, const struct c
     }
 }
 
-/* Records what one key, such as a member list or a zone, says about the cluster's servers. A key
- * that gives a number directly, such as min.insync.replicas, goes into `shape` instead of
- * `evidence`. */
+/* Records in `evidence` what one key, such as a member list or a zone, says about the cluster's
+ * servers. A CLUE_NUMBER key, such as min.insync.replicas, goes straight into `shape` instead. */
 static void add_key_to_size_evidence(const struct outline_walk *walk, const struct clue *clue,
                                      struct evidence *evidence, struct cluster_shape *shape)
 {
