@@ -67,6 +67,10 @@ write_variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "1
 expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
 holds "  and is not shown as stuck" test -z "$(sweep ending | grep stuck)"
 
+write_variant late '.timeline = [{"at": "50s", "do": "disk-stall", "node": "b1"}, {"at": "58s", "do": "crash", "node": "b1"}]'
+expect "a stall that outlasts the run is followed up to the objective's limit" 0 sweep late
+tells "  and measured in full" "met failover_ms: 1"
+
 # ---- results that were stored without the objective ----
 
 write_variant hung-crash '.timeline += [{"at": "45s", "do": "crash", "node": "b2"}]'

@@ -76,7 +76,7 @@ TEST(every_row_is_for_systems_that_have_a_preset)
     for (size_t i = 0; i < connection_style_count(); i++) {
         const struct connection_style *style = connection_style_at(i);
         ck_assert_msg(!style->versions || are_known_systems(style->affected_presets),
-                      "%s: unknown system in versions_of", style->name);
+                      "%s: unknown system in affected_presets", style->name);
     }
 }
 

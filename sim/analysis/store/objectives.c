@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/observe/measure/stuck_leader.h"
+#include "sim/observe/run/account.h"
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 

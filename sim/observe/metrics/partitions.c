@@ -103,7 +103,8 @@ static const struct metric metrics[] = {
                  WORSE_HIGHER},
     [LONGEST_STUCK] = {STUCK_LEADER_METRIC,
                        "longest time that a partition's leader could not acknowledge writes and "
-                       "was not being replaced; 0 if no such stall exceeded 5 s",
+                       "was not being replaced; 0 if no such stall exceeded 5 s. A stall at the "
+                       "end of the run counts even if a failover would have followed",
                        UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 

@@ -40,6 +40,27 @@ static bool can_metric_still_grow(const struct run *run, const struct expectatio
            measure_samples(run->measures, &ref, expectation->window).unended > 0;
 }
 
+/* Returns true if an objective on this metric also counts the time for which a partition's leader
+ * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
+ * example because its disk hangs. The metric must measure a partition's whole failover time, and
+ * must not be limited to one cause. */
+bool objective_counts_stuck_leaders(const struct metric_ref *ref)
+{
+    if (ref->metric->kind == METRIC_PARTITION)
+        return !ref->one_cause &&
+               metric_list_contains("failover_ms total_ms acked_ms", ref->metric->name);
+    return metric_list_contains("failover_ms", ref->metric->name);
+}
+
+/* Returns true if `bound` of the objective limits how long a partition's leader may be stuck. */
+static bool bound_limits_stuck_time(const struct expectation *objective, const struct bound *bound)
+{
+    struct metric_ref ref;
+    const char *statistic;
+    return bound->time && is_upper_bound(bound) &&
+           expectation_resolve(objective, &ref, &statistic) && objective_counts_stuck_leaders(&ref);
+}
+
 /* Returns the longest duration that the scenario allows for this harm, or 0 if it sets no limit.
  * That is the largest upper bound on a time metric that the harm increases, such as leaderless_ms
  * for no-leader. */
@@ -52,11 +73,15 @@ uint64_t longest_allowed_harm_duration_ns(const struct run *run, enum harm_id id
     for (size_t list = 0; list < countof(lists); list++)
         for (uint32_t i = 0; i < lists[list]->count; i++) {
             const struct expectation *expectation = &lists[list]->items[i];
-            for (uint32_t b = 0; b < expectation->bound_count; b++)
-                if (bound_limits_harm_time(id, expectation, &expectation->bounds[b]) &&
-                    expectation->bounds[b].number > largest_ms &&
-                    can_metric_still_grow(run, expectation))
-                    largest_ms = expectation->bounds[b].number;
+            bool counts_stuck = id == HARM_partitions_down && lists[list] == &scenario->objectives;
+            for (uint32_t b = 0; b < expectation->bound_count; b++) {
+                const struct bound *bound = &expectation->bounds[b];
+                if (bound->number > largest_ms &&
+                    ((bound_limits_harm_time(id, expectation, bound) &&
+                      can_metric_still_grow(run, expectation)) ||
+                     (counts_stuck && bound_limits_stuck_time(expectation, bound))))
+                    largest_ms = bound->number;
+            }
         }
     return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }

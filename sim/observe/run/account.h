@@ -20,6 +20,10 @@ void account_finalize_harms(struct run *run);
  * lasts, such as leaderless_ms for no-leader. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound);
+/* Returns true if an objective on this metric also counts the time for which a partition's leader
+ * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
+ * example because its disk hangs. */
+bool objective_counts_stuck_leaders(const struct metric_ref *ref);
 /* Returns the longest duration that the scenario allows for this harm, in ns. That is the largest
  * upper bound on a time metric that the harm increases. Expectations, sweep expectations and
  * objectives all count. Returns 0 if there is no such bound. */

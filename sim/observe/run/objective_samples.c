@@ -105,18 +105,6 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
            elections[0].outcome == OUTCOME_OPEN;
 }
 
-/* Returns true if an objective on this metric also counts the time for which a partition's leader
- * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
- * example because its disk hangs. The metric must measure a partition's whole failover time, and
- * must not be limited to one cause. */
-bool objective_counts_stuck_leaders(const struct metric_ref *ref)
-{
-    if (ref->metric->kind == METRIC_PARTITION)
-        return !ref->one_cause &&
-               metric_list_contains("failover_ms total_ms acked_ms", ref->metric->name);
-    return metric_list_contains("failover_ms", ref->metric->name);
-}
-
 /* Adds a failover time for each partition leader that was stuck: unable to acknowledge writes, but
  * not replaced. The time lasts until the partition has a working leader again, as for a stuck Raft
  * leader. If the simulation was continued past the run's end, the end times come from that

@@ -15,9 +15,5 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
  * objective, the verdict is undecided; any other objective would just be left to a sweep. */
 bool objective_must_be_decided(const struct scenario *scenario,
                                const struct expectation *objective);
-/* Returns true if an objective on this metric also counts the time for which a partition's leader
- * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
- * example because its disk hangs. */
-bool objective_counts_stuck_leaders(const struct metric_ref *ref);
 
 #endif
