@@ -59,12 +59,18 @@ if at_full_speed; then
         estimate_needless "a loss of $loss over TCP" 1 "${lossy[@]}"
         holds "causes no more than its bound" estimate_satisfies "0 < $(count_leader_changes "${lossy[@]}" --runs 4) < high"
     done
-    for case in "nomad 0.3 its leader lease" "kraft-3.9 0.00001 one lost fetch" "kraft-4.3 0.001 two lost fetches"; do
+    for case in "nomad 0.3 its leader lease" "redpanda 0.35 a lease of whole heartbeats" "kraft-3.9 0.00001 one lost fetch" "kraft-4.3 0.001 two lost fetches"; do
         read -r preset loss cause <<<"$case"
         lossy=(--set "network={\"latency\": \"1ms\", \"loss\": $loss}" --set "cluster.raft.preset=$preset" --set 'disk={}')
         estimate_needless "without TCP, $preset can lose a leader through $cause" 1 "${lossy[@]}"
         holds "  no more often than the bound says" estimate_satisfies "0 < $(count_leader_changes "${lossy[@]}" --runs 40) < high"
     done
+    kraft=(--set 'network={"latency": "1ms"}' --set cluster.raft.preset=kraft-3.9 --set 'disk={}')
+    cuts=("${kraft[@]}" --set 'chaos=[{"every": {"exponential": "1h"}, "do": "isolate", "node": "random", "for": "200ms"}]')
+    estimate_needless "a brief cut can lose a KRaft fetch too" 1 "${cuts[@]}"
+    holds "  as often as in plain runs" estimate_satisfies "low * 0.6 < $(count_leader_changes "${cuts[@]}" --runs 80) < high * 1.4"
+    estimate_needless "a fetch timeout that allows two retries is safe from rare losses" 0 "${kraft[@]}" --set network.loss=0.0003 \
+        --set 'cluster.raft.election_timeout=["5s", "5s"]'
     holds "a clearly worse disk, link or host never gets a shorter timeout" \
         python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 8
 fi

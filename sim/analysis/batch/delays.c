@@ -383,6 +383,15 @@ void delays_close(struct delays *delays)
     free(delays->ranges);
 }
 
+/* Returns how long a node may hear nothing if its link is cut for `length_ns`. TCP must retransmit
+ * what was lost. Without TCP, a KRaft follower repeats a lost fetch after the request timeout. */
+static uint64_t silence_after_cut_ns(const struct scenario *crash_free, uint64_t length_ns)
+{
+    if (crash_free->tcp)
+        return 2 * length_ns + RESEND_NS;
+    return scenario_is_kraft(crash_free) ? length_ns + RAFT_KRAFT_REQUEST_NS : length_ns;
+}
+
 /* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
 uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scenario *crash_free,
                                   const struct item *fault, uint64_t length_ns)
@@ -394,7 +403,7 @@ uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scen
         return length_ns + delays->margins.slack_ns / 2;
     if (loss_is_heavy(fault) ||
         fault_has_effect(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
-        return crash_free->tcp ? 2 * length_ns + RESEND_NS : length_ns;
+        return silence_after_cut_ns(crash_free, length_ns);
     /* The silence from these faults is unknown, so assume the worst. */
     if (action_does(action, EFFECT(CHANGES_CLOCK) | EFFECT(RESETS)))
         return delays->margins.longest_ns;

@@ -47,18 +47,18 @@ static double silence_probability(const struct heartbeat_path *path, double hear
     return path->ordered ? none + late : none;
 }
 
-/* Returns the probability that no heartbeat arrives over TCP within `left_ns`. TCP delivers in
- * order, so later heartbeats wait behind a lost heartbeat, which is resent with exponential
- * backoff. To be conservative, a lost acknowledgement counts as a lost packet, and only one fast
- * retransmission is counted. */
-static double tcp_stall_probability(const struct heartbeat_path *path, double left_ns)
+/* Returns the probability that no heartbeat arrives within `left_ns`, on a path where later
+ * heartbeats wait until a lost one is resent. That holds for TCP, and for KRaft's fetches. To be
+ * conservative, a lost acknowledgement counts as a lost packet, and only one fast retransmission is
+ * counted. */
+static double stall_probability(const struct heartbeat_path *path, double left_ns)
 {
     double none = 1, late = 0, wait_ns = path->repair_ns;
     while (left_ns >= 0 && none > NEGLIGIBLE) {
         late += none * (1 - path->unanswered) * latency_tail_probability(path, left_ns);
         none *= path->unanswered;
         left_ns -= wait_ns;
-        wait_ns = wait_ns < path->resend_ns ? path->resend_ns : 2 * wait_ns;
+        wait_ns = wait_ns >= path->resend_ns && path->backs_off ? 2 * wait_ns : path->resend_ns;
     }
     return none + late;
 }
@@ -71,9 +71,8 @@ static double long_gap_probability(const struct heartbeat_path *path, double hea
     for (uint64_t i = 0; i < ARRIVALS; i++) {
         uint64_t bits = (2 * i + 1) * (UINT64_MAX / 2 / ARRIVALS);
         double first_ns = (double)distribution_sample(path->latency, bits);
-        sum += path->resend_ns > 0
-                   ? tcp_stall_probability(path, first_ns + length_ns - heartbeat_ns)
-                   : silence_probability(path, heartbeat_ns, first_ns, length_ns);
+        sum += path->resend_ns > 0 ? stall_probability(path, first_ns + length_ns - heartbeat_ns)
+                                   : silence_probability(path, heartbeat_ns, first_ns, length_ns);
     }
     return sum / ARRIVALS;
 }
@@ -167,6 +166,7 @@ static void set_retransmission_times(const struct calculation *calc, const struc
     uint64_t usual_ns = distribution_median(&link->latency) + distribution_median(&back->latency);
     double trip_ns = (double)p99_latency_ns(link) + (double)p99_latency_ns(back);
     path->resend_ns = trip_ns + fmax(RESEND_MARGIN_NS, trip_ns - (double)usual_ns);
+    path->backs_off = true;
     path->repair_ns = calls ? path->resend_ns : fmin(path->resend_ns, heartbeat_ns + trip_ns);
 }
 
@@ -192,7 +192,10 @@ static double no_reply_probability(const struct heartbeat_path *path,
     uint64_t timeout = timers->quorum_timeout ? timers->quorum_timeout : timers->election_base;
     if (path->resend_ns > 0)
         return fmin(1, 2 * silent_time_fraction(path, timers, timeout));
-    return pow(path->unanswered, floor((double)timeout / (double)timers->heartbeat));
+    /* A quorum timeout runs from the last reply. A heartbeat that is sent just as it expires is
+     * answered too late, so it does not count. */
+    uint64_t heartbeats = (timeout - (timers->quorum_timeout > 0)) / timers->heartbeat;
+    return pow(path->unanswered, (double)heartbeats);
 }
 
 /* Returns the probability that the leader does not hear from a follower within one timeout.

@@ -16,6 +16,7 @@ struct heartbeat_path {
     double longest_ns;    /* latencies above this are ignored; importance sampling covers them */
     double resend_ns;     /* the first retransmission timeout; 0 if nothing is resent */
     double repair_ns;     /* time until a lost heartbeat is first resent; at most resend_ns */
+    bool backs_off;       /* the wait doubles after each retransmission, as in TCP */
     double extra_fetches; /* KRaft: the fetches that writes cause, per heartbeat interval */
 };
 
