@@ -64,8 +64,14 @@ for fault in crash isolate pause; do
     expect "a failover after $fault counts once" 0 sweep $fault --objective 'partition.failover_ms.count==2'
 done
 write_variant ending '.duration = "18s" | del(.windows) | .timeline = [{"at": "12s", "do": "isolate", "node": "b1"}]'
-expect "a leader that is replaced just after the end was not stuck" 0 sweep ending --objective 'failover_ms<=5s'
-holds "  and is not shown as stuck" test -z "$(sweep ending | grep stuck)"
+jq '.duration = "40s"' ending.json >whole.json
+for metric in failover_ms convergence_ms partition.failover_ms partition.total_ms; do
+    expect "a leader that is replaced just after the end misses a short limit on $metric" 1 sweep ending --objective "$metric<=5s"
+    expect "  and meets a long one" 0 sweep ending --objective "$metric<=12s"
+done
+failover_of() { "$program" run "$1.json" --format json | jq -e '.metrics.failover_ms'; }
+holds "  its failover is as long as in a longer run" test "$(failover_of ending)" = "$(failover_of whole)" -a "$(failover_of whole)" != null
+holds "  and it is not shown as stuck" test -z "$(sweep ending | grep stuck)"
 
 write_variant late '.timeline = [{"at": "50s", "do": "disk-stall", "node": "b1"}, {"at": "58s", "do": "crash", "node": "b1"}]'
 expect "a stall that outlasts the run is followed up to the objective's limit" 0 sweep late

@@ -308,14 +308,14 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),
                             .detail = detail_of(run),
-                            .episode_count = measures_episodes(run->measures, &episodes),
-                            .partition_count = measures_partitions(run->measures, &partitions)};
+                            .episode_count = measures_episodes(run->measures, &episodes)};
     struct text detail = {0};
     if (run->last_output.text[0]) {
         text_add(&detail, "%s\n%s", result.detail, run->last_output.text);
         result.detail = text_of(&detail);
     }
     take_run_values(columns, run);
+    result.partition_count = measures_completed_partitions(run->measures, &partitions);
     pack_head(columns, &result, out);
     text_close(&detail);
     text_close(&later);

@@ -167,6 +167,15 @@ struct partition_episodes {
     struct spurious spurious;
 };
 
+/* Returns the gap in which the partition now lacks a working leader, or NULL. A leader that only
+ * waits for its followers counts as working. */
+static inline const struct partition_gap *partition_open_gap(const struct partition_episodes *all,
+                                                             uint32_t partition)
+{
+    uint32_t gap = all->states[partition].gap;
+    return gap && !all->gaps[gap - 1].waits ? &all->gaps[gap - 1] : NULL;
+}
+
 void partition_episodes_open(void *episodes, const struct cluster_state *cluster);
 void partition_episodes_observe(void *episodes, const struct cluster_state *cluster,
                                 const struct record *record);

@@ -6,22 +6,42 @@
 #include "sim/observe/run/steps.h"
 
 /* How many Raft elections and partition elections began before the original run ended, including
- * those at startup. Only these elections are awaited when the simulation is continued. */
+ * those at startup. Only these elections are awaited when the simulation is continued, and those of
+ * partitions that were already down. */
 struct begun_elections {
+    const struct measures *original;
     uint32_t raft, partitions;
-    uint32_t converged; /* partition elections below this index have converged */
+    uint32_t converged; /* awaited partition elections below this index have converged */
+    uint32_t recovered; /* partitions below this number are not down since the original run */
 };
+
+/* Returns true if a partition that was down when the original run ended is still down. */
+static bool is_partition_still_down(struct begun_elections *begun, const struct run *continued)
+{
+    const struct partition_episodes *all = measures_state(continued->measures, &family_partitions);
+    for (; begun->recovered < all->partition_count; begun->recovered++) {
+        const struct partition_gap *gap = partition_open_gap(all, begun->recovered);
+        if (gap && gap->from_ns < measures_end_ns(begun->original))
+            return true;
+    }
+    return false;
+}
 
 static bool has_unfinished_failover(struct begun_elections *begun, const struct run *continued)
 {
     if (measures_awaits_leader(continued->measures, begun->raft))
         return true;
+    if (!begun->partitions)
+        return false;
     const struct partition_episode *partitions;
-    uint32_t count = begun->partitions ? measures_partitions(continued->measures, &partitions) : 0;
-    for (; begun->converged < begun->partitions && begun->converged < count; begun->converged++)
-        if (partition_is_unconverged(&partitions[begun->converged]))
+    uint32_t count = measures_partitions(continued->measures, &partitions);
+    for (; begun->converged < count; begun->converged++) {
+        const struct partition_episode *one = &partitions[begun->converged];
+        if (partition_is_unconverged(one) && (begun->converged < begun->partitions ||
+                                              measures_owns_late_failover(begun->original, one)))
             return true;
-    return false;
+    }
+    return is_partition_still_down(begun, continued);
 }
 
 /* Returns the time at which to stop waiting for unfinished failovers. It is the sum of:
@@ -103,8 +123,9 @@ static bool finish_ongoing_failovers(struct run *run, bool in_place)
     if ((run->end != RUN_UNTIL && (run->end != RUN_DURATION || live)) ||
         run->account.expected & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)))
         return false;
-    struct begun_elections begun = {measures_episodes(run->measures, &elections),
-                                    measures_partitions(run->measures, &partitions), 0};
+    struct begun_elections begun = {.original = run->measures,
+                                    .raft = measures_episodes(run->measures, &elections),
+                                    .partitions = measures_partitions(run->measures, &partitions)};
     if (!has_unfinished_failover(&begun, run))
         return false;
     uint64_t until_ns = completion_limit_ns(&begun, run);

@@ -113,6 +113,9 @@ static void append_why_leaderless(const struct cluster_state *cluster, uint32_t 
         text_add(text, "%s was not unfenced", name);
     else if (!is->assigned)
         text_add(text, "the partition was never created");
+    else if (is->leader && sessions && !metadata->brokers[is->leader].fenced &&
+             metadata->brokers[is->leader].incarnation == cluster->nodes[is->leader]->incarnation)
+        text_add(text, "%s stayed the leader, but could not acknowledge writes", leader);
     else if (is->leader)
         text_add(text, "the old leader %s was fenced, or had not registered since its restart",
                  leader);

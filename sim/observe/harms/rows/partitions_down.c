@@ -10,8 +10,8 @@ static uint64_t down_since_ns(const struct partition_episodes *all, uint32_t par
     const struct partition_state *state = &all->states[partition];
     if (!state->leader && !state->ignored)
         return 0;
-    const struct partition_gap *gap = state->gap ? &all->gaps[state->gap - 1] : NULL;
-    return gap && !gap->waits ? gap->from_ns : NS_MAX;
+    const struct partition_gap *gap = partition_open_gap(all, partition);
+    return gap ? gap->from_ns : NS_MAX;
 }
 
 static struct harm_sign detect_leaderless_partitions(const struct harm_view *view)
