@@ -71,6 +71,9 @@ if at_full_speed; then
     holds "  as often as in plain runs" estimate_satisfies "low * 0.6 < $(count_leader_changes "${cuts[@]}" --runs 80) < high * 1.4"
     estimate_needless "a fetch timeout that allows two retries is safe from rare losses" 0 "${kraft[@]}" --set network.loss=0.0003 \
         --set 'cluster.raft.election_timeout=["5s", "5s"]'
+    estimate_needless "and from bursts of loss that are too short to hit a retry" 0 "${kraft[@]}" \
+        --set 'cluster.raft.election_timeout=["10s", "10s"]' \
+        --set 'chaos=[{"every": {"exponential": "30s"}, "do": "loss", "probability": 0.05, "for": "500ms"}]'
     holds "a clearly worse disk, link or host never gets a shorter timeout" \
         python3 -B tests/drawn/worse_delays.py "$program" "$folder/drawn" 1 8
 fi

@@ -401,7 +401,7 @@ uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scen
         return length_ns;
     if (action->on_step && delays->has_slow_processing)
         return length_ns + delays->margins.slack_ns / 2;
-    if (loss_is_heavy(fault) ||
+    if (loss_can_silence_link(crash_free, fault) ||
         fault_has_effect(fault, EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES)))
         return silence_after_cut_ns(crash_free, length_ns);
     /* The silence from these faults is unknown, so assume the worst. */

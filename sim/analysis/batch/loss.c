@@ -192,10 +192,14 @@ static double no_reply_probability(const struct heartbeat_path *path,
     uint64_t timeout = timers->quorum_timeout ? timers->quorum_timeout : timers->election_base;
     if (path->resend_ns > 0)
         return fmin(1, 2 * silent_time_fraction(path, timers, timeout));
-    /* A quorum timeout runs from the last reply. A heartbeat that is sent just as it expires is
-     * answered too late, so it does not count. */
-    uint64_t heartbeats = (timeout - (timers->quorum_timeout > 0)) / timers->heartbeat;
-    return pow(path->unanswered, (double)heartbeats);
+    /* A quorum timeout runs from the last reply. A heartbeat counts only if its reply comes before
+     * the timeout, even when it is slower than that last reply. */
+    double unit_ns = (double)timer_unit_ns(timers), in_time_ns = (double)timeout * unit_ns;
+    if (timers->quorum_timeout)
+        in_time_ns -= 1 + 2 * (double)(distribution_sample(path->latency, UINT64_MAX / 100 * 99) -
+                                       distribution_median(path->latency));
+    return pow(path->unanswered,
+               floor(fmax(0, in_time_ns) / ((double)timers->heartbeat * unit_ns)));
 }
 
 /* Returns the probability that the leader does not hear from a follower within one timeout.
@@ -284,15 +288,17 @@ static double fault_loss_probability(const struct item *fault)
     return probability_number(fault->action->link_effect(fault->params).loss);
 }
 
-bool loss_is_heavy(const struct item *fault)
+bool loss_can_silence_link(const struct scenario *scenario, const struct item *fault)
 {
+    bool one_loss_stalls = scenario_is_kraft(scenario) && !scenario->tcp;
     return fault_has_effect(fault, EFFECT(LOSES_PACKETS)) &&
-           fault_loss_probability(fault) >= HEAVY_LOSS;
+           (one_loss_stalls || fault_loss_probability(fault) >= HEAVY_LOSS);
 }
 
 /* Returns the probability that faults drop a packet. Permanent and recurring loss is treated as
- * always present on all links. One-off loss that ends is left out. So is recurring heavy loss that
- * is shorter than the election timeout, because importance sampling covers it. */
+ * always present on all links. One-off loss that ends is left out. So is recurring loss that can
+ * silence a link but is shorter than the election timeout, because importance sampling covers it.
+ */
 static double sustained_fault_loss(const struct scenario *scenario,
                                    const struct raft_options *timers)
 {
@@ -302,7 +308,7 @@ static double sustained_fault_loss(const struct scenario *scenario,
         bool is_short = (double)distribution_high(&fault->length) <
                         (double)timer_least_ns(timers, timers->election_min);
         if (fault_has_effect(fault, EFFECT(LOSES_PACKETS)) &&
-            (fault->chaos ? !(loss_is_heavy(fault) && is_short)
+            (fault->chaos ? !(loss_can_silence_link(scenario, fault) && is_short)
                           : is_permanent_degradation(scenario, fault)))
             arrives *= pow(1 - fault_loss_probability(fault), fault_max_overlaps(fault));
     }

@@ -31,9 +31,10 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
 /* Like loss_bound_per_day, but allows for voters with different timers. Tries each voter's timeouts
  * with the longest heartbeat interval of any voter, and returns the highest bound. */
 double worst_loss_bound_per_day(const struct scenario *scenario);
-/* Returns true if the fault drops at least a quarter of the packets. Importance sampling assumes
- * that such a fault blocks all messages, like a pause. */
-bool loss_is_heavy(const struct item *fault);
+/* Returns true if importance sampling treats this packet loss as able to block all messages, like a
+ * cut. That holds if it drops at least a quarter of the packets, and for KRaft without TCP, where
+ * one lost fetch stalls a follower. */
+bool loss_can_silence_link(const struct scenario *scenario, const struct item *fault);
 
 /* Returns true if a voter that has a leader refuses pre-votes, so that one bad link cannot depose
  * the leader. */

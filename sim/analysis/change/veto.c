@@ -40,7 +40,11 @@ static void set_needless_election_verdict(struct change_verdict *verdict, enum r
                                        : "fall");
     needless_rate_text(before, words);
     text_add(words, " to ");
-    needless_rate_text(after, words);
+    if (rating == RATING_BETTER && after->method == NEEDLESS_UNKNOWN &&
+        isfinite(after->bounds.high))
+        text_add(words, "at most %s", per_month(after->bounds.high).text);
+    else
+        needless_rate_text(after, words);
     text_add(words, " (limit: %s)", per_month(limit).text);
     if (rating == RATING_WORSE && *after->cause)
         text_add(words, ", mostly due to %s", after->cause);
