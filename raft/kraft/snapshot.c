@@ -54,14 +54,16 @@ void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request)
     kraft_body_of(kraft, reply)->answer = KRAFT_SNAPSHOT_ID;
 }
 
-static void send_chunk(struct kraft *kraft, const struct raft_message *request, uint64_t number)
+/* Answers a FetchSnapshot request with the bytes from the position in request->commit on. */
+static void send_chunk(struct kraft *kraft, const struct raft_message *request,
+                       uint64_t request_number)
 {
     struct raft_members members = kraft->base;
     uint64_t position = kraft_min(request->commit, kraft->snapshot_bytes);
     uint64_t size = kraft_min(kraft->snapshot_bytes - position, max_chunk_bytes(kraft));
     bool last = position + size == kraft->snapshot_bytes;
-    struct raft_message *chunk = kraft_new_message(kraft, RAFT_MSG_SNAPSHOT, request->from, number,
-                                                   last ? sizeof members : 0);
+    struct raft_message *chunk = kraft_new_message(kraft, RAFT_MSG_SNAPSHOT, request->from,
+                                                   request_number, last ? sizeof members : 0);
     chunk->index = position == 0 ? request->index : 0;
     chunk->log_term = log_term(&kraft->log, request->index);
     chunk->commit = position + size;

@@ -72,6 +72,8 @@ static bool deliver_if_record(struct document *document, const struct opened *va
     return true;
 }
 
+/* Handles the end of a JSON object or array. If the value is a log record, delivers it and frees
+ * its part of the buffer. */
 static void close_object_or_array(struct document *document)
 {
     if (--document->depth >= DEPTH_MAX)

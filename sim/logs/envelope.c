@@ -107,7 +107,8 @@ static const char *strip_compose_prefix(const char *at, struct log_entry *entry,
     return bar + 1;
 }
 
-/* Strips kubectl's prefix, such as "[pod/etcd-0/etcd] ". */
+/* Strips kubectl's prefix, such as "[pod/etcd-0/etcd] ", and stores the pod and container in
+ * `entry`. Returns the rest of the line, or NULL if it has no such prefix. */
 static const char *strip_kubectl_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "[pod/", 5) != 0)

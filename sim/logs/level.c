@@ -79,6 +79,8 @@ static struct level_mark level_letter_at(const char *line, size_t at)
     return (struct level_mark){level, at, at + size};
 }
 
+/* Returns the log level that is written at line[at], such as "level=warn" or "ERROR", and where it
+ * begins and ends. A known error phrase also counts as a level. */
 static struct level_mark level_mark_at(const char *line, size_t at)
 {
     const char *word = line + at;

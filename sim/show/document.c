@@ -184,7 +184,7 @@ static void end_row(struct doc *doc)
     doc->table.cells = 0;
 }
 
-static void add_header_row(struct doc *doc)
+static void write_table_opening_and_header(struct doc *doc)
 {
     struct doc_table *table = &doc->table;
     bool html = doc->format == DOC_HTML, markdown = doc->format == DOC_MARKDOWN;
@@ -221,7 +221,7 @@ struct text *doc_row(struct doc *doc, const char *words)
 {
     end_row(doc);
     if (!doc->table.has_head)
-        add_header_row(doc);
+        write_table_opening_and_header(doc);
     return doc_cell(doc, words);
 }
 

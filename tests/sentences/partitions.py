@@ -139,7 +139,7 @@ def waited_for_isr(ctx, followers):
     A healthy follower fetches every 0.5 s."""
     ctx.kinds, ctx.brokers = {"fetch", "fetch_reply"}, followers
 
-    def is_silent(node):
+    def went_long_without_reply(node):
         replies = ctx.facts.find("delivered", ctx.begin, ctx.end, node=node, kind="fetch_reply", **{"from": ctx.leader})
         times = [ctx.begin, *(one["at_ns"] for one in replies), ctx.end]
         return max(after - before for before, after in zip(times, times[1:])) > ctx.length / 2
@@ -149,7 +149,7 @@ def waited_for_isr(ctx, followers):
         return applied[0] < applied[1]
 
     return (ctx.facts.scenario["clients"][0]["produce"]["acks"] == "all" and ctx.held_uncommitted_record()
-            and all(is_silent(node) or lacks_metadata(node) for node in followers))
+            and all(went_long_without_reply(node) or lacks_metadata(node) for node in followers))
 
 
 @checks_sentence("the producer was still waiting for a reply from {n}", "the producer had not yet switched over from {n}")

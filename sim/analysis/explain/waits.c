@@ -22,9 +22,9 @@ static bool are_both_endpoints_running(const struct cluster_state *cluster,
  * connection was down. A message uses a channel (a group of connections), and falls back to the
  * next channel while a streaming channel is down. If several of these channels failed, the last
  * channel's failure is used. */
-static struct message_wait delay_from_stall_event(const struct waits *waits,
-                                                  const struct cluster_state *cluster,
-                                                  struct record stall)
+static struct message_wait find_cause_of_stalled_message(const struct waits *waits,
+                                                         const struct cluster_state *cluster,
+                                                         struct record stall)
 {
     const struct connections *connections = &cluster->scenario->connections;
     bool reply = connections->replies >> stall.message & 1;
@@ -87,7 +87,7 @@ bool find_current_delay(const struct waits *waits, const struct cluster_state *c
     if (!oldest || oldest->stall.reason == STALL_NONE ||
         cluster->now_ns - oldest->sent_ns < cluster->shortest_timeout_ns / 10)
         return false;
-    *wait = delay_from_stall_event(waits, cluster, stall_record(world_of(cluster), oldest));
+    *wait = find_cause_of_stalled_message(waits, cluster, stall_record(world_of(cluster), oldest));
     return are_both_endpoints_running(cluster, &wait->stall);
 }
 
@@ -141,7 +141,7 @@ static void store_stalled_or_lost_message(struct waits *waits, const struct clus
         stall.detail = STALL_NONE;
         stall.index = stall.value = 0;
     }
-    struct message_wait wait = delay_from_stall_event(waits, cluster, stall);
+    struct message_wait wait = find_cause_of_stalled_message(waits, cluster, stall);
     wait.end = lost ? WAIT_LOST : WAIT_ARRIVED;
     store_message_delay(waits, wait);
 }

@@ -25,11 +25,11 @@ matching_objective_result(const struct matrix *matrix, uint32_t row,
     return own && own->state == wanted->state ? own : NULL;
 }
 
-/* Prints a line that lists the parameter combinations in which an objective has the same state,
- * such as "missed", as in `answer`. `answer` belongs to combination `first`. To avoid duplicate
- * lines, prints nothing if an earlier combination has that state too. */
-static void print_objective(const struct matrix *matrix, uint32_t first,
-                            const struct objective_answer *answer, struct doc *doc)
+/* `answer` is the state of one objective, such as "missed", in parameter combination `first`.
+ * Prints a line that lists all combinations with that state. To avoid duplicate lines, prints
+ * nothing if an earlier combination has that state too. */
+static void print_rows_with_objective_state(const struct matrix *matrix, uint32_t first,
+                                            const struct objective_answer *answer, struct doc *doc)
 {
     enum { ROWS_NAMED = 8 };
     for (uint32_t row = 0; row < first; row++)
@@ -65,8 +65,8 @@ static void print_objectives(const struct matrix *matrix, struct doc *doc)
     for (uint32_t i = 0; i < OBJECTIVES_MAX; i++)
         for (uint32_t row = 0; row < matrix->table.count; row++)
             if (i < matrix_row_variant(matrix, row)->objectives.count)
-                print_objective(matrix, row, &matrix_row_variant(matrix, row)->objectives.items[i],
-                                doc);
+                print_rows_with_objective_state(
+                    matrix, row, &matrix_row_variant(matrix, row)->objectives.items[i], doc);
 }
 
 static void print_comparison_with_original(const struct compare_report *report, struct doc *doc)

@@ -205,7 +205,8 @@ void store_derive_harms(const struct columns *columns, struct result *run)
             run->open |= is_state ? 1U << id : 0;
             run->harms |= has_end || !is_state ? 1U << id : 0;
         }
-    /* A run that passed despite a safety or liveness failure must have expected its harms. */
+    /* If the run passed despite a safety or liveness failure, infer that its scenario expected
+     * these harms. */
     if (run->verdict == VERDICT_PASS && (run->broken || run->absent))
         run->expected = run->harms;
 }

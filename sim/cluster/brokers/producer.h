@@ -65,8 +65,8 @@ struct producer {
     uint32_t free_batches;         /* how many more batches fit in the buffer */
     struct record_queue *backlogs; /* element i is for the topic's partition i */
     struct pipeline *pipelines;    /* indexed by broker */
-    /* The brokers whose requests in flight or ready partitions have changed since run_sender last
-     * ran. */
+    /* The brokers that run_sender must look at again, because a request to them began or ended, or
+     * because the partitions with data ready for them changed. */
     struct raft_set changed;
     struct blocked_records blocked;
 };

@@ -102,8 +102,9 @@ struct leadership {
     uint16_t isr;             /* from the controller's last answer or from the metadata log */
     uint16_t asked_isr;       /* the ISR requested since the partition last changed, or 0 */
     uint64_t asked_ns;
-    bool listed;                 /* the partition is in the broker's `busy` list */
-    struct follower followers[]; /* [layout->stride], by position among the replicas */
+    bool listed; /* the partition is in the broker's `busy` list */
+    /* One entry for each replica position of the partition; there are layout->stride positions. */
+    struct follower followers[];
 };
 
 /* Tracks how much of a log has been written from the page cache to the disk. */

@@ -23,8 +23,8 @@ struct followers {
     struct raft_set waiting;        /* connected members that have not applied round_index */
     uint32_t waiting_count;         /* 0 if no member is lagging */
     uint64_t round_index, round_ns; /* the index that the members must apply, and since when */
-    /* A fault restarts the timing of a lag, and so resets round_ns. This is the original round_ns,
-     * which is kept if the same member still lags after the restart. */
+    /* When the current lag first began. A fault resets round_ns, but not this time, as long as a
+     * member that lagged before the fault still lags. */
     uint64_t first_round_ns;
     uint64_t highest;        /* the highest index that any node has applied */
     uint64_t highest_ns;     /* when `highest` last grew */

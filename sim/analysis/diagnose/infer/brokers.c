@@ -115,7 +115,8 @@ static void set_handover_cause(struct handover *handover, enum handover_cause ca
  * seconds older than the fencing. A broker session lasts 9 s by default. */
 enum { SESSION_MOST_S = 60 };
 
-static bool is_shortly_before(const struct fact *sign, const struct fact *fact)
+/* Returns true if the log line `sign` exists, and is at most SESSION_MOST_S older than `fact`. */
+static bool is_recent_enough(const struct fact *sign, const struct fact *fact)
 {
     return sign && sign->low_ns + SESSION_MOST_S * NS_PER_S > fact->low_ns;
 }
@@ -125,11 +126,11 @@ static void set_cause_from_broker_log(const struct broker *broker, struct handov
 {
     enum { HEARTBEAT_FAILS_S = 15 }; /* an isolated broker logs the failure at least this often */
     const struct fact *failed = broker->heartbeat_failed;
-    if (is_shortly_before(broker->disk_failed, handover->at))
+    if (is_recent_enough(broker->disk_failed, handover->at))
         set_handover_cause(handover, HANDOVER_DISK, broker->disk_failed);
-    else if (is_shortly_before(broker->stopped, handover->at))
+    else if (is_recent_enough(broker->stopped, handover->at))
         set_handover_cause(handover, HANDOVER_STOP, broker->stopped);
-    else if (is_shortly_before(broker->started, handover->at))
+    else if (is_recent_enough(broker->started, handover->at))
         set_handover_cause(handover, HANDOVER_EXIT, broker->started);
     else if (failed && failed->low_ns + HEARTBEAT_FAILS_S * NS_PER_S > handover->at->low_ns)
         set_handover_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
