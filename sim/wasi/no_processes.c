@@ -6,22 +6,26 @@
 #include "sim/base/system.h"
 #include "sim/show/gnuplot/process.h"
 
+/* Stub: returns the number of CPUs, which is 1 in the WebAssembly build. */
 uint32_t system_processors(void)
 {
     return 1;
 }
 
+/* Stub that returns false, which means that the path of the executable is unknown. */
 bool system_program_path(char *path, size_t size)
 {
     (void)path, (void)size;
     return false;
 }
 
+/* Stub that does nothing in the WebAssembly build. */
 void system_prefer_huge_pages(void *memory, size_t bytes)
 {
     (void)memory, (void)bytes;
 }
 
+/* Stub that runs nothing and reports that gnuplot is missing. */
 int gnuplot_run(const char *folder, const char *script)
 {
     (void)folder, (void)script;
@@ -41,6 +45,7 @@ bool library_load(const char *name, const char *file, struct error *error)
     return library_load_elector(file, error);
 }
 
+/* Stub that returns NULL, because a browser loads no user's Raft library. */
 const struct raft_backend *library_find(const char *name)
 {
     (void)name;
@@ -54,6 +59,7 @@ const char *library_name(const char *name)
     return NULL;
 }
 
+/* Stub that returns NULL, because a browser loads no user's elector. */
 const struct elector_rules *library_find_elector(const char *file)
 {
     (void)file;

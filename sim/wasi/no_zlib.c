@@ -32,6 +32,8 @@ static uint32_t adler_checksum(const Bytef *bytes, uLong size)
     return high << 16 | low;
 }
 
+/* Stands in for zlib's function, but wraps the bytes in a zlib stream without compressing them.
+ * It does not check the size of `packed`, which must hold compressBound(size) bytes. */
 int compress2(Bytef *packed, uLongf *packed_size, const Bytef *bytes, uLong size, int level)
 {
     (void)level;

@@ -12,6 +12,8 @@ static int fail_with_enosys(void)
     return -1;
 }
 
+/* Emulates TIOCGWINSZ by taking the terminal width from $COLUMNS. Fails with ENOSYS for other
+ * requests, or if that variable is not set. */
 int ioctl(int descriptor, int request, ...)
 {
     (void)descriptor;
@@ -25,36 +27,43 @@ int ioctl(int descriptor, int request, ...)
     return 0;
 }
 
+/* Unlike the POSIX function, creates the folder under the literal name `template`, without
+ * making it unique. Returns NULL on failure. */
 char *mkdtemp(char *template)
 {
     return mkdir(template, 0700) == 0 ? template : NULL;
 }
 
-/* Weak, so that it does not clash with the fchmod in newer versions of wasi-libc. */
+/* Stub that fails with ENOSYS. It is weak, so that it does not clash with the fchmod in newer
+ * versions of wasi-libc. */
 __attribute__((weak)) int fchmod(int descriptor, mode_t mode)
 {
     (void)descriptor, (void)mode;
     return fail_with_enosys();
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 int getrlimit(int resource, struct rlimit *limit)
 {
     (void)resource, (void)limit;
     return fail_with_enosys();
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 int lockf(int descriptor, int command, off_t length)
 {
     (void)descriptor, (void)command, (void)length;
     return fail_with_enosys();
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 int mkstemp(char *template)
 {
     (void)template;
     return fail_with_enosys();
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 char *realpath(const char *path, char *resolved)
 {
     (void)path, (void)resolved;
@@ -62,12 +71,14 @@ char *realpath(const char *path, char *resolved)
     return NULL;
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 int sigaction(int number, const struct sigaction *action, struct sigaction *before)
 {
     (void)number, (void)action, (void)before;
     return fail_with_enosys();
 }
 
+/* Stub for the WebAssembly build that fails with ENOSYS. */
 int sigemptyset(sigset_t *set)
 {
     (void)set;

@@ -8,9 +8,9 @@
 
 enum { TICK_NS = 100 * NS_PER_MS };
 
-/* Runs the jobs one after another. As in a forked worker, the state from workers->open is never
- * freed. That is harmless, because the web page starts a fresh WebAssembly instance for each
- * command. */
+/* Runs the jobs in order until `tick` asks to stop, and returns how many were run or skipped. As
+ * in a forked worker, the state from workers->open is never freed. That is harmless, because the
+ * web page starts a fresh WebAssembly instance for each command. */
 uint64_t workers_run(const struct workers *workers)
 {
     void *state = workers->open ? workers->open(workers->context) : NULL;

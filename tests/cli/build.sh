@@ -95,11 +95,11 @@ echo 'int io(void); int main(void) { return io(); }' >sim/main.c
 echo 'int io(void); int io(void) { return 0; }' >sim/live/member/io/member.c
 echo 'int io(void); int io(void) { return 3; }' >sim/live/member/no_io.c
 # Builds the program in the folder "optional" and runs it. Arguments: those of make.
-build_and_run() { make BUILD=optional CFLAGS=-O0 "$@" && optional/raftsim; }
-expect "without libuv and OpenSSL the build takes no_io.c" 3 build_and_run io_libs=-lmissing
+make_and_run_optional() { make BUILD=optional CFLAGS=-O0 "$@" && optional/raftsim; }
+expect "without libuv and OpenSSL the build takes no_io.c" 3 make_and_run_optional io_libs=-lmissing
 if [ -e /usr/include/uv.h ] && [ -e /usr/include/openssl/ssl.h ]; then
-    expect "  the next make finds them once they are installed" 0 build_and_run
-    expect "  and notices when they are gone" 3 build_and_run io_libs=-lmissing
+    expect "  the next make finds them once they are installed" 0 make_and_run_optional
+    expect "  and notices when they are gone" 3 make_and_run_optional io_libs=-lmissing
 else
     echo "skipped: a build with libuv1-dev and libssl-dev"
 fi

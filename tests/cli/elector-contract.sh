@@ -50,7 +50,8 @@ holds "  and the explanation has the session's measured length" says_like 'sessi
 
 # ---- valid policies ----
 
-# Writes an edited copy of the example elector and prints its path. Arguments: name, sed script.
+# Writes an edited copy of the example elector and prints its path. Fails if the edit changes nothing.
+# Arguments: name, sed script.
 write_elector_variant() { sed "$2" $example >"$folder/$1.py" && ! cmp -s $example "$folder/$1.py" && chmod +x "$folder/$1.py" && echo "$folder/$1.py"; }
 expect "a new leader epoch with every change is no election" 0 "$program" test scenarios/elector/elector-{calm,follower-cannot-fetch}.json \
     --runs 2 --elector "$(write_elector_variant bump 's/not old or leader != old\["leader"\]/True/')"

@@ -7,15 +7,15 @@ ln -s "$(realpath "$program")" "$folder/raftsim"
 run_explain() { (cd "$folder" && COLUMNS=80 ./raftsim explain --runs 1 --jobs 1 "$@" >out 2>err); }
 # Generates a scenario with `raftsim new`, and runs explain on it. Arguments: preset, fault.
 explain_generated_scenario() { "$program" new --preset "$1" --fault "$2" >"$folder/s.json" && run_explain s.json; }
-# Succeeds if the last output fits 40 lines of 80 columns and suggests -v.
-fits_screen() { cat "$folder/out" && fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && says "Add -v"; }
+# Prints the last output, and succeeds if it fits 40 lines of 80 columns and suggests -v.
+fits_screen_and_suggests_v() { cat "$folder/out" && fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && says "Add -v"; }
 # Succeeds if a phrase occurs exactly once in the last output.
 says_once() { [ "$(tr -s ' \n' ' ' <"$folder/out" | grep -oF -- "$1" | wc -l)" -eq 1 ]; }
 
 for preset in etcd-3.6 kraft-4.3; do
     for fault in crash partition loss slow-disk zone rolling-restart; do
         explain_generated_scenario $preset $fault
-        holds "$preset, $fault: the page fits a screen" fits_screen
+        holds "$preset, $fault: the page fits a screen" fits_screen_and_suggests_v
     done
 done
 
@@ -27,7 +27,7 @@ tells "the suggested instant is in the partition's outage" "--at 16539ms"
 
 sed -n '/^<!-- file mine.json/,/^```$/{/^[{ }]/p; /^```$/q}' docs/tutorial.md >"$folder/mine.json"
 run_explain mine.json --seed 6
-holds "the tutorial's worst seed fits a screen" fits_screen
+holds "the tutorial's worst seed fits a screen" fits_screen_and_suggests_v
 holds "its table has the split vote and the winner" says_like "CAMPAIGNS .* the vote was split .* term 3 3 of 5 won"
 tells "the caveat is kept" "like=etcd-no-timeout"
 holds "connections are left out" lacks CONNECTIONS

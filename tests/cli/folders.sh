@@ -9,6 +9,7 @@ plan bad '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count"
 file_checksums() { (cd "$1" && find . -type f ! -path './.raftsim-stage/*' ! -name .raftsim-names -exec cksum {} + | sort -k 3); }
 # Prints the checksums of a folder's files, except the manifest and runs.db, which is updated in place.
 output_checksums() { file_checksums "$1" | grep -v -e /runs.db -e /.raftsim-files; }
+# Runs raftsim with a PATH in which it finds no programs, and so no gnuplot.
 run_without_gnuplot() { PATH=/none "$program" "$@"; }
 # Creates a folder with a fake gnuplot. Arguments: folder, the shell commands that the fake runs.
 make_fake_gnuplot()

@@ -25,6 +25,8 @@ for file in sys.argv[1:]:
         sys.exit(f"{file}: {text[max(0, found.start() - 40):][:80]!r}" if found else file)
 END
 python3 write.py
+# Succeeds if the files have no raw control or text-direction characters (tabs and newlines are allowed), no forged
+# test result line and, in HTML, no unescaped copy of the hostile text.
 is_plain_text() { python3 is_text.py "$@"; }
 # Runs raftsim and succeeds if both its stdout and its stderr are plain text.
 prints_plain_text() { "$program" "$@" >out 2>err; is_plain_text out err; }

@@ -2,11 +2,13 @@
 . tests/cli/lib/claims.sh
 
 tree=$folder/tree
+# Runs git in the temporary repository, as a test user.
 git_in_tree() { git -C "$tree" -c user.name=test -c user.email=test@example.org "$@"; }
 # Runs the lint script and saves its output. Arguments: folder (default: the temporary repository).
 run_lint() { (cd "${1:-$tree}" && scripts/checks/lint -std=c11) >"$folder/out" 2>"$folder/err"; }
 # Succeeds if lint fails and reports the expected problem. Arguments: file, text of the problem.
 lint_reports() { ! run_lint && said "$1" && said "$2"; }
+# Succeeds if the last output ends with exactly the given line.
 last_line_is() { [ "$(tail -n 1 "$folder/out")" = "$1" ]; }
 # Succeeds if lint passes with exactly one checked file, which is the lint script itself.
 is_clean() { run_lint "$@" && last_line_is '1 passed, 0 failed'; }

@@ -69,6 +69,7 @@ for metric in failover_ms convergence_ms partition.failover_ms partition.total_m
     expect "a leader that is replaced just after the end misses a short limit on $metric" 1 sweep ending --objective "$metric<=5s"
     expect "  and meets a long one" 0 sweep ending --objective "$metric<=12s"
 done
+# Runs a scenario and prints its failover time in milliseconds. Arguments: scenario name.
 failover_of() { "$program" run "$1.json" --format json | jq -e '.metrics.failover_ms'; }
 holds "  its failover is as long as in a longer run" test "$(failover_of ending)" = "$(failover_of whole)" -a "$(failover_of whole)" != null
 holds "  and it is not shown as stuck" test -z "$(sweep ending | grep stuck)"

@@ -12,7 +12,8 @@ is_safe_order='def rank: . as $rung | ["look", "start", "network", "members", "f
     (. as $all | all(to_entries[] | select(.value.destructive);
         (.value.text | test("This (loses|can lose)")) and
         (.value.rung as $rung | any($all[:.key][]; .what == "check" and .rung == $rung))))'
-# Succeeds if diagnose's steps for a.log satisfy $is_safe_order and a jq condition. Arguments: condition, flags.
+# Succeeds if diagnose's recovery steps for a.log satisfy the jq filter $is_safe_order and a jq condition.
+# Arguments: condition, flags.
 diagnose_steps_satisfy() {
     "$program" diagnose --advice-seeds 1 --format json "${@:2}" "$folder/a.log" >"$folder/json"
     jq -en "input | .end.steps | ($is_safe_order) and ($1)" "$folder/json" >/dev/null
@@ -80,6 +81,7 @@ holds "a server with a damaged database is replaced" diagnose_steps_satisfy 'any
 # Arguments: etcd version, the log's last minute.
 etcd_survivor_log() {
     local a=aaaa111111111111 b=bbbb222222222222 c=cccc333333333333
+    # Prints a log line in etcd's format. Arguments: time as MM:SS, text.
     line() { echo "2026-03-04 09:$1.000000 I | $2"; }
     line 00:00 "etcdmain: etcd Version: $1"
     line 00:00 "raft: $c switched to configuration voters=($(printf "%u %u %u" 0x$a 0x$b 0x$c))"

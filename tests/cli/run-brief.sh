@@ -2,12 +2,12 @@
 . tests/cli/lib/claims.sh
 
 # Succeeds if the last output fits 40 lines of 80 columns and suggests -v.
-fits_screen() { fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && said ' -v$'; }
+fits_screen_and_suggests_v() { fits "$folder/out" && [ "$(wc -l <"$folder/out")" -le 40 ] && said ' -v$'; }
 for preset in etcd consul pd kraft; do
     for fault in crash partition loss slow-disk zone rolling-restart; do
         "$program" new --preset $preset --fault $fault >"$folder/a.json"
         "$program" run "$folder/a.json" >"$folder/out"
-        holds "the $preset $fault starter fits a screen" fits_screen
+        holds "the $preset $fault starter fits a screen" fits_screen_and_suggests_v
     done
 done
 expect "a Kafka run with -v" 0 "$program" run "$folder/a.json" -v
@@ -15,10 +15,10 @@ tells "has every section" "one-way latency" PARTITIONS PRODUCE "LEADER AND ISR" 
 
 sed -n '/^<!-- file mine.json/,/^}/p' docs/tutorial.md | sed -n '/^{/,$p' >"$folder/mine.json"
 expect "the tutorial's scenario" 0 "$program" run "$folder/mine.json"
-holds "fits a screen" fits_screen
+holds "fits a screen" fits_screen_and_suggests_v
 
 expect "a split vote" 0 "$program" run scenarios/split-vote.json
-holds "fits a screen" fits_screen
+holds "fits a screen" fits_screen_and_suggests_v
 tells "shows the tie" "n2 n4 split vote" "n3 n5 split vote" "votes for n2"
 holds "lists no check that passed" lacks CHECKS
 expect "a failed check" 1 "$program" run scenarios/split-vote.json --set 'expect={"split_votes": "== 0"}'

@@ -13,6 +13,7 @@ struct moves {
     size_t count, room;
 };
 
+/* Appends a gain or loss of leadership, unless its broker is 0, which stands for no leader. */
 static void add_move(struct moves *moves, struct move move)
 {
     if (!move.broker)
@@ -28,6 +29,8 @@ static int compare_moves(const void *a, const void *b)
     return x->at_ns == y->at_ns ? y->gains - x->gains : x->at_ns < y->at_ns ? -1 : 1;
 }
 
+/* Returns each broker's gains and losses of partition leadership, sorted by time. Partitions of
+ * the offsets topic are left out. */
 static struct moves collect_leadership_moves(const struct run *run,
                                              const struct isr_history *history)
 {
@@ -71,12 +74,14 @@ static void choose_busiest_brokers(struct led *led, const struct moves *moves, u
     free(changes);
 }
 
-static void add_leadership_period(struct led *led, struct led_stretch stretch, uint64_t end_ns)
+/* Appends a period in which a broker led a fixed number of partitions, unless that number or the
+ * length is zero. Also marks it if it is wide enough for a label, and updates the highest count. */
+static void add_leadership_period(struct led *led, struct led_stretch stretch, uint64_t run_ns)
 {
     enum { LABELS = 9 }; /* how many labels fit across the chart when it is viewed on a phone */
     if (!stretch.partitions || stretch.to_ns <= stretch.from_ns)
         return;
-    stretch.labelled = stretch.to_ns - stretch.from_ns >= end_ns / LABELS;
+    stretch.labelled = stretch.to_ns - stretch.from_ns >= run_ns / LABELS;
     led->stretches = make_room(led->stretches, &led->room, led->count + 1, sizeof *led->stretches);
     led->stretches[led->count++] = stretch;
     led->most = stretch.partitions > led->most ? stretch.partitions : led->most;

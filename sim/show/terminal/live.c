@@ -24,6 +24,8 @@ void describe_scheduling_delays(const struct lateness *lateness, struct text *te
              short_span(lateness->p99_ns).text);
 }
 
+/* Appends a sentence that lists the harms in the bit set `harms` as ones that a live run cannot
+ * fully check for. Appends nothing for an empty set. */
 void describe_unchecked_harms(uint32_t harms, struct text *text)
 {
     const char *gap = " A live run cannot fully check for these harms: ";
@@ -32,6 +34,7 @@ void describe_unchecked_harms(uint32_t harms, struct text *text)
     text_add(text, "%s", harms ? "." : "");
 }
 
+/* Returns true if a single action of the scenario both removes and adds a member. */
 static bool replaces_members(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -40,6 +43,7 @@ static bool replaces_members(const struct scenario *scenario)
     return false;
 }
 
+/* Appends a sentence that lists the settings that raftsim changed for a live run, if any. */
 void describe_live_overrides(const struct settings *changes, struct text *text)
 {
     for (uint32_t i = 0; i < changes->count; i++)
@@ -49,7 +53,8 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
     text_add(text, "%s", changes->count ? "." : "");
 }
 
-/* Prints which real servers a live run used, and what such a run cannot observe. */
+/* Prints which real servers a live run used, how long they took to start, what such a run cannot
+ * observe, and which settings were changed for it. Prints nothing for a simulated run. */
 void page_print_live_run_details(const struct page *page)
 {
     const struct live_facts *live = page->report->live;
@@ -77,6 +82,7 @@ void page_print_live_run_details(const struct page *page)
     describe_live_overrides(&live->changes, text);
 }
 
+/* Prints a warning if a live run's scheduling delays were too long to trust its times. */
 void page_warn_of_scheduling_delays(const struct page *page)
 {
     const struct live_facts *live = page->report->live;
@@ -108,7 +114,7 @@ static void add_with_wrap_points(struct text *text, const char *line)
     }
 }
 
-static void print_process_event(const struct page *page, const struct unexpected_event *event)
+static void print_process_problem(const struct page *page, const struct unexpected_event *event)
 {
     struct text *text = page_event(page, event->at_ns);
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
@@ -133,7 +139,7 @@ void page_print_process_problems(const struct page *page)
     doc_heading(page->doc, "PROCESSES");
     doc_print(page->doc, "\n");
     for (size_t i = 0; i < live->unexpected_count && i < ROWS_MAX; i++)
-        print_process_event(page, &live->unexpected_events[i]);
+        print_process_problem(page, &live->unexpected_events[i]);
     if (live->unexpected_count > ROWS_MAX)
         doc_print(page->doc, "  .. %zu more\n", live->unexpected_count - ROWS_MAX);
 }

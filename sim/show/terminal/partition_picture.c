@@ -58,6 +58,8 @@ static bool is_partition_unavailable(const struct page *page, uint32_t partition
     return false;
 }
 
+/* Returns the state in which to draw the partition's replica at index `position`. A broker that
+ * is down or paused, or whose disk hangs, is drawn as such whatever its role. */
 static enum replica_look replica_look_at(const struct page *page, uint32_t partition,
                                          uint32_t position, uint64_t at_ns)
 {
@@ -119,8 +121,10 @@ static void draw_isr_size(const struct page *page, struct lanes *lanes, uint32_t
     doc_print(&lanes->body, "\n");
 }
 
-static void draw_replica(const struct page *page, struct lanes *lanes, uint32_t partition,
-                         uint32_t position)
+/* Draws the lane of the partition's replica at index `position`, with one state glyph per
+ * column. */
+static void draw_replica_lane(const struct page *page, struct lanes *lanes, uint32_t partition,
+                              uint32_t position)
 {
     uint32_t broker = metadata_replica(&page->scenario->layout, partition, position);
     lanes_begin_lane(lanes, page_node(page, broker).text);
@@ -151,15 +155,15 @@ static void draw_partition(const struct page *page, struct lanes *lanes,
         doc_print(&lanes->body, ": leadership moved without an outage\n");
     draw_isr_size(page, lanes, outage->partition);
     for (uint32_t i = 0; i < replica_count(page, outage->partition); i++)
-        draw_replica(page, lanes, outage->partition, i);
+        draw_replica_lane(page, lanes, outage->partition, i);
 }
 
 /* ---- choosing the partitions to draw ---- */
 
 /* Moves the outages to draw to the front, and returns their count. It picks the worst outage,
  * and outages of other partitions that fall into the drawn time range. */
-static uint32_t choose_outages(const struct scope *scope, struct partition_outage *outages,
-                               uint32_t count)
+static uint32_t choose_outages_to_draw(const struct scope *scope, struct partition_outage *outages,
+                                       uint32_t count)
 {
     uint32_t chosen = 1;
     for (uint32_t i = 1; i < count && chosen < DRAWN_MAX; i++) {
@@ -181,7 +185,7 @@ bool page_draw_partition_timeline(const struct page *page)
     if (!count)
         return false;
     struct scope scope = picture_scope(page, outages[0].from_ns, outages[0].to_ns);
-    count = choose_outages(&scope, outages, count);
+    count = choose_outages_to_draw(&scope, outages, count);
     if (page->report->brief && count > BRIEF_DRAWN_MAX)
         count = BRIEF_DRAWN_MAX;
     struct lanes lanes = lanes_begin(page->doc, scope);

@@ -5,15 +5,17 @@
 
 enum { ROWS_MAX = 6, AT_COLUMN = 8 };
 
-static void print_catch_up(const struct page *page, const struct catch_up *one)
+/* Prints one event line about a follower that needed a snapshot to catch up. */
+static void print_catch_up(const struct page *page, const struct catch_up *catch_up)
 {
-    struct text *text = page_event(page, one->begin_ns);
-    catch_up_text(page->report->run->cluster, one, text);
-    if (one->outdated)
-        text_add(text, ", %s of them out of date when restored", short_count(one->outdated).text);
-    if (one->end == CATCH_UP_OPEN && cluster_knows(page->report->run->cluster, KNOWS_LOGS))
-        text_add(text, "; it is %s %s behind", short_count(one->lag).text,
-                 one->lag == 1 ? "entry" : "entries");
+    struct text *text = page_event(page, catch_up->begin_ns);
+    catch_up_text(page->report->run->cluster, catch_up, text);
+    if (catch_up->outdated)
+        text_add(text, ", %s of them out of date when restored",
+                 short_count(catch_up->outdated).text);
+    if (catch_up->end == CATCH_UP_OPEN && cluster_knows(page->report->run->cluster, KNOWS_LOGS))
+        text_add(text, "; it is %s %s behind", short_count(catch_up->lag).text,
+                 catch_up->lag == 1 ? "entry" : "entries");
 }
 
 static bool snapshot_costs_nothing(const struct cluster_state *cluster,
@@ -23,7 +25,9 @@ static bool snapshot_costs_nothing(const struct cluster_state *cluster,
            !cluster->nodes[snapshot_transfer->to]->host.snapshot.restore_ns;
 }
 
-/* Prints the SNAPSHOTS section, if any follower needed a snapshot. */
+/* Prints the SNAPSHOTS section, if any follower needed a snapshot. A brief report omits it
+ * unless a catch-up is unfinished or had an outdated snapshot, but still warns if snapshots cost
+ * nothing. */
 void page_snapshots(const struct page *page)
 {
     const struct catch_ups *all = measures_catch_ups(page->report->run->measures);

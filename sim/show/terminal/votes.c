@@ -13,6 +13,7 @@ struct ballot {
     bool mixed_reasons; /* the refusals had different reasons */
 };
 
+/* Records a granted vote, or a refusal and its reason, in a node's replies for one term. */
 static void add_reply_to_ballot(struct ballot *ballot, const struct vote_answer *answer)
 {
     if (!answer->refused) {
@@ -63,8 +64,8 @@ static uint32_t column_of_reply(const struct scope *scope, const struct vote_ans
 
 /* Returns how many columns a label may overwrite, from `column` up to `end`. A label may cover only
  * consecutive follower dots, and must leave the last dot visible. */
-static size_t room_for_text(const struct page *page, const struct scope *scope, uint32_t node,
-                            uint32_t column, uint32_t end)
+static size_t room_for_label(const struct page *page, const struct scope *scope, uint32_t node,
+                             uint32_t column, uint32_t end)
 {
     uint32_t at = column;
     while (at < end && picture_look(page, scope, node, at) == LOOK_FOLLOWER)
@@ -99,7 +100,7 @@ bool picture_next_vote_label(const struct page *page, const struct scope *scope,
             add_reply_to_ballot(&ballot, &answers[*next]);
         }
         words->column = column_of_reply(scope, first);
-        describe_ballot(page, &ballot, room_for_text(page, scope, node, words->column, end),
+        describe_ballot(page, &ballot, room_for_label(page, scope, node, words->column, end),
                         &words->text);
         if (!ballot.chosen && strcmp(text_of(&before), text_of(&words->text)) == 0)
             text_clear(&words->text); /* omit a refusal that repeats in every term */
