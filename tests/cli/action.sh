@@ -43,19 +43,19 @@ touch action/{raft/raft.h,scripts/compile/build.mk,scripts/compile/embed,scripts
 printf 'build/raftsim:\n\techo >>../builds && mkdir -p build && cp %s $@\n' "$RAFTSIM" >action/Makefile
 # Runs the action as on a new machine that has only the cache, then checks the total number of builds.
 # Arguments: the expected number.
-check_build_count()
+rerun_and_check_build_count()
 {
     rm -rf action/build
     (unset RAFTSIM && run_action "scenarios: mine.json") && [ "$(wc -l <builds)" -eq "$1" ]
 }
-holds "the first run builds the program" check_build_count 1
-holds "the next takes it from the cache" check_build_count 1
+holds "the first run builds the program" rerun_and_check_build_count 1
+holds "the next takes it from the cache" rerun_and_check_build_count 1
 echo >>action/raft/raft.h
-holds "a change of the sources builds it again" check_build_count 2
+holds "a change of the sources builds it again" rerun_and_check_build_count 2
 holds "  under a new key" test "$(sort -u outputs | wc -l)" -eq 3
 holds "  and replaces the cached program" test "$(find temp -type f | wc -l)" -eq 1
 echo broken | tee temp/raftsim-cache/* >/dev/null
-holds "a cached program that does not start is built again" check_build_count 3
+holds "a cached program that does not start is built again" rerun_and_check_build_count 3
 holds "the example for GitLab keeps that folder" \
     test "$(grep -c '\.raftsim-cache' "$top/scripts/ci/gitlab.yml")" -eq 2
 

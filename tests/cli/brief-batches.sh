@@ -6,7 +6,7 @@ program=$(realpath "$program")
 cd "$folder" && ln -s "$program" raftsim || exit 1
 
 # Runs raftsim and succeeds if its output fits 40 lines and suggests -v. Arguments: those of raftsim.
-fits_screen()
+run_and_check_fits_screen()
 {
     ./raftsim "$@" >out
     wc -l out
@@ -15,10 +15,10 @@ fits_screen()
 for preset in etcd kraft; do
     for fault in crash zone rolling-restart; do
         ./raftsim new --preset $preset --fault $fault >a.json
-        holds "$preset, $fault: sweep fits" fits_screen sweep a.json --runs 6
-        holds "$preset, $fault: compare fits" fits_screen compare a.json --runs 6 --set disk.fsync=30ms
+        holds "$preset, $fault: sweep fits" run_and_check_fits_screen sweep a.json --runs 6
+        holds "$preset, $fault: compare fits" run_and_check_fits_screen compare a.json --runs 6 --set disk.fsync=30ms
     done
-    holds "$preset: tune fits" fits_screen tune a.json --runs 10 --budget 10ms
+    holds "$preset: tune fits" run_and_check_fits_screen tune a.json --runs 10 --budget 10ms
 done
 tells "  and keeps its caveats" "are placeholders" "This tunes controller elections"
 

@@ -2,7 +2,7 @@
 # the effect on clients first, and pass only with enough evidence.
 . tests/cli/lib/claims.sh
 
-# Checks that `baseline check` and `compare` exit with the same status, and keeps compare's output.
+# Saves a baseline, then checks that `baseline check` and `compare` exit with the given status. Keeps compare's output.
 # Arguments: test name, exit status, scenario name, seed count, flags.
 check_both_gates()
 {

@@ -65,18 +65,18 @@ refused "a file without a preset" '"settings" requires a "preset"' run "$folder/
 printf 'heartbeat-interval: 100\nelection-timeout: 1000\n' >"$folder/old.yaml"
 printf 'heartbeat-interval: 100\nelection-timeout: 5000\n' >"$folder/new.yaml"
 # Compares two settings files and checks the exit status. Arguments: test name, exit status, old file, new file, flags.
-compare_files()
+check_compare_of_files()
 {
     expect "$1" "$2" "$program" compare scenarios/leader-crash.json --runs 200 \
         --settings "$folder/$3" --settings "$folder/$4" "${@:5}"
 }
-compare_files "a longer timeout fails the check" 1 old.yaml new.yaml --summary "$folder/comment.md" --out "$folder/drawn"
+check_compare_of_files "a longer timeout fails the check" 1 old.yaml new.yaml --summary "$folder/comment.md" --out "$folder/drawn"
 holds "in words" said '^B IS WORSE'
 holds "with a comment for the pull request" grep -qF '**B IS WORSE' "$folder/comment.md"
 holds "that names the run to look at" grep -q 'explain scenarios/leader-crash.json .*--seed' "$folder/comment.md"
 holds "and a chart" test -s "$folder/drawn/leader-crash-compared.svg"
-compare_files "the reverse passes" 0 new.yaml old.yaml
-compare_files "no change passes" 0 old.yaml old.yaml
+check_compare_of_files "the reverse passes" 0 new.yaml old.yaml
+check_compare_of_files "no change passes" 0 old.yaml old.yaml
 expect "three runs cannot pass a change" 6 "$program" compare scenarios/leader-crash.json --runs 3 \
     --settings "$folder/old.yaml" --settings "$folder/new.yaml"
 holds "  and the verdict says so" said '^TOO FEW RUNS'
@@ -102,29 +102,30 @@ check_settings_read "  also at the end of a list" etcd-3.4 "pre-vote = true (lin
 
 # `compare --settings` must notice every change to a settings file.
 
-# Compares two versions of a settings file. Arguments: test name, exit status, scenario, old contents, new contents.
-compare_contents()
+# Compares two versions of a settings file and checks the exit status.
+# Arguments: test name, exit status, scenario, old contents, new contents.
+check_compare_of_contents()
 {
     printf '%b' "$4" >"$folder/old"
     printf '%b' "$5" >"$folder/new"
     expect "$1" "$2" "$program" compare -v "$3" --runs 30 --settings "$folder/old" --settings "$folder/new"
 }
 "$program" new --preset consul --raft-multiplier 1 | jq 'del(.objectives)' >"$folder/consul.json"
-compare_contents "a file on the command line wins over the scenario's timers" 1 "$folder/consul.json" 'raft_multiplier = 1' 'raft_multiplier = 2'
-compare_contents "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
+check_compare_of_contents "a file on the command line wins over the scenario's timers" 1 "$folder/consul.json" 'raft_multiplier = 1' 'raft_multiplier = 2'
+check_compare_of_contents "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
 holds "  also where the preset has the same" said 'pre-vote,'
-compare_contents "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
-compare_contents "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
+check_compare_of_contents "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
+check_compare_of_contents "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
 holds "  with the way to pass" complained 'add the comment "raftsim: defaults"'
-compare_contents "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
-compare_contents "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
-compare_contents "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
+check_compare_of_contents "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
+check_compare_of_contents "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
+check_compare_of_contents "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
     'election-timeout: 1500' 'args:\n- --heartbeat-interval=100\n- --election-timeout\n- "3000"'
-compare_contents "a longer session of Kafka's brokers is worse" 1 scenarios/kraft-broker-crash.json \
+check_compare_of_contents "a longer session of Kafka's brokers is worse" 1 scenarios/kraft-broker-crash.json \
     'broker.session.timeout.ms=9000' 'KAFKA_CFG_BROKER_SESSION_TIMEOUT_MS: "14000"'
 holds "  for the partitions" said '^partition.unavailable_ms'
-compare_contents "so is an ISR that has to be complete" 1 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=3'
-compare_contents "a value that Kafka refuses is refused" 2 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=two'
+check_compare_of_contents "so is an ISR that has to be complete" 1 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=3'
+check_compare_of_contents "a value that Kafka refuses is refused" 2 scenarios/kraft-broker-crash.json 'min.insync.replicas=2' 'min.insync.replicas=two'
 plan mine '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5", "settings": "new.yaml", "election_ticks": 10}}}'
 "$program" run "$folder/mine.json" | tr -s '\n ' ' ' >"$folder/out"
 holds "an option that wins over the scenario's own file is named" said 'overridden by the scenario: election_ticks'

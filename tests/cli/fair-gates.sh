@@ -73,25 +73,25 @@ expect "a lighter load is still another experiment" 2 "$program" baseline check 
     --set 'clients[0].produce.every=1s'
 
 # Writes a modified copy of a scenario and saves its baseline. Arguments: new name, original's name, jq filter.
-save_variant() { write_with_baseline "$1" "$(jq "$3" "$folder/$2.json")"; }
-save_variant pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
+write_variant_with_baseline() { write_with_baseline "$1" "$(jq "$3" "$folder/$2.json")"; }
+write_variant_with_baseline pair broker '.duration = "40s" | .timeline[0].do = "isolate" | .clients[0].produce.timeout = "2s" |
     .clients += [.clients[0] | .produce.acks = 0]'
 first='clients[0].produce' second='clients[1].produce'
 check_both_gates "fixing one of two producers passes" 0 pair --set "$second.acks=all"
 check_both_gates "  but does not hide the other's longer wait" 6 pair --set "$second.acks=all" --set "$first.timeout=25s"
-save_variant cut-short pair '.duration = "22s"'
+write_variant_with_baseline cut-short pair '.duration = "22s"'
 check_both_gates "  even if the run ends during that wait" 6 cut-short --set "$second.acks=all" --set "$first.timeout=25s"
-save_variant calm broker '.duration = "10s" | del(.timeline)'
-save_variant calm-pair pair '.duration = "10s" | del(.timeline)'
+write_variant_with_baseline calm broker '.duration = "10s" | del(.timeline)'
+write_variant_with_baseline calm-pair pair '.duration = "10s" | del(.timeline)'
 check_both_gates "one producer's stronger acks do not hide another's weaker ones" 1 calm-pair --set acks=1
-save_variant unequal calm-pair '.clients[1].produce.every = "400ms"'
+write_variant_with_baseline unequal calm-pair '.clients[1].produce.every = "400ms"'
 jq '.clients |= reverse' "$folder/unequal.json" >"$folder/reordered.json"
 expect "reordering the producers passes" 0 "$program" compare "$folder/unequal.json" --strict --runs 24 \
     --with "$folder/reordered.json"
 check_both_gates "  but swapping their acks does not" 1 unequal --set "$first.acks=0" --set "$second.acks=all"
 check_both_gates "  even if their rates change too" 1 unequal --set "$first.acks=0" --set "$second.acks=all" \
     --set "$first.every=99ms" --set "$second.every=199ms"
-save_variant hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
+write_variant_with_baseline hasty calm '.clients[0].produce.acks = 1 | .topics[0].min_insync_replicas = 1'
 check_both_gates "a single replica is worse, also with acks=1" 1 hasty --set replication.factor=1
 check_both_gates "  and acks=all does not make up for it" 1 hasty --set replication.factor=1 --set acks=all
 expect "spreading the records over many partitions passes" 0 "$program" compare "$folder/broker.json" \
@@ -104,8 +104,8 @@ check_both_gates "  but passes if it outlasts the scenario's failover" 0 broker 
 check_both_gates "a generous give_up and another timeout need no failover" 0 calm --set "$first.give_up=60s" \
     --set request.timeout.ms=10000
 
-save_variant failing chatty '.expect = {"terms.begun": ">= 9"}'
-save_variant failing-sweep chatty '.sweep.expect = {"terms.begun.p50": ">= 9"}'
+write_variant_with_baseline failing chatty '.expect = {"terms.begun": ">= 9"}'
+write_variant_with_baseline failing-sweep chatty '.sweep.expect = {"terms.begun.p50": ">= 9"}'
 for name in failing failing-sweep; do
     holds "$name has a baseline" test -s "$folder/$name.baseline"
     expect "  and a change does not excuse the check that it already failed" 1 "$program" test \

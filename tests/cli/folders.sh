@@ -25,7 +25,7 @@ make_fake_gnuplot kills "$half; kill -KILL \$PPID"
 # ---- no command may overwrite a user's file, whatever its name ----
 
 # Puts a user's file in place of each output file in turn, and succeeds if raftsim always refuses to overwrite it.
-# Arguments: folder with earlier output, raftsim's arguments.
+# At least four files must be tried. Arguments: folder with earlier output, raftsim's arguments.
 never_overwrites_user_files()
 {
     local name count=0
@@ -39,7 +39,8 @@ never_overwrites_user_files()
     done
     [ "$count" -gt 3 ]
 }
-# Succeeds if a failing gnuplot leaves the output folder "o" unchanged.
+# Succeeds if a failing gnuplot leaves the output folder "o" unchanged, and raftsim exits with the given status.
+# The staging folder must be gone too, unless the fake is the one in the folder "kills".
 # Arguments: exit status, folder with the fake gnuplot, raftsim's arguments.
 leaves_folder_unchanged()
 {

@@ -31,13 +31,13 @@ expect "  and compare agrees" 0 "$program" compare "$folder/etcd.json" --strict 
 tells "  and says that it added seeds" "Seeds were added"
 
 # Writes a modified copy of etcd.json and saves its baseline. Arguments: name, jq filter.
-save_variant()
+write_variant_with_baseline()
 {
     plan "$1" "$(jq "$2" "$folder/etcd.json")"
     expect "$1 has a baseline" 0 "$program" baseline save "$folder/$1.json"
 }
-save_variant objective '.objectives.failover_ms = "<= 1722ms"'
-save_variant checked '.expect["failover.total_ms"] = "<= 1700ms"'
+write_variant_with_baseline objective '.objectives.failover_ms = "<= 1722ms"'
+write_variant_with_baseline checked '.expect["failover.total_ms"] = "<= 1700ms"'
 expect "an objective that added seeds miss fails baseline check" 1 "$program" baseline check \
     "$folder/objective.json" "${close[@]}"
 tells "  which says that it added seeds" "an objective is missed" "Added "
@@ -46,7 +46,7 @@ tells "  which says so too" "objective missed" "Added "
 expect "a check that added seeds fail is reported" 1 "$program" test "$folder/checked.json" "${close[@]}"
 tells "  by its name" "expectation missed" "failover.total_ms"
 
-save_variant sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
+write_variant_with_baseline sparse '.clients[0].propose.every = "1s" | .sweep.seeds = "1..40"'
 denser=("$program" baseline check "$folder/sparse.json" --set 'clients[0].propose.every=100ms')
 expect "denser requests that see the same outage pass" 0 "${denser[@]}"
 expect "  but do not hide a longer one" 1 "${denser[@]}" --set election-timeout=1500
@@ -63,7 +63,7 @@ expect "a rate of needless elections near the limit is undecided" 6 "$program" b
     "$folder/lossy.json" --set network.loss=0.05%
 tells "  for that reason" "needless elections may exceed"
 
-save_variant narrow '.clients[0].propose = {"every": "1s", "size": "150kB"} | .network.bandwidth = "10Mbit/s" |
+write_variant_with_baseline narrow '.clients[0].propose = {"every": "1s", "size": "150kB"} | .network.bandwidth = "10Mbit/s" |
     .sweep.seeds = "1..20" | del(.timeline)'
 expect "a load that the links cannot carry fails" 1 "$program" baseline check "$folder/narrow.json" \
     --set 'clients[0].propose.every=100ms'

@@ -75,7 +75,7 @@ refused "so is one that does not exist" 'did you mean "log-matching"' shrink sto
 
 # ---- catching up ----
 
-# Runs a scenario with a check on followers.lag_ms.
+# Runs a three-node scenario that expects followers.lag_ms to be within bounds, and checks the exit status.
 # Arguments: test name, timeline entries, bounds, exit status (default: 0).
 check_follower_lag()
 {

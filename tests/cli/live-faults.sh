@@ -13,7 +13,7 @@ write_options_scenario()
     plan options "{\"duration\": \"9s\", \"cluster\": {\"nodes\": 3, \"raft\": {$1}}, ${2:-\"seed\": 1}}"
 }
 # Succeeds if live accepts options.json and gets as far as starting the (broken) server. Arguments: flags.
-gets_to_start()
+live_reaches_server_start()
 {
     "$program" live "$folder/options.json" "${broken[@]}" "$@" 2>&1 | tee /dev/stderr | grep -q '^raftsim live: '
 }
@@ -22,14 +22,14 @@ gets_to_start()
 check_suggested_flags()
 {
     refused "$1" "The scenario would run with $2" live "$folder/options.json" "${broken[@]}"
-    holds "and those flags are accepted" eval "gets_to_start $(sed 's/.*The scenario would run with//' "$folder/err")"
+    holds "and those flags are accepted" eval "live_reaches_server_start $(sed 's/.*The scenario would run with//' "$folder/err")"
 }
 stop='"timeline": [{"at": "1s", "do": "stop", "node": "n1"}]'
 stall='"timeline": [{"at": "1s", "do": "disk-stall", "node": "n1", "for": "1s"}]'
 etcd='"preset": "etcd-3.6"'
 
 write_options_scenario "$etcd"', "read": "lease", "stop_hands_over": false, "async_storage": true, "exit_on_removal": "1h"'
-holds "options that nothing in the scenario can use are accepted" gets_to_start
+holds "options that nothing in the scenario can use are accepted" live_reaches_server_start
 write_options_scenario "$etcd"', "stop_hands_over": false' "$stop"
 check_suggested_flags "a switch that matters is named with its other value" "--set cluster.raft.stop_hands_over=true"
 write_options_scenario "$etcd"', "sync_blocks": "node"' "$stall"

@@ -17,7 +17,7 @@ globals().update(page['needless'])
 sys.exit(not ($1))"
 }
 # Prints the leader changes per month, as counted in ordinary one-hour runs. Arguments: flags of sweep.
-count_leader_changes()
+leader_changes_per_month()
 {
     "$program" sweep "$etcd" --format csv "$@" 2>/dev/null | python3 -c "
 import csv, sys
@@ -53,22 +53,22 @@ holds "short runs still see the writes" estimate_satisfies "low < 0.13 < high"
 if at_full_speed; then
     tail=(--set 'network.latency={"mixture": [[500, "2ms"], [1, {"uniform": ["500ms", "4s"]}]]}')
     check_needless_estimate "with pre-vote, where two links must stall at once" 1 "${tail[@]}"
-    holds "the estimate agrees with plain runs" estimate_satisfies "low * 0.85 < $(count_leader_changes "${tail[@]}" --runs 16) < high * 1.15"
+    holds "the estimate agrees with plain runs" estimate_satisfies "low * 0.85 < $(leader_changes_per_month "${tail[@]}" --runs 16) < high * 1.15"
     for loss in 0.06 0.12; do
         lossy=(--set "network.loss=$loss" --set cluster.raft.preset=etcd-3.4)
         check_needless_estimate "a loss of $loss over TCP" 1 "${lossy[@]}"
-        holds "causes no more than its bound" estimate_satisfies "0 < $(count_leader_changes "${lossy[@]}" --runs 4) < high"
+        holds "causes no more than its bound" estimate_satisfies "0 < $(leader_changes_per_month "${lossy[@]}" --runs 4) < high"
     done
     for case in "nomad 0.3 its leader lease" "redpanda 0.35 a lease of whole heartbeats" "kraft-3.9 0.00001 one lost fetch" "kraft-4.3 0.001 two lost fetches"; do
         read -r preset loss cause <<<"$case"
         lossy=(--set "network={\"latency\": \"1ms\", \"loss\": $loss}" --set "cluster.raft.preset=$preset" --set 'disk={}')
         check_needless_estimate "without TCP, $preset can lose a leader through $cause" 1 "${lossy[@]}"
-        holds "  no more often than the bound says" estimate_satisfies "0 < $(count_leader_changes "${lossy[@]}" --runs 40) < high"
+        holds "  no more often than the bound says" estimate_satisfies "0 < $(leader_changes_per_month "${lossy[@]}" --runs 40) < high"
     done
     kraft=(--set 'network={"latency": "1ms"}' --set cluster.raft.preset=kraft-3.9 --set 'disk={}')
     cuts=("${kraft[@]}" --set 'chaos=[{"every": {"exponential": "1h"}, "do": "isolate", "node": "random", "for": "200ms"}]')
     check_needless_estimate "a brief cut can lose a KRaft fetch too" 1 "${cuts[@]}"
-    holds "  as often as in plain runs" estimate_satisfies "low * 0.6 < $(count_leader_changes "${cuts[@]}" --runs 80) < high * 1.4"
+    holds "  as often as in plain runs" estimate_satisfies "low * 0.6 < $(leader_changes_per_month "${cuts[@]}" --runs 80) < high * 1.4"
     check_needless_estimate "a fetch timeout that allows two retries is safe from rare losses" 0 "${kraft[@]}" --set network.loss=0.0003 \
         --set 'cluster.raft.election_timeout=["5s", "5s"]'
     check_needless_estimate "and from bursts of loss that are too short to hit a retry" 0 "${kraft[@]}" \
