@@ -85,6 +85,8 @@ class Facts:
         return len(set(terms)) < len(terms)
 
     def begin_fault(self, record):
+        """Stores the timeline entry that this trace event starts as a Fault, with the nodes and links that it affects.
+        A heal also marks its nodes as healed in all earlier faults."""
         entry = self.scenario["timeline"][record["item"]]
         nodes = set(entry["node"]) if isinstance(entry.get("node"), list) else {record["node"]}
         if entry["do"] in ("isolate", "partition"):
@@ -175,5 +177,6 @@ class Facts:
                 and one["term"] >= self.term(node, one["at_ns"] - 1)]
 
     def faults_between(self, begin, end, *actions):
+        """Returns the faults with one of these actions that are in effect at some time from `begin` to `end`."""
         return [fault for fault in self.faults.values()
                 if fault.begin <= end and fault.end >= begin and fault.entry["do"] in actions]

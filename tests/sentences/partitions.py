@@ -74,6 +74,8 @@ class Outage:
         return False
 
     def leaders_at(self, at):
+        """Returns the brokers that act as the partition's leader at time `at`: they took over, and have neither stepped
+        down nor crashed since."""
         def last_record_time(record, node, **fields):
             return max((one["at_ns"] for one in self.facts.find(record, 0, at, node=node, **fields)), default=0)
         return {node for node in BROKERS if last_record_time("partition_led", node, partition=self.partition) >=
@@ -117,18 +119,23 @@ def was_leader(ctx, node):
 
 @checks_sentence("there was no leader")
 def had_no_leader(ctx):
+    """Checks that the broker named as leader in the metadata, if any, was not leading when the outage began."""
     named = ctx.facts.find("partition_changed", 0, ctx.begin, partition=ctx.partition)
     return not named or named[-1]["leader"] not in ctx.leaders_at(ctx.begin)
 
 
 @checks_sentence("the producer's requests did not reach it")
 def requests_did_not_arrive(ctx):
+    """Checks that a produce request to the leader was in flight for more than half of the outage, and stores that kind
+    of message as the one to blame."""
     ctx.kinds = {"produce"}
     return ctx.was_long_in_flight("produce", None, ctx.leader)
 
 
 @checks_sentence("its replies did not reach the producer")
 def replies_did_not_arrive(ctx):
+    """Checks that a produce reply from the leader was in flight for more than half of the outage, and stores that kind
+    of message as the one to blame."""
     ctx.kinds = {"produce_reply"}
     return ctx.was_long_in_flight("produce_reply", ctx.leader, None)
 
@@ -154,6 +161,8 @@ def waited_for_isr(ctx, followers):
 
 @checks_sentence("the producer was still waiting for a reply from {n}", "the producer had not yet switched over from {n}")
 def used_old_leader(ctx, old):
+    """Checks that `old` is not the leader, but was sent the last produce request before the outage or one during it.
+    Stores all brokers, and the producer's kinds of message, as the ones to blame."""
     ctx.kinds, ctx.brokers = {"produce", "produce_reply", "metadata"}, set(BROKERS)
     sent = ctx.messages("sent", "produce")
     earlier = [one for one in sent if one["at_ns"] <= ctx.begin]
@@ -172,6 +181,8 @@ def was_paused(ctx):
 
 @checks_sentence("only {ns} (?:was|were) in the ISR, and min.insync.replicas is {i}")
 def isr_below_minimum(ctx, isr, least):
+    """Checks that the stated ISR is smaller than `least`, that `least` is the topic's min.insync.replicas, and that the
+    leader refused a write or held a record uncommitted for more than half of the outage."""
     refused = ctx.messages("delivered", "produce_reply", reject=True, **{"from": ctx.leader})
     return len(isr) < least == ctx.facts.scenario["topics"][0]["min_insync_replicas"] and (
         refused or ctx.held_uncommitted_record())
@@ -209,6 +220,8 @@ def cited_fault_fits(ctx, words, line):
 
 @checks_sentence("^All replicas were down(?::| until {n} restarted at {t})")
 def all_replicas_down(ctx, node, at):
+    """Checks that `node` was the first to restart, at time `at`, and that no broker was up just before. If the sentence
+    names no node, checks that no node restarted."""
     starts = ctx.facts.find("started", 1)
     if not starts or not node:
         return not starts and not node
@@ -219,6 +232,7 @@ def all_replicas_down(ctx, node, at):
 
 @checks_sentence("^The .* that {n} sent to {n} at {t} was held up")
 def delayed_message_was_sent(ctx, sender, receiver, at):
+    """Checks that the sender sent the receiver some message at the stated time. Does not check the delay."""
     return ctx.facts.find("sent", *at, node=sender, to=receiver)
 
 
@@ -234,6 +248,7 @@ def heartbeat_arrived_at(ctx, controller, broker, at):
 
 @checks_sentence("^The controller fenced {n} at {t}")
 def broker_was_fenced(ctx, broker, at):
+    """Checks that a metadata change was proposed at the stated time, and that the broker was fenced then or later."""
     return ctx.facts.find("metadata_proposed", *at) and ctx.facts.find("broker_fenced", at.low, broker=broker)
 
 
@@ -244,6 +259,7 @@ def took_over(ctx, node, at):
 
 @checks_sentence("^At {t} n. (?=crashed|was paused)(?:was )?{w}[ .]")
 def leader_stopped(ctx, at, how):
+    """Checks that a broker blamed by earlier sentences crashed or was paused, as `how` says, at the stated time."""
     return any(one["node"] in ctx.brokers for one in ctx.facts.find(how, *at))
 
 

@@ -245,6 +245,8 @@ static const struct {
      "", "", 0},
 };
 
+/* Sets up `stage` with a new run and a scenario, given as single-quoted JSON without the outer
+ * braces. Fails the test if the scenario or its expectations are invalid. */
 static void read_scenario(struct stage *stage, const char *scenario)
 {
     struct text text = {0};

@@ -20,6 +20,8 @@ struct seen {
     uint64_t digest;       /* hash of the times of all observed trace events */
 };
 
+/* Updates a partition's receipt times and longest gap for the consumed Kafka record with id
+ * `record`. Checks that the ids rise. */
 static void on_consumed(struct receipts *receipts, uint64_t now_ms, uint64_t record)
 {
     ck_assert_uint_gt(record, receipts->consumed);
@@ -48,6 +50,7 @@ static void observe_consumer_event(void *state, const struct cluster_state *clus
         seen->idle_fetches++;
 }
 
+/* Runs the rig's scenario with seed 1 until just before 90 s, and returns what was observed. */
 static struct seen run_and_observe_consumer(struct rig *rig)
 {
     struct seen seen = {0};

@@ -13,6 +13,8 @@
  * are pairs of a path and its content. */
 #define limit_with(...) limit_with_files((const char *const[]){__VA_ARGS__, NULL})
 
+/* Returns the CPU limit that is read from a temporary folder with the given files, and removes the
+ * folder. `files` holds pairs of a path and its content, and ends with NULL. */
 static uint32_t limit_with_files(const char *const *files)
 {
     char root[] = "/tmp/raftsim-cgroup-XXXXXX", path[256];

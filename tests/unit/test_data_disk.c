@@ -7,7 +7,7 @@
 
 /* Runs a 100 s scenario in which a producer writes every 20 ms, and returns the value of
  * `metric`. */
-static double metric_after_run(const char *timeline, const char *metric, bool flushes)
+static double metric_after_run(const char *timeline, const char *metric, bool flush_each_record)
 {
     struct text plan = {0};
     struct scenario scenario;
@@ -22,7 +22,7 @@ static double metric_after_run(const char *timeline, const char *metric, bool fl
              "'partitions': 1, 'min_insync_replicas': 2, 'flush_each_record': %s}], 'elector': "
              "{'rules': 'kraft'}, 'clients': [{'produce': "
              "{'topic': 'a', 'every': '20ms', 'acks': 'all', 'from': '5s'}}], 'timeline': [%s]}",
-             flushes ? "true" : "false", timeline);
+             flush_each_record ? "true" : "false", timeline);
     ck_assert_msg(quoted_read(text_of(&plan), &scenario, &error), "%s", error.text);
     run_execute(run, &scenario, 1, NULL);
     ck_assert_msg(!run->cluster->stream->judge.broken, "%s", timeline);

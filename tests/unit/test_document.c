@@ -5,6 +5,7 @@
 
 #include "tests/unit/unit.h"
 
+/* Renders the document and checks that the text equals `wanted`. */
 static void expect_output(struct doc *doc, const char *wanted)
 {
     char *got;

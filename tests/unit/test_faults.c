@@ -6,6 +6,7 @@
 
 #define MS NS_PER_MS
 
+/* Runs a cluster with the given timeline entries on seed 1, and returns its final state. */
 static const struct cluster_state *run_timeline(struct rig *rig, const char *timeline)
 {
     rig_open_led(rig, "", timeline);

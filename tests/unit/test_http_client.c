@@ -21,6 +21,7 @@ struct mock {
     pid_t client;
 };
 
+/* Returns "127.0.0.1" for every node. */
 static struct short_text loopback_address(uint32_t node)
 {
     (void)node;
@@ -64,6 +65,8 @@ static void expect_request(int connection, const char *ending)
     text_close(&got);
 }
 
+/* Accepts a connection, checks that its first request ends with `ending`, and returns the
+ * socket. */
 static int accept_request(const struct mock *mock, const char *ending)
 {
     int connection = accept(mock->listener, NULL, NULL);
@@ -72,6 +75,7 @@ static int accept_request(const struct mock *mock, const char *ending)
     return connection;
 }
 
+/* Checks that the next read finds the connection closed or failed, then closes this end too. */
 static void expect_peer_closed(int connection)
 {
     char byte;

@@ -21,6 +21,7 @@
 #define ELECTOR(more) TOPICS ", \"elector\": {\"rules\": \"kraft\"" more "}"
 #define BROKERS(more) CLUSTER(KRAFT_4) ", " ELECTOR(more)
 
+/* Parses a 60 s scenario with the given top-level keys, and fails the test if it is invalid. */
 static void parse_scenario(struct scenario *scenario, const char *json_keys)
 {
     struct text json = {0};
@@ -46,7 +47,8 @@ struct line {
 };
 
 /* Appends a trace event to the text in `context`, such as "n1 voted t2 p1". The letters t, p, i and
- * v mark the event's term, peer, index and value; fields that are 0 are omitted. */
+ * v mark the event's term, peer, index and value; fields that are 0 are omitted. Skips a
+ * "follows" event that names no leader. */
 static void append_event_text(void *context, struct record record)
 {
     struct text *records = context;
@@ -276,7 +278,7 @@ TEST(a_line_that_is_truncated_or_has_an_unknown_name_produces_no_record)
 /* ---- settings ---- */
 
 /* Checks that `text` contains each of `lines`, a NULL-terminated list, and then clears `text`. */
-static void assert_has_lines(struct text *text, const char *const *lines)
+static void assert_has_lines_and_clear(struct text *text, const char *const *lines)
 {
     for (; *lines; lines++) {
         const char *at = strstr(text_of(text), *lines);
@@ -284,7 +286,7 @@ static void assert_has_lines(struct text *text, const char *const *lines)
     }
     text_clear(text);
 }
-#define HAS(text, ...) assert_has_lines(text, (const char *const[]){__VA_ARGS__, NULL})
+#define HAS(text, ...) assert_has_lines_and_clear(text, (const char *const[]){__VA_ARGS__, NULL})
 
 TEST(a_node_has_its_roles_and_the_timeouts_of_the_scenario)
 {
@@ -421,6 +423,7 @@ static void create_fake_file(struct paths *made, const char *name)
     text_close(&path);
 }
 
+/* Checks that looking for Kafka in `folder` fails with an error that contains `words`. */
 static void assert_kafka_not_found(const char *folder, const char *words)
 {
     struct server server = {.system = &system_kafka};

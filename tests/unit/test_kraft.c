@@ -32,6 +32,7 @@ struct bench {
     struct raft_write written;
 };
 
+/* Feeds one input to the node, and stores its next deadline and the messages that it sends. */
 static void step_once(struct bench *bench, struct raft_input input)
 {
     struct raft_output *output = &bench->output;
@@ -71,6 +72,8 @@ static void wait_until(struct bench *bench, uint64_t at_ns)
     bench->now_ns = at_ns;
 }
 
+/* Resets the bench and starts node 1 from the `durable` state. Nodes 1 to `voters` are the voters,
+ * and the cluster has one more node that is not a member. */
 static void start_node(struct bench *bench, enum raft_protocol protocol, uint32_t voters,
                        struct raft_durable durable)
 {
@@ -110,6 +113,7 @@ static const struct sent *last_message_sent_to(const struct bench *bench,
     return NULL;
 }
 
+/* Returns the last message of this kind sent to node `to`, and fails the test if there is none. */
 static struct sent expect_sent(const struct bench *bench, enum raft_message_kind kind, uint32_t to)
 {
     const struct sent *sent = last_message_sent_to(bench, kind, to);
@@ -130,6 +134,7 @@ static void deliver_message(struct bench *bench, struct raft_message label, stru
         bench, (struct raft_input){.kind = RAFT_RECEIVE, .message = &label, .body = &payload});
 }
 
+/* Delivers a message to node 1 with request id 1 and no log entries. */
 static void deliver_request(struct bench *bench, struct raft_message label)
 {
     deliver_message(bench, label, (struct payload){.body.request = 1});
@@ -160,6 +165,7 @@ static void start_as_leader(struct bench *bench, enum raft_protocol protocol,
     ck_assert_int_eq(bench->view->role, RAFT_LEADER);
 }
 
+/* Delivers a fetch from follower `from`, whose log matches node 1's log and ends at `index`. */
 static void deliver_fetch_from(struct bench *bench, uint32_t from, uint64_t index)
 {
     deliver_request(bench,

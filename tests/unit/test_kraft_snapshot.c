@@ -24,6 +24,7 @@ static void run_snapshot_scenario(struct stage *stage, const char *preset, const
     text_close(&plan);
 }
 
+/* Returns true if n3's applied index is at most two entries behind that of n1. */
 static bool n3_has_caught_up(const struct stage *stage)
 {
     const struct cluster_state *cluster = stage->run->cluster;

@@ -63,6 +63,8 @@ static void send_datagram(const struct agent *agent, uint32_t to, char kind, lon
            sizeof address);
 }
 
+/* Reads one datagram. A 'c' datagram is counted and its order is noted. Any other is printed, and
+ * an 'h' datagram is also passed on to the next host until its number reaches HOPS. */
 static void receive_datagram(struct agent *agent)
 {
     long datagram[2];
@@ -87,6 +89,8 @@ static void start_connecting(struct agent *agent, uint32_t to)
     agent->sockets[DIALLED] = (struct pollfd){.fd = dialled, .events = POLLOUT};
 }
 
+/* Prints "connected", "refused" or "reset" for the dialled socket. From then on the socket is
+ * polled for input, or not at all if it has failed. */
 static void print_connection_result(struct pollfd *dialled)
 {
     int failure = 0;
@@ -103,6 +107,7 @@ struct command {
     long number;
 };
 
+/* Reads one command from standard input and executes it. */
 static void execute_command(struct agent *agent)
 {
     struct command command;
@@ -128,6 +133,8 @@ static void execute_command(struct agent *agent)
     }
 }
 
+/* Runs the test process of one host: prints "ready", then serves datagrams, connections and
+ * commands from standard input. Returns exit status 1 if polling fails. */
 static int run_agent(void *context, uint32_t host)
 {
     (void)context;
@@ -164,11 +171,13 @@ struct script_state {
     int transcript;
 };
 
+/* Waits up to PATIENCE_NS for the lab's next event, such as output or the exit of a process. */
 static struct lab_event next_event(struct script_state *state)
 {
     return lab_wait(state->lab, wall_ns() + PATIENCE_NS);
 }
 
+/* Returns the output that the event carries, cut to fit, or "" for another kind of event. */
 static struct short_text output_of(struct lab_event event)
 {
     struct short_text text = {""};
@@ -210,7 +219,7 @@ static void send_and_log(struct script_state *state, uint32_t host, struct comma
 }
 
 /* Waits until every packet that `host` has sent has arrived or is lost. It does so by sending one
- * more packet to n3, which no test cuts off. */
+ * more packet to n3, which no test cuts off. Events of other hosts go to the transcript. */
 static void wait_for_delivery(struct script_state *state, uint32_t host)
 {
     send_command(state, host, (struct command){SEND, 3, 0});
@@ -218,6 +227,8 @@ static void wait_for_delivery(struct script_state *state, uint32_t host)
         add_event_to_transcript(state, event);
 }
 
+/* Applies `state->links` to the lab, and checks that the reported time of the change lies within
+ * this call. */
 static void apply_link_settings(struct script_state *state)
 {
     struct error error;
@@ -226,6 +237,7 @@ static void apply_link_settings(struct script_state *state)
     must(since_ns >= before_ns && since_ns <= wall_ns());
 }
 
+/* Starts the process on `host`. If that fails, writes the error to the transcript. */
 static void start_process(struct script_state *state, uint32_t host, struct lab_process process)
 {
     struct error error;
@@ -233,6 +245,7 @@ static void start_process(struct script_state *state, uint32_t host, struct lab_
         dprintf(state->transcript, "%s; ", error.text);
 }
 
+/* Starts run_agent() on each host, and waits for each to print "ready". */
 static void start_agents(struct script_state *state)
 {
     for (uint32_t host = 1; host <= HOSTS; host++) {
@@ -666,6 +679,8 @@ TEST(the_lab_measures_how_late_the_machine_wakes_processes)
     expect_transcript(check_scheduling_delay_report, (struct lab_plan){0}, "measured; ");
 }
 
+/* Forks a child that starts its own session and prints "detached". Both processes then wait for a
+ * signal. */
 static int become_a_daemon(void *context, uint32_t host)
 {
     (void)context, (void)host;

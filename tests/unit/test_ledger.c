@@ -13,6 +13,7 @@ static struct raft_entry pseudo_random_entry(uint64_t seed, uint64_t index)
     return (struct raft_entry){.term = 1 + index / 700 * seed, .id = id};
 }
 
+/* Replaces the ledger's contents with COUNT pseudo-random entries. */
 static void fill_ledger(struct raft_ledger *ledger, uint64_t seed)
 {
     ledger_clear(ledger);
@@ -52,14 +53,16 @@ TEST(consecutive_commands_take_only_a_few_bytes_per_block)
     ledger_close(&ledger);
 }
 
-/* Checks that the log holds the entries of seed 1, except for an entry of seed 2 at index `odd`. */
-static void assert_entries(const struct raft_log *log, uint64_t odd)
+/* Checks that the log holds the entries of seed 1, except for an entry of seed 2 at
+ * `replaced_index`. */
+static void assert_entries(const struct raft_log *log, uint64_t replaced_index)
 {
     for (uint64_t index = log->first; index <= log->last; index++) {
         struct raft_entry copy;
         log_copy(log, index, 1, &copy);
         assert_quietly(entries_equal(copy, log_entry(log, index)));
-        assert_quietly(entries_equal(copy, pseudo_random_entry(index == odd ? 2 : 1, index)));
+        assert_quietly(
+            entries_equal(copy, pseudo_random_entry(index == replaced_index ? 2 : 1, index)));
     }
 }
 

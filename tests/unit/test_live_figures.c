@@ -17,6 +17,8 @@ static struct metric_sample_list evenly_spaced_samples(size_t count, double from
     return samples;
 }
 
+/* Returns the distance between the real samples `a` and the simulated samples `b`, with `slack` as
+ * the tolerance, and frees both lists. */
 static struct distance compare_and_free_samples(struct metric_sample_list a,
                                                 struct metric_sample_list b, double slack)
 {
@@ -213,7 +215,7 @@ TEST(partitions_that_lose_one_broker_give_one_sample)
 /* Compares simulated failovers of 1,000 to 1,020 ms with real failovers that take `factor` times as
  * long. Checks that the verdict is "differs", and that the difference is called slight (under 10 %)
  * exactly if `expect_slight` is set. Returns the verdict's explanation. */
-static struct text compare_scaled_failovers(size_t runs, double factor, bool expect_slight)
+static struct text expect_scaled_failovers_differ(size_t runs, double factor, bool expect_slight)
 {
     struct stage stage;
     struct text reason = {0};
@@ -248,7 +250,8 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
         {30, 3.2, false, "(3.2 times as much)"},
     };
     for (size_t i = 0; i < countof(rows); i++) {
-        struct text reason = compare_scaled_failovers(rows[i].runs, rows[i].factor, rows[i].slight);
+        struct text reason =
+            expect_scaled_failovers_differ(rows[i].runs, rows[i].factor, rows[i].slight);
         ck_assert_msg(strstr(text_of(&reason), rows[i].words), "%s", text_of(&reason));
         text_close(&reason);
     }
@@ -256,6 +259,8 @@ TEST(a_difference_is_reported_with_its_size_and_called_slight_only_with_enough_s
 
 /* ---- simulated runs in place of real ones ---- */
 
+/* Simulates `count` runs with consecutive seeds, and adds their samples to `samples`, an array with
+ * one list per live metric. */
 static void add_samples_from_runs(struct stage *stage, uint64_t first_seed, uint64_t count,
                                   struct metric_sample_list *samples)
 {

@@ -54,6 +54,8 @@ TEST_EACH(a_difference_that_noise_can_explain_is_inconclusive, 0, countof(waits)
 
 /* ---- samples recorded from real runs (see tests/live/README.md) ---- */
 
+/* Adds the samples in a JSON recording of real runs to `real`, an array with one list per
+ * metric. */
 static void read_samples(const char *path, struct metric_sample_list *real)
 {
     char *text = file_text(path);
@@ -70,6 +72,7 @@ static void read_samples(const char *path, struct metric_sample_list *real)
     free(text);
 }
 
+/* Simulates seeds 1 to 1000, and adds the samples to `simulated`, which has one list per metric. */
 static void collect_simulated_samples(const struct scenario *scenario,
                                       struct metric_sample_list *simulated)
 {

@@ -20,6 +20,7 @@ static const struct log_program programs[] = {
 static const struct log_format with_names = {
     .name = "novel", .help = "Novel", .ids = IDS_NAMES, .programs = programs, .texts = no_texts};
 
+/* Parses `example_log` into `logs`, by way of a temporary file. */
 static void read_example_log(struct logs *logs)
 {
     char path[] = "/tmp/raftsim-log-XXXXXX";

@@ -23,6 +23,7 @@ static const struct date today = {2026, 12, 21};
 
 /* ---- archives and compressed files ---- */
 
+/* Appends up to 100 bytes of the stream, and then its error if any, to the text in `context`. */
 static void append_file_contents(void *context, struct log_stream *stream)
 {
     char bytes[100];
@@ -48,6 +49,8 @@ static void gzip_in_place(struct text *text)
     text_bytes(text, packed, z.total_out);
 }
 
+/* Unpacks the first `size` bytes of `file`, which may be an archive or compressed. Checks that the
+ * contents, together with any skip reasons and errors, equal `wanted`. */
 static void assert_unpacks_to(const struct text *file, size_t size, const char *wanted)
 {
     struct text output = {0};
@@ -166,6 +169,8 @@ static bool append_unless_comment(void *context, struct log_entry *entry)
     return *entry->line != '#';
 }
 
+/* Splits the text `file` into log entries, and checks that they equal `wanted`, in the form that
+ * append_unless_comment() writes. */
 static void assert_splits_into(const char *file, const char *wanted)
 {
     struct text output = {0};

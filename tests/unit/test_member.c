@@ -61,6 +61,8 @@ static struct node_options options_of(uint32_t id)
     return (struct node_options){.raft = node->options, .burst = node->burst, .host = node->host};
 }
 
+/* Creates a temporary folder, the nodes' keys and a loopback socket for each node, and gives the
+ * test a deadline of 30 s. Starts no node. */
 static void set_up(void)
 {
     snprintf(folder, sizeof folder, "/tmp/raftsim-member-XXXXXX");
@@ -135,6 +137,9 @@ static void on_step_report(struct seen *seen, const struct member_step *step)
     seen->opened = true;
 }
 
+/* Reads one report from the node's process, checks it against the earlier ones, and updates
+ * `node->seen`. Stores other output as error text, and reaps the process if the socket has
+ * ended. */
 static void read_report(struct process *node)
 {
     struct member_report report;
@@ -158,6 +163,8 @@ static void read_report(struct process *node)
     }
 }
 
+/* Waits up to 100 ms, and reads one report from each node that has sent one. Fails the test if its
+ * deadline has passed. */
 static void poll_nodes(void)
 {
     struct pollfd sockets[NODES];
@@ -175,6 +182,8 @@ static void poll_nodes(void)
     while (!(condition))                                                                           \
     poll_nodes()
 
+/* Forks the process of node `id`, forgets its earlier reports, and waits until it reports its
+ * initial state or exits. */
 static void start_node(uint32_t id)
 {
     struct process *node = &nodes[id];
@@ -206,6 +215,8 @@ static void start_node(uint32_t id)
     RUN_UNTIL(node->seen.opened || node->seen.exited);
 }
 
+/* Parses a scenario of `count` nodes into the global `scenario`. `raft` holds the keys of "raft",
+ * and `more` holds extra keys of "cluster", each preceded by a comma. */
 static void read_scenario(uint32_t count, const char *raft, const char *more)
 {
     struct text plan = {0};
@@ -228,6 +239,7 @@ static void send_command(uint32_t id, struct member_order order)
     assert_quietly(send(nodes[id].socket, &order, sizeof order, MSG_NOSIGNAL) == sizeof order);
 }
 
+/* Makes node `id` campaign, and waits until it leads and each running node has applied its log. */
 static void elect_and_await_followers(uint32_t id)
 {
     send_command(id, (struct member_order){.input = RAFT_CAMPAIGN});
@@ -243,6 +255,7 @@ static void propose_and_await_apply(uint32_t id, uint64_t command)
     RUN_UNTIL(observations_of(id)->log[observations_of(id)->applied].id == command);
 }
 
+/* Waits for the node's process to end, and returns true if it exited with `status`. */
 static bool exits_with_status(uint32_t id, int status)
 {
     RUN_UNTIL(observations_of(id)->exited);

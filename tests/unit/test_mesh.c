@@ -32,6 +32,8 @@ static struct mesh_limits limits;
 static uint64_t give_up_ns;
 static void (*sigpipe_before)(int);
 
+/* Stores the message's bytes and sender in the `struct end` in `context`. Returns false, to reject
+ * the message, if the test has set `rejects`. */
 static bool on_message_received(void *context, const struct mesh_message *message)
 {
     struct end *end = context;
@@ -40,6 +42,8 @@ static bool on_message_received(void *context, const struct mesh_message *messag
     return !end->rejects;
 }
 
+/* Counts messages lost in the queue or with the connection, and checks that they were for node
+ * 2. */
 static void on_message_lost(void *context, const struct mesh_message *message, enum loss_reason why)
 {
     struct end *end = context;
@@ -48,6 +52,7 @@ static void on_message_lost(void *context, const struct mesh_message *message, e
     end->lost_with_connection += why == LOSS_CONNECTION;
 }
 
+/* Counts a change of the connection to node 2, and stores the reason as the latest failure. */
 static void on_connection_changed(void *context, uint32_t peer, enum disconnect why)
 {
     struct end *end = context;
@@ -56,6 +61,8 @@ static void on_connection_changed(void *context, uint32_t peer, enum disconnect 
     end->failure = why;
 }
 
+/* Creates the keys, the default limits, and a socket and an event loop for each end. Ignores
+ * SIGPIPE, and gives the test a deadline of 30 s. */
 static void set_up(void)
 {
     sigpipe_before = signal(SIGPIPE, SIG_IGN);
@@ -107,6 +114,8 @@ static void open_sender_and_receiver(void)
     open_mesh_as(receiver, 2);
 }
 
+/* Runs the event loop of each end that is not stalled once, then waits up to 1 ms for activity.
+ * Fails the test if its deadline has passed. */
 static void poll_loops(void)
 {
     struct pollfd loops[2];
@@ -124,6 +133,7 @@ static void poll_loops(void)
     while (!(condition))                                                                           \
     poll_loops()
 
+/* Sends the text from the sender to node 2. */
 static void send_text(const char *text)
 {
     mesh_send(sender->mesh, &(struct mesh_message){2, (const uint8_t *)text, strlen(text)});
@@ -289,6 +299,7 @@ TEST(a_message_that_the_receiver_rejects_closes_the_connection)
     ck_assert_uint_eq(receiver->received.size, 1);
 }
 
+/* Opens a plain TCP connection to node 2, and returns its socket. */
 static int connect_without_tls(void)
 {
     int client = socket(AF_INET, SOCK_STREAM, 0);
@@ -296,6 +307,8 @@ static int connect_without_tls(void)
     return client;
 }
 
+/* Returns true if a read finds the socket closed or failed. Does not wait, and discards up to 256
+ * bytes of pending input. */
 static bool is_closed_by_peer(int client)
 {
     char block[256];

@@ -330,6 +330,8 @@ struct commands {
     uint64_t count;
 };
 
+/* Stores when a command was proposed or, on a commit event, when each newly committed entry was
+ * proposed and committed. */
 static void record_command_times(void *state, const struct cluster_state *cluster,
                                  const struct record *record)
 {
@@ -347,6 +349,7 @@ static void record_command_times(void *state, const struct cluster_state *cluste
     }
 }
 
+/* Clears the `struct commands` in `context`, and has it record proposal and commit times. */
 static void subscribe_to_command_times(void *context, const struct cluster_state *cluster)
 {
     memset(context, 0, sizeof(struct commands));

@@ -17,6 +17,8 @@ struct seen {
     bool disorder;            /* acknowledgements or the leader's log are out of order */
 };
 
+/* Notes the acknowledgement of the Kafka record with id `record`: updates the longest gap between
+ * acknowledgements, and flags an id that is out of order. */
 static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
 {
     if (seen->acked_ms && now_ms - seen->acked_ms > seen->stall_ms) {
@@ -28,6 +30,7 @@ static void on_acked(struct seen *seen, uint64_t now_ms, uint64_t record)
     seen->acked_ms = now_ms;
 }
 
+/* Updates the `struct seen` in `state`. Before 10 s, it ignores all events but acknowledgements. */
 static void observe_producer_event(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

@@ -25,6 +25,7 @@ struct fake {
     char folder[32], path[64];
 };
 
+/* Writes `script` to an executable shell script called `name` in a new temporary folder. */
 static struct fake create_fake_server(const char *name, const char *script)
 {
     struct fake fake = {.folder = "/tmp/raftsim-XXXXXX"};
@@ -167,6 +168,7 @@ struct run {
     struct text records;
 };
 
+/* Appends a trace event to the text `records`, such as "n1 started 4; " for a start in term 4. */
 static void append_event_text(void *records, struct record record)
 {
     text_add(records, "n%" PRIu32 " %s", record.node,
@@ -186,7 +188,7 @@ static void append_event_text(void *records, struct record record)
 }
 
 /* Creates a run from JSON written with single quotes. `cluster` holds the keys of "cluster", and
- * `more` holds extra top-level keys. */
+ * `more` holds extra top-level keys. The first letter of `preset` selects etcd, Vault or Nomad. */
 static struct run *new_run(const char *preset, const char *cluster, const char *more)
 {
     struct run *run = allocate(1, sizeof *run);
@@ -328,8 +330,8 @@ TEST(every_option_that_matters_to_a_live_run_is_compared)
 
 enum { NO_LAB = 77 };
 
-/* Starts node 2 in a private test network, and copies what it prints to `output`. Returns an exit
- * status. */
+/* Starts node 2 in a private test network, and copies what it prints to `output`. Returns 0 on
+ * success, NO_LAB if the network cannot be created, or 1 if the node fails to start. */
 static int start_member_and_copy_output(struct run *run, int output)
 {
     struct error error = {""};

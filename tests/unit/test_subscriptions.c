@@ -16,6 +16,7 @@ struct listener {
     struct calls_seen *seen;
 };
 
+/* Appends the number of the listener in `state` to the list of observers that were called. */
 static void record_observer_call(void *state, const struct cluster_state *cluster,
                                  const struct record *record)
 {

@@ -53,6 +53,7 @@ static bool transmit_next_packet(struct pair *pair, int from)
     return true;
 }
 
+/* Exchanges packets between the two ends, and advances the clock until it reaches at least `ms`. */
 static void run_until_ms(struct pair *pair, uint64_t ms)
 {
     while (pair->now_ns < ms * NS_PER_MS) {

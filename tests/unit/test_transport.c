@@ -22,6 +22,7 @@ struct seen {
     uint64_t failed_ms; /* when a client's call first failed */
 };
 
+/* Updates the `struct seen` in `state` from one trace event. Ignores events before 2 s. */
 static void observe_traffic_event(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {
@@ -52,6 +53,8 @@ static void observe_traffic_event(void *state, const struct cluster_state *clust
         seen->failed_ms = ms;
 }
 
+/* Runs a 30 s scenario in which n1 campaigns at 1 s, and returns the traffic observed between n1
+ * and n2. Each argument is the JSON content of the scenario section of the same name. */
 static struct seen run_with_clients(const char *network, const char *timeline, const char *clients)
 {
     struct seen seen = {.heard_ms = 2000};
