@@ -4,6 +4,7 @@
 #include "sim/observe/judge/partition_health.h"
 #include "sim/observe/judge/promise.h"
 
+/* Counts the partitions that the running broker `id` leads, except those of the offsets topic. */
 uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id)
 {
     if (!cluster->brokers || !cluster->nodes[id]->running)
@@ -45,6 +46,8 @@ static void add_partition_to_name_list(struct troubled *unhealthy, uint32_t part
         unhealthy->partitions[unhealthy->named++] = partition;
 }
 
+/* Counts the leaderless and the under-replicated data partitions, and lists the first few,
+ * leaderless ones first. */
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
 {
     struct troubled unhealthy = {.named = 0}, rest = {.named = 0};

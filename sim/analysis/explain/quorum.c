@@ -69,6 +69,8 @@ static bool is_same_voter_state(const struct no_quorum *a, const struct no_quoru
            a->hub == b->hub;
 }
 
+/* Stores an entry for each node that became a voter or stopped being one since the last call. After
+ * any membership change, flags the quorum to be checked again. */
 static void track_membership_changes(struct watch *watch, const struct cluster_state *cluster)
 {
     if (cluster->members_from == watch->members_from)
@@ -499,6 +501,7 @@ static bool is_over_10_percent_longer(uint64_t one_ns, uint64_t other_ns)
     return one_ns > other_ns + other_ns / 10;
 }
 
+/* Appends "FROM to TO", or "FROM on" if `to_ns` is NONE_NS. */
 static void append_time_range(uint64_t from_ns, uint64_t to_ns, struct text *text)
 {
     text_add(text, "%s", short_at(from_ns).text);
@@ -509,7 +512,8 @@ static void append_time_range(uint64_t from_ns, uint64_t to_ns, struct text *tex
 }
 
 /* Appends the start and end of the period without a quorum, as in "From 2.000 s to 5.000 s, ", and
- * returns true. Appends nothing and returns false if that period covers the whole outage. */
+ * returns true. Appends nothing and returns false if that period covers the whole outage. If the
+ * quorum was missing for notably longer than this period, a sentence that says so comes first. */
 static bool append_quorum_loss_period(const struct explain *explain,
                                       const struct no_quorum *missing, uint32_t outage_index,
                                       struct text *text)

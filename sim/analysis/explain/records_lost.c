@@ -44,6 +44,7 @@ static const struct deed *last_disk_wipe(const struct explain *explain,
     return broker ? fault_find(explain->cluster, query) : NULL;
 }
 
+/* Returns the brokers that are replicas of the partition that lost the records. */
 static struct raft_set all_replicas(const struct explain *explain, const struct records_lost *lost)
 {
     return replicas_of(explain, lost->partition,
@@ -108,6 +109,8 @@ static bool has_acks_1_producer(const struct scenario *scenario, uint32_t partit
     return false;
 }
 
+/* Appends why acknowledged Kafka records were lost: a wiped disk, replicas that never return, a
+ * lost page cache, an unclean election, or unfinished replication. */
 static void append_loss_reason(const struct explain *explain, const struct records_lost *lost,
                                struct text *text)
 {

@@ -113,6 +113,7 @@ const struct catch_up *worst_failing_catch_up(const struct run *run)
     return worst && (worst->end == CATCH_UP_OPEN || worst->outdated) ? worst : NULL;
 }
 
+/* Returns true if the snapshot was sent to the lagging follower while it was catching up. */
 static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfer,
                                 const struct catch_up *one)
 {
@@ -162,9 +163,9 @@ void catch_up_summary(const struct explain *explain, struct text *text)
 
 /* ---- the explanation's section on snapshots ---- */
 
-static void append_snapshot_transfer(const struct explain *explain,
-                                     const struct snapshot_transfer *snapshot_transfer,
-                                     struct text *text)
+static void describe_snapshot_transfer(const struct explain *explain,
+                                       const struct snapshot_transfer *snapshot_transfer,
+                                       struct text *text)
 {
     text_add(text, "At %s %s began to send %s a snapshot up to index %s",
              short_at(snapshot_transfer->sent_ns).text, name_of(explain, snapshot_transfer->from),
@@ -193,8 +194,8 @@ void snapshot_lines(const struct explain *explain, struct lines *lines)
         return;
     for (size_t i = 0; i < all->snapshot_transfer_count && lines->count < TRANSFERS_SHOWN; i++)
         if (belongs_to_catch_up(&all->snapshot_transfers[i], one))
-            append_snapshot_transfer(explain, &all->snapshot_transfers[i],
-                                     lines_add(lines, "snapshot"));
+            describe_snapshot_transfer(explain, &all->snapshot_transfers[i],
+                                       lines_add(lines, "snapshot"));
     struct text *text = lines_add(lines, "result");
     catch_up_text(explain->cluster, one, text);
     text_add(text, ".%s",

@@ -171,6 +171,8 @@ static struct raft_set running_nodes(const struct explain *explain, struct raft_
     return nodes;
 }
 
+/* If no eligible replica can take over the partition, counts it in `offline`, and merges in its
+ * replicas and its unclean election setting. */
 static void count_partition_if_offline(const struct explain *explain,
                                        const struct partition_episode *failover,
                                        struct offline *offline)
@@ -272,6 +274,8 @@ void list_recovery_steps(const struct explain *explain, struct recovery_steps *a
     add_offline_partition_advice(explain, advice);
 }
 
+/* Returns the heading for the recovery steps: about leaders if a partition is offline, or else
+ * about the quorum. */
 const char *recovery_title(const struct explain *explain)
 {
     return find_offline_partitions(explain).count ? "HOW TO GET LEADERS AGAIN"

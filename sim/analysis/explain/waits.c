@@ -114,6 +114,8 @@ static void store_delays_on_links_of(struct waits *waits, const struct cluster_s
     }
 }
 
+/* Stores whether and why a connection is down. For a disconnect between running nodes, also stores
+ * the event and the messages that are delayed between them. */
 static void observe_connection(struct waits *waits, const struct cluster_state *cluster,
                                const struct record *record)
 {
@@ -128,6 +130,8 @@ static void observe_connection(struct waits *waits, const struct cluster_state *
     store_delays_on_link(waits, cluster, record->peer, record->node);
 }
 
+/* Stores a message between running nodes that arrived late, or was lost to a broken connection or a
+ * cut link. Ignores other losses. */
 static void store_stalled_or_lost_message(struct waits *waits, const struct cluster_state *cluster,
                                           const struct record *record)
 {
@@ -146,6 +150,9 @@ static void store_stalled_or_lost_message(struct waits *waits, const struct clus
     store_message_delay(waits, wait);
 }
 
+/* Stores the stalled message, lost message or connection change that the event reports. For other
+ * events, stores the current delays on the links of the event's node, or on all links at the
+ * end. */
 static void dispatch_transport_event(void *state, const struct cluster_state *cluster,
                                      const struct record *record)
 {
@@ -174,6 +181,7 @@ void waits_open(struct waits *waits, const struct cluster_state *cluster)
             (struct subscription){.observe = dispatch_transport_event, .state = waits});
 }
 
+/* Frees the stored message delays and disconnects, and leaves `waits` empty. */
 void waits_close(struct waits *waits)
 {
     for (size_t i = 0; i < waits->list_count; i++)

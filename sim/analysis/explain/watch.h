@@ -238,6 +238,7 @@ struct watch {
     struct flights flights;
 };
 
+/* Returns true if the node is up, but is held by something other than its disk. */
 static inline bool node_is_paused(const struct node_state *node)
 {
     return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);

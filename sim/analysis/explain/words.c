@@ -18,6 +18,7 @@ const char *leader_heartbeat_noun(const struct explain *explain)
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
 }
 
+/* Returns the name of the timeout that started the campaign. */
 const char *timeout_name(const struct campaign_start *start)
 {
     return start->fetch_timeout ? "fetch timeout" : "election timeout";
@@ -138,6 +139,7 @@ const char *fault_noun(const struct deed *fault)
     return fault_name_of(fault).noun;
 }
 
+/* Returns true if the set holds every node of the cluster, and there are at least two. */
 static bool is_all_nodes(const struct explain *explain, const struct raft_set *nodes)
 {
     return raft_set_count(nodes) > 1 && raft_set_count(nodes) == explain->page.scenario->node_count;
@@ -196,7 +198,8 @@ const char *dial_failure_phrase(const struct deed *fault)
     return dial_obstacle(fault);
 }
 
-/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". */
+/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
+ * named, so that later sentences need not repeat it. */
 void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
@@ -270,7 +273,8 @@ void likely_cause_text(const struct explain *explain, const struct deed *fault,
     text_add(text, ".");
 }
 
-/* Appends a clause such as " because of a crash (line 24)". Does nothing if `fault` is NULL. */
+/* Appends a clause such as " because of a crash (line 24)". Does nothing if `fault` is NULL, or if
+ * the short explanation has already named the fault. */
 void because_of_fault_text(const struct explain *explain, const struct deed *fault,
                            struct text *text)
 {
@@ -306,6 +310,8 @@ const struct deed *longest_fault(const struct explain *explain, struct fault_que
     return found;
 }
 
+/* Returns true if the node is down, and a fault that never ends keeps it down or fails its
+ * writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node)
 {
     const struct fault_query down = {

@@ -23,7 +23,8 @@ bool concurrency_limit_allows_run(const struct concurrency_limit *pace, uint32_t
 }
 
 /* Adapts the limit on concurrent runs after a run ends. If machine load disturbed the run, the
- * limit drops to half of `running`. Otherwise it grows by one. */
+ * limit drops to half of `running`. Otherwise it grows by one. `number` is the run's position in
+ * start order. */
 void concurrency_limit_update(struct concurrency_limit *pace, uint64_t number, uint32_t running,
                               bool disturbed)
 {

@@ -93,7 +93,7 @@ static double quantile_or_mean(const struct metric_sample_list *samples, uint64_
 
 /* Stores the size of the difference in `distance`. For times, tries the median, mean, p90 and p10
  * in turn. Uses the first that differs by at least SLIGHT_SHARE, or else the one that differs most.
- * For counts, uses the mean. */
+ * For counts, uses the mean. Also decides whether the difference counts as large. */
 static void measure_difference(struct distance *distance, const struct metric_sample_list *real,
                                const struct metric_sample_list *simulated,
                                struct live_metric_tolerance tolerance)
@@ -120,8 +120,8 @@ static void measure_difference(struct distance *distance, const struct metric_sa
 
 /* ---- noise ---- */
 
-/* Returns how far a sample may be off if the machine stalled for `late_ms` while it was
- * measured. */
+/* Returns how far a sample may be off if the machine stalled for `late_ms` while it was measured. A
+ * count may be off by 1 after a long stall. */
 static double measurement_error_of(double late_ms, struct live_metric_tolerance tolerance)
 {
     return tolerance.counts ? late_ms > tolerance.stall_ms : fmax(late_ms, tolerance.calm_noise_ms);
@@ -133,6 +133,8 @@ static double outlier_tolerance(struct live_metric_tolerance tolerance)
     return fmax(tolerance.slack, SLIGHT_SHARE * tolerance.whole);
 }
 
+/* Returns true if `a` is shifted above `b` by a Kolmogorov-Smirnov distance over `critical`, or has
+ * significantly more large outliers. */
 static bool is_significantly_larger(const struct metric_sample_list *a,
                                     const struct metric_sample_list *b,
                                     struct live_metric_tolerance tolerance, double critical)

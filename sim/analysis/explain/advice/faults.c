@@ -213,6 +213,8 @@ static void override_network_key(const struct fixes *fixes, struct fix *fix, con
     }
 }
 
+/* Makes the fix set the scenario's one-way latencies to `wanted_ns` and its round trips to twice
+ * that. Also names the old `latency` as the cause that the fix removes. */
 static void override_network_latency(const struct fixes *fixes, struct fix *fix,
                                      const struct distribution *latency, uint64_t wanted_ns)
 {
@@ -221,7 +223,9 @@ static void override_network_latency(const struct fixes *fixes, struct fix *fix,
     name_slowness_as_cause(fix, "messages", latency);
 }
 
-static void add_network_fixes(struct fixes *fixes)
+/* Proposes three fixes: removing link faults, packet loss and latency spikes; more bandwidth; and
+ * moving the servers closer together. */
+static void propose_network_fixes(struct fixes *fixes)
 {
     static const struct fix_kind wider = {
         EFFORT_NETWORK, REMOVES_FAULTS,
@@ -272,5 +276,5 @@ void propose_fault_removals(struct fixes *fixes)
                    "clients, and split large requests");
     add_fault_removal(fixes, ADDRESSES);
     add_fault_removal(fixes, CLIENT_LINKS);
-    add_network_fixes(fixes);
+    propose_network_fixes(fixes);
 }

@@ -18,6 +18,8 @@ static fix_proposer *const makers[] = {
     propose_fault_removals,    propose_snapshot_fixes,
 };
 
+/* Appends a candidate fix of this kind, with no scenario changes yet. The returned pointer is valid
+ * until the next call. */
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
 {
     fixes->items = make_room(fixes->items, &fixes->room, fixes->count + 1, sizeof *fixes->items);
@@ -130,6 +132,8 @@ static bool isolates_only_this_node(const struct cluster_state *cluster, const s
     return true;
 }
 
+/* Returns the node whose links the fault cuts in both directions, while sparing all other links.
+ * Returns 0 if there is none. */
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -143,6 +147,8 @@ uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
     return 0;
 }
 
+/* Returns the nodes that this fault hit, plus those that the same action hit at the same
+ * instant. */
 struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault)
 {
     const struct fault_query now = {.during = timespan_at(fault->began_ns)};
@@ -193,6 +199,8 @@ static bool system_allows_fix(const struct scenario *before, const struct scenar
     return true;
 }
 
+/* Returns true if the fix just changes settings, as opposed to hardware, procedures or the version.
+ * Risky settings that give up a protection do not count. */
 static bool is_configuration_change(const struct fix *fix)
 {
     const uint32_t settings = 1U << EFFORT_SETTING | 1U << EFFORT_DEFAULTS | 1U << EFFORT_NUMBER |
@@ -272,6 +280,7 @@ static void keep_fixes_worth_trying(struct fixes *fixes)
     free(all);
 }
 
+/* Fills `fixes` with the changes that are worth a rerun for the goal's harm, easiest first. */
 void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal)
 {
     const struct scenario *scenario = run->scenario;

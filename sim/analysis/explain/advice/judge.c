@@ -99,6 +99,7 @@ static enum level rate_remaining_harm(const struct sums *sums, const struct goal
                : LEVEL_SAME;
 }
 
+/* Sorts `numbers` in place and returns their lower median, or 0 if there are none. */
 static uint64_t median(uint64_t *numbers, uint32_t count)
 {
     stable_sort(numbers, count, sizeof *numbers, compare_numbers);

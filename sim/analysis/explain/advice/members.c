@@ -102,7 +102,8 @@ static bool is_round_robin(const struct raft_set *zones, uint32_t zone_count, ui
     return true;
 }
 
-/* Assigns zones to the new nodes and to the `moved` nodes. */
+/* Adds overrides to the fix that put the new nodes and the `moved` nodes into the least used
+ * zones. */
 static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
                                   const struct shape *shape, const struct raft_set *moved)
 {

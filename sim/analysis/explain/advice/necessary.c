@@ -25,7 +25,8 @@ static bool is_harm_gone_in_variant(struct advice *advice, struct trial_variant 
     return gone;
 }
 
-/* Returns the nodes that the fault must hit for the harm to occur. */
+/* Returns the nodes that the fault must hit for the harm to occur, found by rerunning with each one
+ * spared. The set is empty for a chaos fault, a single target, or more than NODES_MAX targets. */
 static struct raft_set necessary_nodes(struct advice *advice, const struct deed *fault,
                                        uint64_t budget)
 {

@@ -73,6 +73,7 @@ static bool shows_worse_problem(const struct run *run, const struct goal *origin
             !score_of(run, &goal).ordinary);
 }
 
+/* Returns true if `run` elected at least two leaders after its first. */
 static bool changes_leader_repeatedly(const struct run *run, const struct goal *original)
 {
     return score_of(run, original).changes >= 2;
@@ -208,6 +209,7 @@ static void plan_reruns_and_run_baseline(struct search *search)
 
 /* ---- screening ---- */
 
+/* Sorts the fixes so that the one to advise first comes first. */
 static void sort_by_rank(struct fixes *fixes)
 {
     for (size_t i = 1; i < fixes->count; i++)
@@ -220,7 +222,8 @@ static void sort_by_rank(struct fixes *fixes)
 
 /* Returns true if the fix shortens a timeout so much that healthy leaders may be deposed. Reruns
  * cannot show this risk, because a scenario has far fewer faults than a real cluster. If `cheaply`
- * is set, skips the part of the check that needs a long simulation. */
+ * is set, skips the part of the check that needs a long simulation. Keeps the first reason for a
+ * rejection in advice->why_not_shorter. */
 static bool shortens_timeout_too_much(struct advice *advice, const struct fix *fix, bool cheaply)
 {
     struct scenario changed = {0};

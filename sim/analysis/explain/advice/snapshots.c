@@ -38,6 +38,8 @@ static void propose_dedicated_log_disk(struct fixes *fixes)
                     path_key(own->string).text);
 }
 
+/* Proposes a dedicated log disk, keeping more log entries, rarer compaction and smaller
+ * snapshots. */
 void propose_snapshot_fixes(struct fixes *fixes)
 {
     static const struct fix_kind keep = {

@@ -48,6 +48,7 @@ static struct system_commands real_system_commands(const struct fixes *fixes)
     return system_commands(system_of(fixes->scenario));
 }
 
+/* Stores the real system's command that applies the fix. NULL means that none is known. */
 static void set_operator_command(struct fix *fix, const char *command)
 {
     fix_format(fix, own, "%s", command ? command : "");
@@ -486,6 +487,8 @@ static uint64_t reaction_time_ns(const struct fixes *fixes, uint64_t at_ns)
     return next ? at_ns + min_u64((next->began_ns - at_ns) / 2, settling_ns(fixes->scenario)) : 0;
 }
 
+/* Proposes to remove the voters that never started or stay down or cut off. A second fix
+ * redirects a later removal of a healthy node to the dead voter. */
 static void propose_removing_dead_voters(struct fixes *fixes)
 {
     static const struct fix_kind removed = {EFFORT_STEP, KEEPS_DATA,

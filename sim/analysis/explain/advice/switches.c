@@ -62,6 +62,7 @@ static const struct option_toggle {
               .price = "an isolated leader accepts writes that it cannot commit"}},
 };
 
+/* Returns true if a fault or operator action with one of these EFFECT bits fired in the run. */
 static bool any_action_had_effect(const struct fixes *fixes, uint64_t effects)
 {
     return fault_find(fixes->run->cluster, (struct fault_query){.effects = effects}) != NULL;
@@ -184,6 +185,8 @@ static uint64_t dead_server_removal_delay_ns(const char *preset)
     return 0;
 }
 
+/* If the leader removes dead servers, proposes a minimum number of voters. Otherwise proposes to
+ * turn that removal on, if the system offers it. */
 static void propose_dead_server_settings(struct fixes *fixes)
 {
     static const struct fix_kind keeps = {

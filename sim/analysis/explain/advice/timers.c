@@ -45,6 +45,8 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
     override_changed_timers(variant, present, &wanted);
 }
 
+/* Proposes the system's default timers if the election timeout is below the default, or at least
+ * three times as long. */
 static void propose_default_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
@@ -209,7 +211,8 @@ static void remove_timer_overrides(struct fix *fix, const cJSON *options, const 
             fix_set(fix, "%s.%s=null", path, option->string);
 }
 
-/* Proposes to give all nodes the timers of `wanted`, also after restarts. */
+/* Proposes to give all nodes the timers of `wanted`, also after restarts. `shortens` marks the fix
+ * as one that shortens some node's timeout. */
 static void propose_same_timers_everywhere(struct fixes *fixes, const struct raft_options *wanted,
                                            bool shortens)
 {

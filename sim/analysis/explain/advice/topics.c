@@ -81,6 +81,8 @@ static void propose_broker_timer_changes(struct fixes *fixes)
     }
 }
 
+/* Proposes better rules for electing partition leaders, such as Kafka's. If Kafka's are in use,
+ * proposes to turn eligible leader replicas on, and preferred leader elections off. */
 static void propose_partition_election_rules(struct fixes *fixes)
 {
     static const struct fix_kind fixed = {
@@ -199,6 +201,8 @@ static void propose_more_offsets_replicas(struct fixes *fixes)
     fix_format(fix, own, "offsets.topic.replication.factor = %u", replicas);
 }
 
+/* Proposes one fix that adds `step` to the setting row->key of each topic that allows it. The fix
+ * also adds brokers if the new replication factor needs them. */
 static void propose_topic_setting_change(struct fixes *fixes, const struct topic_row *row, int step)
 {
     static const char *const keys[] = {"replication_factor", "min_insync_replicas",
@@ -252,6 +256,7 @@ static void propose_topic_setting_change(struct fixes *fixes, const struct topic
     text_close(&own);
 }
 
+/* Proposes changes to topic settings, partition election rules and broker timers. */
 void propose_topic_fixes(struct fixes *fixes)
 {
     if (!fixes->scenario->elector)
@@ -299,7 +304,7 @@ static void propose_client_timeouts(struct fixes *fixes, bool longer)
     }
 }
 
-static void propose_larger_buffers(struct fixes *fixes)
+static void propose_larger_producer_buffers(struct fixes *fixes)
 {
     static const struct fix_kind kind = {
         EFFORT_NUMBER, 0,
@@ -319,6 +324,7 @@ static void propose_larger_buffers(struct fixes *fixes)
     }
 }
 
+/* Proposes acks=all, shorter and longer request timeouts, and larger producer buffers. */
 void propose_client_fixes(struct fixes *fixes)
 {
     static const struct fix_kind all = {EFFORT_SETTING, KEEPS_DATA,
@@ -335,5 +341,5 @@ void propose_client_fixes(struct fixes *fixes)
         fix_format(fix, own, "acks = all for the producer");
     propose_client_timeouts(fixes, false);
     propose_client_timeouts(fixes, true);
-    propose_larger_buffers(fixes);
+    propose_larger_producer_buffers(fixes);
 }

@@ -236,6 +236,7 @@ static void describe_fix(const struct advice *advice, const struct fix *fix, str
     fix_effect_text(advice, fix, text);
 }
 
+/* Adds a numbered line with the fix, its results and its drawbacks, and a command to try it. */
 static void add_advised_fix_lines(const struct explain *explain, const struct advice *advice,
                                   const struct fix *fix, struct lines *lines)
 {
@@ -272,7 +273,7 @@ static void add_best_setting_lines(const struct explain *explain, const struct a
  * stop elections without helping clients. Returns that fix's kind, so that the caller does not list
  * the fix again, or NULL if there is no such fix. Settings that would have saved lost data each get
  * a line, and are not returned. */
-static const struct fix_kind *add_trade_off_line(const struct advice *advice, struct lines *lines)
+static const struct fix_kind *add_trade_off_lines(const struct advice *advice, struct lines *lines)
 {
     const struct score *before = advice->before.scores;
     const struct fix *best = advice->fixes.items;
@@ -412,6 +413,8 @@ static bool warn_of_rare_delays(const struct advice *advice, struct lines *lines
     return at_risk;
 }
 
+/* Adds a line that says why no fix is advised: the failovers were normal, the run did not finish,
+ * or no change helped. */
 static void explain_why_no_fix(const struct advice *advice, struct lines *lines)
 {
     const char *preset = advice->scenario.preset;
@@ -526,9 +529,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
         return;
     }
     if (!brief)
-        list_unhelpful_fixes(advice, safer ? safer : add_trade_off_line(advice, lines), lines);
+        list_unhelpful_fixes(advice, safer ? safer : add_trade_off_lines(advice, lines), lines);
     else if (advice->trials.goal.harm == HARM_data_lost)
-        add_trade_off_line(advice, lines);
+        add_trade_off_lines(advice, lines);
     if (advice->why_not_shorter.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->why_not_shorter));

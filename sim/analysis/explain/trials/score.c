@@ -88,6 +88,7 @@ bool splits_network(const struct scenario *scenario, const struct deed *fault)
     return splits || action_does(action, EFFECT(PARTITIONS));
 }
 
+/* Returns true if the outage was caused by a link fault that amounts to a network partition. */
 static bool began_with_network_split(const struct run *run, const struct episode *outage)
 {
     if (outage->cause != CAUSE_LINK || !outage->item)

@@ -28,6 +28,7 @@ void variant_append_changes(struct trial_variant *variant, const struct trial_va
         variant_add_override(variant, "%s", more->sets[i]);
 }
 
+/* Returns true if both variants have the same overrides in the same order. Ignores other fields. */
 bool variant_equals(const struct trial_variant *a, const struct trial_variant *b)
 {
     for (size_t i = 0; a->count == b->count && i < a->count; i++)
@@ -36,6 +37,8 @@ bool variant_equals(const struct trial_variant *a, const struct trial_variant *b
     return a->count == b->count;
 }
 
+/* Parses the scenario again with the variant's overrides, into `changed`. Returns false if the
+ * result is invalid. The caller closes `changed` either way. */
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
                    struct scenario *changed)
 {
@@ -54,6 +57,8 @@ void variant_close(struct trial_variant *variant)
     *variant = (struct trial_variant){0};
 }
 
+/* Adds a line with the command that repeats the explained run with the overrides of both
+ * variants. */
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
                             const struct trial_variant *second, struct lines *lines)
 {
@@ -86,6 +91,8 @@ bool is_setup_entry(const struct item *entry)
 
 /* ---- the scenario of a trial ---- */
 
+/* Adds overrides for a client that proposes commands, or for a producer on each of the first four
+ * topics. Returns false, and adds nothing, if the scenario already has such a client. */
 bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
@@ -243,6 +250,7 @@ struct observed {
     uint32_t fired, skipped, fewest_voters;
 };
 
+/* Counts the timed faults that fired or were skipped, and tracks the lowest number of voters. */
 static void track_actions_and_voter_count(void *state, const struct cluster_state *cluster,
                                           const struct record *record)
 {
@@ -320,6 +328,8 @@ struct round {
     uint64_t budget; /* in simulated events */
 };
 
+/* Runs one job of a parallel batch, and appends the scores to `result`. The job is one variant on
+ * the baseline's seeds, or on a single seed if there is no baseline. */
 static void run_variant_in_worker(void *context, struct run **worlds, uint64_t job,
                                   struct bytes *result)
 {
@@ -364,6 +374,8 @@ void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t c
                                                .take = collect_scores});
 }
 
+/* Runs each variant on the baseline's seeds, and stores the scores in the variant. Stops when
+ * trials->spent reaches `budget`, in simulated events. */
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
                                    size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget)

@@ -14,6 +14,7 @@ struct text_table {
     uint32_t count;
 };
 
+/* Adds an array called `name` to `tree`, and returns a table over it whose text 0 is empty. */
 static struct text_table create_text_table(cJSON *tree, const char *name)
 {
     struct text_table table = {.list = cJSON_AddArrayToObject(tree, name), .count = 1};
@@ -21,6 +22,7 @@ static struct text_table create_text_table(cJSON *tree, const char *name)
     return table;
 }
 
+/* Appends a copy of the text, and returns its index in the table. */
 static uint32_t append_to_text_table(struct text_table *table, const struct text *text)
 {
     cJSON_AddItemToArray(table->list, cJSON_CreateString(text_of(text)));
@@ -95,6 +97,8 @@ static const struct record *event_supplying_label(const struct recording *record
                : NULL;
 }
 
+/* Returns the table index of the name of the event's detail, such as a refusal's reason, adding it
+ * if it is new. Returns 0 if `record` is NULL or has no such name. */
 static uint32_t intern_event_label(struct text_table *table, const struct record *record)
 {
     const char *word = record ? record_detail_name(record) : NULL;

@@ -188,6 +188,7 @@ void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
     cJSON_AddItemToArray(phases, part);
 }
 
+/* Adds the array "parts" with the outage's phases. It stays empty unless a leader was elected. */
 static void add_failover_phases_json(cJSON *item, const struct episode *outage)
 {
     static const char *const words[PHASE_COUNT] = {
@@ -230,6 +231,8 @@ static cJSON *outage_to_json(const struct page_source *source, uint32_t outage_i
     return item;
 }
 
+/* Adds the array "outages" with the Raft and partition outages. If there are topics, also adds the
+ * "partitions" object. */
 static void add_outages_json(const struct page_source *source, cJSON *tree)
 {
     const struct episode *outages;
@@ -242,6 +245,7 @@ static void add_outages_json(const struct page_source *source, cJSON *tree)
 
 /* ---- the run ---- */
 
+/* If the run broke a safety rule, adds the object "broken" with the time, rule and explanation. */
 static void add_broken_rule(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;
@@ -254,6 +258,8 @@ static void add_broken_rule(const struct page_source *source, cJSON *tree)
     cJSON_AddItemToObject(broken, "told", violation_paragraphs(&explained));
 }
 
+/* Adds the page's top-level facts to `tree`: settings, verdict, harms, warnings, summary, replay
+ * command, end time and event counts. */
 static void add_verdict_and_summary(const struct page_source *source, cJSON *tree)
 {
     const struct run *run = source->report->run;

@@ -44,6 +44,8 @@ static const char *target_key_of(const struct action *action, const cJSON *examp
     return NULL;
 }
 
+/* Appends the action to the entries of the page's "What if?" menu, unless it takes no target
+ * node. */
 static void add_what_if_action(const struct action *action, cJSON *offers)
 {
     cJSON *example = cJSON_Parse(action->example);
@@ -96,6 +98,8 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     text_close(&command);
 }
 
+/* Adds "whatIf" to the page's JSON: the faults that the user can add from the page, their default
+ * duration, and the command that reruns with one. */
 void add_what_if_menu(const struct page_source *source, cJSON *tree)
 {
     const struct scenario *scenario = source->report->run->scenario;

@@ -79,6 +79,8 @@ static bool add_session_expiry_span(const struct page_source *source,
     return true;
 }
 
+/* Adds the array "parts" with the phases of a completed partition failover; it may stay empty. Also
+ * adds "session" if the election waited for the old leader's session to expire. */
 static void add_failover_phases_json(const struct page_source *source,
                                      const struct partition_episode *failover, cJSON *item)
 {
@@ -194,6 +196,8 @@ static void add_write_stalls_json(const struct page_source *source, const cJSON 
     }
 }
 
+/* Appends to `outages` one entry per group of partitions that lost their leaders together, and then
+ * the write stalls. */
 static void add_partition_outages(const struct page_source *source, cJSON *outages)
 {
     const struct partition_episode *failovers;
@@ -267,6 +271,8 @@ static cJSON *partition_state_json(const struct page_source *source,
     return item;
 }
 
+/* Returns a partition's chart row: its leader and ISR changes, its longest write stall if that was
+ * long, and its leaderless periods. */
 static cJSON *partition_history_json(const struct page_source *source, uint32_t partition)
 {
     const struct run *run = source->report->run;
@@ -300,6 +306,8 @@ static cJSON *partition_history_json(const struct page_source *source, uint32_t 
     return row;
 }
 
+/* If there are topics, adds the "partitions" object with the chart rows to `tree`, and appends the
+ * partitions' outages to `outages`. */
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)
 {
     uint32_t count = source->report->run->scenario->layout.partition_count;
@@ -330,6 +338,7 @@ static void append_led_partition_count(cJSON *list, uint64_t at_ns, uint32_t cou
     cJSON_AddItemToArray(list, item);
 }
 
+/* Returns how many partitions the broker led over time, as a JSON list of [from, count]. */
 cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node)
 {
     cJSON *list = cJSON_CreateArray();

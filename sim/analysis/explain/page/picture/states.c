@@ -16,7 +16,7 @@ struct states {
     struct raft_set *cut;         /* for each node, the nodes that its messages cannot reach */
     struct text troubled;         /* the latest description of unhealthy partitions, one per line */
     cJSON *cuts, *partitions;
-    /* A copy of recording->whole_from_ns from the last call of drop_routine_states. Before that
+    /* A copy of recording->whole_from_ns from the last call of merge_routine_states. Before that
      * time, the recording has discarded most heartbeats and data messages. */
     uint64_t whole_from_ns;
     bool links_changed, partitions_changed;
@@ -68,7 +68,7 @@ static void store_node_state_if_changed(struct states *states, const struct clus
 /* Saves space by merging consecutive states of a node that differ only in timer and log. The merged
  * state omits those fields. Merges only in the periods for which the event recording has discarded
  * heartbeats and data messages. */
-static void drop_routine_states(struct states *states, uint32_t node_count)
+static void merge_routine_states(struct states *states, uint32_t node_count)
 {
     struct picture_state *before = allocate(node_count + 1, sizeof *before);
     size_t kept = 0;
@@ -170,14 +170,14 @@ void states_update(struct states *states, const struct cluster_state *cluster)
         store_partition_health_if_changed(states, cluster);
     states->links_changed = states->partitions_changed = false;
     if (states->whole_from_ns != states->recording->whole_from_ns)
-        drop_routine_states(states, cluster->node_count);
+        merge_routine_states(states, cluster->node_count);
 }
 
 /* Hands the collected states to the page. The page then points into `states`, so free `states`
  * last. */
 void attach_states_to_page(struct states *states, struct picture_page *page)
 {
-    drop_routine_states(states, states->recording->run->cluster->node_count);
+    merge_routine_states(states, states->recording->run->cluster->node_count);
     page->states = states->items;
     page->state_count = states->count;
     cJSON_AddNumberToObject(page->facts, "states", (double)states->count);
