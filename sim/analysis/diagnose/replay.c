@@ -140,6 +140,9 @@ static uint32_t node_number_of(const struct replay *replay, uint64_t id)
 
 /* ---- faults ---- */
 
+/* Adds a fault on the member `node`, or on the leader if `node` is 0. The times are log times, and
+ * a `to_ns` of 0 means no end. Returns NULL if the list is full or the member is not in the
+ * scenario. */
 static struct fault *add_fault(struct replay *replay, const char *name, uint64_t node,
                                uint64_t from_ns, uint64_t to_ns)
 {
@@ -187,6 +190,7 @@ static bool is_part_of_full_restart(const struct incident *incident, const struc
     return false;
 }
 
+/* Adds a crash for each period in which a member was down and then restarted. */
 static void add_crash_faults(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
@@ -368,6 +372,8 @@ static bool can_target_any_follower(const struct replay *replay, const struct fa
     return fault->node && leader && leader != fault->node;
 }
 
+/* Fills replay->faults from the logged restarts, outages and unanswered campaigns, in time order.
+ * Also adjusts the scenario's duration so that it runs on after the last fault. */
 static void derive_faults(struct replay *replay)
 {
     const struct incident *incident = replay->incident;
@@ -425,6 +431,7 @@ static void add_raft_settings(const struct replay *replay, struct text *text)
     text_add(text, "}");
 }
 
+/* Appends when the logs begin and which member each scenario node stands for, escaped for JSON. */
 static void add_scenario_description(const struct replay *replay, struct text *text)
 {
     const struct logs *logs = replay->incident->logs;
@@ -508,6 +515,8 @@ struct likeness {
     uint64_t apart_ns, seed, events;
 };
 
+/* Compares the run's leaders and terms with the logged ones, in order, up to the first
+ * difference. */
 static struct likeness compare_run_with_logs(const struct replay *replay, const struct run *run)
 {
     const struct incident *incident = replay->incident;

@@ -83,10 +83,12 @@ void append_outage_cause_label(const struct incident *incident, const struct log
                      .text);
 }
 
-static void print_election_row(struct doc *doc, const struct incident *incident, size_t number,
-                               struct short_text *day)
+/* Prints the row for incident->outages[outage_index]. `day` holds the last date heading; a new
+ * heading is printed first if the date has changed. */
+static void print_election_row(struct doc *doc, const struct incident *incident,
+                               size_t outage_index, struct short_text *day)
 {
-    const struct logged_outage *outage = &incident->outages[number];
+    const struct logged_outage *outage = &incident->outages[outage_index];
     struct time_range lost = outage->before || incident->begins_cold ? leader_loss_time(outage)
                                                                      : (struct time_range){0, 0};
     struct time_range prevote = first_campaign_time(incident, outage, true),
@@ -97,7 +99,7 @@ static void print_election_row(struct doc *doc, const struct incident *incident,
     struct time_range at = lost.low_ns ? lost : detect.low_ns ? detect : elected;
     struct text cause = {0};
     append_outage_cause_label(incident, outage, &cause);
-    struct outage_row row = {.number = number + 1,
+    struct outage_row row = {.number = outage_index + 1,
                              .at = clock_text(at),
                              .phases = {[PHASE_DETECT] = elapsed_ms_text(lost, detect),
                                         [PHASE_PREVOTE] = elapsed_ms_text(prevote, vote),
@@ -122,6 +124,7 @@ static void print_election_row(struct doc *doc, const struct incident *incident,
     text_close(&cause);
 }
 
+/* Prints one row per election, up to ROWS_MAX, and then a legend of the shortened member names. */
 void print_election_table(struct doc *doc, const struct incident *incident)
 {
     enum { ROWS_MAX = 40 };
@@ -137,6 +140,8 @@ void print_election_table(struct doc *doc, const struct incident *incident)
     print_member_name_legend(doc, incident->logs);
 }
 
+/* Prints the last ROWS_MAX outages that began with a lost leader, and a legend of the shortened
+ * member names. `count` is the total number of such outages. */
 void print_outage_table(struct doc *doc, const struct incident *incident, size_t count)
 {
     enum { ROWS_MAX = 6 };

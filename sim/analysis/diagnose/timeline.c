@@ -51,6 +51,7 @@ static void draw_axis(struct lanes *lanes)
     doc_print(&lanes->body, "\n");
 }
 
+/* Draws the row of term numbers. A term is placed at its first campaign that is not a pre-vote. */
 static void draw_terms(struct lanes *lanes, const struct incident *incident)
 {
     uint64_t highest = 0;

@@ -31,6 +31,8 @@ static bool has_unanswered_vote_requests(const struct incident *incident, uint64
     return requests >= REQUESTS;
 }
 
+/* Returns true if, at the end of the logs, the link from `node` to `peer` is broken, the peer is
+ * down, or the peer leaves vote requests unanswered. */
 static bool cannot_reach_peer(const struct incident *incident, uint64_t node, uint64_t peer)
 {
     const struct end *end = &incident->end;
@@ -72,6 +74,7 @@ static bool is_majority_unreachable(const struct incident *incident)
     return is_shown || lacks_quorum(incident);
 }
 
+/* Counts the voters that are down after logging a fatal error about their stored data. */
 static uint32_t count_voters_with_bad_data(const struct incident *incident)
 {
     const struct member_state *all = incident->end.member_states;
@@ -82,6 +85,8 @@ static uint32_t count_voters_with_bad_data(const struct incident *incident)
     return count;
 }
 
+/* Returns true if no leader is confirmed at the end of the logs, and so many voters are down or
+ * unreachable that the rest are no majority. */
 static bool are_too_few_voters_left(const struct incident *incident)
 {
     const struct end *end = &incident->end;

@@ -27,6 +27,8 @@ static bool has_word(const char *text, const char *word)
     return false;
 }
 
+/* Returns true if `text` contains the name, address or id of the link's peer. If the peer is no
+ * known member, looks for its host instead. */
 static bool mentions_link_peer(const struct logs *logs, const char *text,
                                const struct broken_link *link)
 {
@@ -339,6 +341,7 @@ static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
     return count;
 }
 
+/* Appends ", also on" and the members, other than the first, that logged lines of this group. */
 static void add_other_affected_members(const struct logs *logs, const struct unrecognised *group,
                                        struct text *text)
 {
@@ -405,6 +408,8 @@ static void print_sample_line(struct doc *doc, const struct unrecognised *group)
                     doc_paragraph(doc, "", INDENT));
 }
 
+/* Returns true if the line has the group's subject, and also its failure reason if the group has
+ * one. `fact` may be NULL. */
 static bool line_matches_warning_group(const struct fact *fact, const struct unrecognised *group)
 {
     return fact && warning_subject_of(fact) == group->subject &&
@@ -430,6 +435,8 @@ static bool is_warning_already_explained(const struct incident *incident,
     return found;
 }
 
+/* Prints a summary of each group of recognised warnings, with a sample line unless the report
+ * already explains that kind of warning. */
 void print_known_warnings(struct doc *doc, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -461,6 +468,8 @@ static uint64_t count_error_lines(const struct unrecognised *group)
     return group->level == LEVEL_ERROR || group->level == LEVEL_FATAL ? group->count : 0;
 }
 
+/* Prints a sample of the most important groups of unrecognised lines, and then how many lines were
+ * left out. `quoting` sets how serious a group must be to be shown. */
 void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quoting quoting)
 {
     const struct unrecognised *shown[SHOWN_MAX];

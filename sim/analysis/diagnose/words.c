@@ -55,6 +55,7 @@ struct short_text clock_text(struct time_range at)
     return text;
 }
 
+/* Returns the time between the midpoints of the two ranges, or 0 if `to` is not later. */
 uint64_t elapsed_ns(struct time_range from, struct time_range to)
 {
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
@@ -142,6 +143,7 @@ static void add_when_lost(const struct logs *logs, const struct logged_outage *o
         text_add(text, "%s", time_text(logs, leader_loss_time(outage)).text);
 }
 
+/* Returns the longest outage that began with a lost leader, or NULL if there is none. */
 const struct logged_outage *longest_outage(const struct incident *incident)
 {
     const struct logged_outage *longest = NULL;
@@ -212,6 +214,8 @@ static const struct fact *find_higher_term_reply(const struct incident *incident
     return NULL;
 }
 
+/* Appends a phrase such as "was deposed when m2 answered it with a newer term". `reply` is the
+ * leader's log line about that answer. */
 static void describe_forced_step_down(const struct incident *incident, const struct fact *reply,
                                       struct text *text)
 {
@@ -281,6 +285,7 @@ void append_outage_summary(const struct incident *incident, const struct logged_
 
 /* ---- unknown causes ---- */
 
+/* Appends item number `position`, from 0, of a list of `count` items that reads "a, b or c". */
 static void add_item_to_or_list(struct text *text, const char *item, uint32_t position,
                                 uint32_t count)
 {
@@ -632,6 +637,8 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
         append_brokers_summary(incident->brokers, text);
 }
 
+/* Returns true if the cause of a lost leader is unknown, no leader is confirmed at the end of the
+ * logs, or the diagnosis of Kafka's brokers needs more logs. */
 bool diagnosis_is_inconclusive(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)

@@ -45,12 +45,15 @@ static void record_heartbeat(struct brokers_seen *seen, const struct cluster_sta
         seen->contacts[record->peer] = (struct contact){cluster->now_ns, record->node};
 }
 
+/* Returns the index of this pair of brokers in the table brokers_seen.answered_ns. */
 static size_t leader_follower_index(const struct cluster_state *cluster, uint32_t leader,
                                     uint32_t follower)
 {
     return (size_t)leader * (cluster->node_count + 1) + follower;
 }
 
+/* Stores the fetch that has just reached a leader, with the time since the leader's last reply to
+ * that follower. */
 static void observe_fetch(struct brokers_seen *seen, const struct cluster_state *cluster,
                           const struct record *record)
 {
@@ -85,15 +88,16 @@ static uint64_t *arrival_time_slot(struct brokers_seen *seen, uint64_t record)
     return packed_at_or_grow(&seen->arrivals, &type, record - 1);
 }
 
-static void observe_produce(struct brokers_seen *seen, const struct cluster_state *cluster,
-                            const struct record *record)
+static void record_produce_arrival_time(struct brokers_seen *seen,
+                                        const struct cluster_state *cluster,
+                                        const struct record *record)
 {
     *arrival_time_slot(seen, record->value) = cluster->now_ns;
 }
 
 /* Counts the time from a Kafka record's arrival until the leader stored it, if that was slow. */
-static void observe_append(struct brokers_seen *seen, const struct cluster_state *cluster,
-                           const struct record *record)
+static void record_slow_append(struct brokers_seen *seen, const struct cluster_state *cluster,
+                               const struct record *record)
 {
     const struct replica *replica = broker_replica(cluster, record->node, (uint32_t)record->index);
     uint64_t since_ns = *arrival_time_slot(seen, replica_record_at(replica, record->value)->record);
@@ -102,15 +106,18 @@ static void observe_append(struct brokers_seen *seen, const struct cluster_state
 
 /* The high watermark rises when the ISR's slowest replica fetches. So charge the wait to the
  * follower whose fetch has just arrived. */
-static void observe_high_watermark(struct brokers_seen *seen, const struct cluster_state *cluster,
-                                   const struct record *record)
+static void charge_wait_to_slowest_follower(struct brokers_seen *seen,
+                                            const struct cluster_state *cluster,
+                                            const struct record *record)
 {
     if (seen->fetch.leader == record->node && seen->fetch.at_ns == cluster->now_ns)
         record_slow_wait(seen, cluster, seen->fetch.follower, record->node, seen->fetch.took_ns);
 }
 
-static void dispatch_broker_event(void *state, const struct cluster_state *cluster,
-                                  const struct record *record)
+/* Updates `state`, a struct brokers_seen, from one trace event. It tracks slow writes and fetches,
+ * heartbeats, controller elections, starts, lost caches and fencings. */
+static void update_brokers_seen(void *state, const struct cluster_state *cluster,
+                                const struct record *record)
 {
     struct brokers_seen *seen = state;
     if (record->kind == RECORD_SENT) {
@@ -120,11 +127,11 @@ static void dispatch_broker_event(void *state, const struct cluster_state *clust
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_FETCH) {
         observe_fetch(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED && record->message == RAFT_MSG_PRODUCE) {
-        observe_produce(seen, cluster, record);
+        record_produce_arrival_time(seen, cluster, record);
     } else if (record->kind == RECORD_APPENDED) {
-        observe_append(seen, cluster, record);
+        record_slow_append(seen, cluster, record);
     } else if (record->kind == RECORD_HIGH_WATERMARK) {
-        observe_high_watermark(seen, cluster, record);
+        charge_wait_to_slowest_follower(seen, cluster, record);
     } else if (record->kind == RECORD_DELIVERED) {
         if (record->message == RAFT_MSG_BROKER_HEARTBEAT)
             record_heartbeat(seen, cluster, record);
@@ -188,7 +195,7 @@ void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cl
         cluster,
         KINDS(RECORD_DELIVERED, RECORD_BECAME_LEADER, RECORD_METADATA_PROPOSED, RECORD_STARTED,
               RECORD_CACHE_LOST, RECORD_SENT, RECORD_HIGH_WATERMARK, RECORD_APPENDED),
-        (struct subscription){.observe = dispatch_broker_event,
+        (struct subscription){.observe = update_brokers_seen,
                               .state = seen,
                               .messages = RAFT_MSG_BIT(BROKER_HEARTBEAT) | RAFT_MSG_BIT(FETCH) |
                                           RAFT_MSG_BIT(FETCH_REPLY) | RAFT_MSG_BIT(PRODUCE)});

@@ -14,6 +14,8 @@ static const char *disconnect_reason_name(enum disconnect failure)
         &(struct record){.kind = RECORD_DISCONNECTED, .detail = (uint8_t)failure});
 }
 
+/* Returns true if an attempt to connect failed, as opposed to an open connection being reset or
+ * timing out. */
 static bool is_dial_failure(enum disconnect failure)
 {
     return failure != DISCONNECT_NONE && failure != DISCONNECT_RESET &&

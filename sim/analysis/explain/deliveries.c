@@ -160,6 +160,9 @@ static void dequeue_finished_record(struct deliveries *all, const struct cluster
         queue->oldest = get_or_add_pending_record(all, queue->oldest)->next;
 }
 
+/* Updates where a Kafka record is waiting, after its produce request or reply was sent or
+ * delivered. Sending a request also stores the broker and the time; messages of other brokers are
+ * ignored. */
 static void update_stage_from_message(struct pending_record *pending, const struct record *message)
 {
     bool request = message->message == RAFT_MSG_PRODUCE, sent = message->kind == RECORD_SENT;
@@ -177,6 +180,8 @@ static void update_stage_from_message(struct pending_record *pending, const stru
         pending->stage = sent || !message->reject ? DELIVERY_REPLIED : DELIVERY_REFUSED;
 }
 
+/* Enqueues, advances or dequeues the Kafka record that the trace event is about. Then rechecks
+ * where its partition's oldest record is waiting. */
 static void observe_produce_event(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {

@@ -33,6 +33,8 @@ struct delivery {
     enum delivery_stage stage;
 };
 
+/* Returns true if both waits are of the same partition, at the same stage and broker, and for the
+ * same followers. */
 static inline bool is_same_delivery_stage(const struct delivery *a, const struct delivery *b)
 {
     return a->partition == b->partition && a->stage == b->stage && a->broker == b->broker &&

@@ -89,6 +89,8 @@ void describe_run_record(const struct explained_run *explained, const struct rec
     trace_event_text(&explain, record, text);
 }
 
+/* Fills `found` with the trace events that show the broken safety rule. Returns their number, which
+ * is 0 if no rule was broken. */
 size_t find_violation_evidence(const struct explained_run *explained,
                                struct record found[EVIDENCE_MAX])
 {

@@ -122,6 +122,8 @@ static const struct isr_change *last_isr_transition(const struct outage_context 
     return change;
 }
 
+/* Appends a clause that follows "because", such as "it was shutting down". If the replica lagged
+ * and a controller outage delayed its removal, also says so. */
 static void append_why_replica_left_isr(const struct outage_context *ctx,
                                         const struct isr_change *change, struct text *text)
 {
@@ -329,6 +331,8 @@ bool no_controller_text(const struct explain *explain, const struct partition_ep
     return true;
 }
 
+/* Adds a line that says since when the old leader had led, when and why it stopped, and which fault
+ * was the likely cause. */
 static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines)
 {
     const struct explain *explain = ctx->explain;
@@ -410,6 +414,8 @@ static void append_hint_if_all_fenced(const struct explain *explain, const struc
                  count);
 }
 
+/* Adds a line that explains how the broker's session expired and when the controller fenced it.
+ * Adds nothing if the broker was fenced for another reason. */
 static void add_session_expiry_line(const struct outage_context *ctx, const struct fencing *fencing,
                                     struct lines *lines)
 {
@@ -872,6 +878,8 @@ static void append_side_effect_stall(const struct outage_context *ctx,
     }
 }
 
+/* Adds a line that says how long and why writes stalled in this period. Unless the report is brief,
+ * it also names the faults, delayed messages and ISR changes involved. */
 static void add_stall_period_line(struct outage_context *ctx, const struct stall_period *period,
                                   struct lines *lines)
 {
@@ -966,6 +974,8 @@ static struct stall_period stall_period_starting_at(const struct outage_context 
     return period;
 }
 
+/* Splits the outage into periods that each have one cause, and adds a line for each that lasted at
+ * least 5 % of the outage. */
 static void add_write_stall_lines(struct outage_context *ctx, struct lines *lines)
 {
     for (struct stall_period period = {.to_ns = ctx->outage->from_ns};

@@ -88,6 +88,8 @@ static size_t add_partition_handover(struct logged_brokers *brokers, int32_t bro
     return brokers->handover_count;
 }
 
+/* Returns the member id of the last controller elected at or before `at_ns`, or 0 if there is
+ * none. */
 uint64_t active_controller(const struct incident *incident, uint64_t at_ns)
 {
     size_t low = 0;
@@ -136,6 +138,8 @@ static void set_cause_from_broker_log(const struct broker *broker, struct handov
         set_handover_cause(handover, HANDOVER_ISOLATE, broker->heartbeat_failed);
 }
 
+/* Marks the broker as fenced, and records the loss of its partitions with the cause, if known. Does
+ * nothing if the broker is fenced already. */
 static void apply_broker_fencing(struct reading *reading, const struct fact *fact,
                                  const struct kafka_line *line)
 {
@@ -167,6 +171,8 @@ static void forget_start_stop_failure_lines(struct broker *broker)
     broker->started = broker->stopped = broker->disk_failed = broker->heartbeat_failed = NULL;
 }
 
+/* Marks the broker as unfenced. If its session had expired for an unknown reason, also infers the
+ * reason: a restart, a pause, or some other fault that the process survived. */
 static void apply_broker_unfencing(struct reading *reading, const struct fact *fact, int32_t id)
 {
     struct broker *broker = find_or_add_broker(reading, id);
@@ -199,6 +205,8 @@ static bool is_never_committed(const struct reading *reading, const struct fact 
            decision->low_ns + reading->brokers->incident->election_ns * 3 / 2 > resigns->low_ns;
 }
 
+/* Returns the line in which the last leader resigned for lack of a quorum, or NULL. Searches the
+ * first `fact_count` log lines. */
 static const struct fact *find_last_resignation(const struct incident *incident, size_t fact_count)
 {
     if (!incident->leadership_count)
@@ -267,6 +275,8 @@ static void apply_metadata_record(struct reading *reading, const struct fact *fa
         apply_broker_fencing(reading, fact, line);
 }
 
+/* Returns true for a broker's own report of a start, a stop, a failed heartbeat or a failed
+ * disk. */
 static bool is_broker_lifecycle_event(enum kafka_event event)
 {
     return event >= KAFKA_STARTS && event <= KAFKA_DISK_FAILED;
@@ -330,6 +340,7 @@ static uint64_t hash_name_bytes(const char *name, size_t size)
     return name_hash(copy);
 }
 
+/* Forgets everything about the partition except its name and topic. */
 static void reset_partition_state(struct logged_partition *partition)
 {
     *partition = (struct logged_partition){.name = partition->name,
@@ -447,6 +458,8 @@ static void count_partition_move(struct handover *handover, const struct fact *f
         handover->example = partition;
 }
 
+/* Stores the partition's new leader and leader epoch. If the previous leader is known and differs,
+ * also counts the partition as one that the previous leader lost. */
 static void apply_leader_change(struct reading *reading, struct logged_partition *partition,
                                 const struct fact *fact, const struct kafka_line *line)
 {

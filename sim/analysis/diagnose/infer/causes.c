@@ -67,6 +67,8 @@ static void set_leader_loss_time_from_line(const struct context *context, const 
     context->outage->is_dated = true;
 }
 
+/* Adds the log line to the outage's evidence, unless it is NULL, is already there, or the list is
+ * full. */
 static void add_evidence(const struct context *context, const struct fact *fact)
 {
     struct logged_outage *outage = context->outage;
@@ -110,6 +112,8 @@ static bool leader_may_have_exited(const struct context *context, const struct f
                               after->low_ns - min_u64(NS_PER_S, after->low_ns), 0);
 }
 
+/* Sets the outage's cause, time and evidence, and returns true, if the leader transferred its
+ * leadership. The cause is a shutdown instead if the leader logged a stop before the transfer. */
 static bool diagnose_as_leadership_transfer(const struct context *context)
 {
     const struct search now = {.kinds = KIND(TIMEOUT_NOW),
@@ -148,6 +152,8 @@ static bool diagnose_as_leadership_transfer(const struct context *context)
                : conclude_possible(context, BIT(TRANSFER));
 }
 
+/* Sets the outage's cause, time and evidence, and returns true, if a line from around that time
+ * shows that the leader was removed from the cluster. */
 static bool diagnose_as_leader_removal(const struct context *context)
 {
     for (const struct fact *fact = next_line_near_leader_loss(context, KIND(REMOVED), 0, NULL);
@@ -334,7 +340,8 @@ static void set_leader_loss_time_from_timeout(const struct context *context,
 }
 
 /* Records a lost quorum as the cause. The outage begins at the disconnection that left too few
- * voters, not when the leader noticed it. */
+ * voters, not when the leader noticed it. The cause is proven if the disconnected peers in the
+ * evidence are known to have exited. Always returns true. */
 static bool conclude_quorum_lost(const struct context *context)
 {
     const struct fact *facts = context->logs->facts;
@@ -529,6 +536,9 @@ static const struct fact *find_closed_port(const struct context *context)
     return NULL;
 }
 
+/* Sets the outage's possible causes and evidence, and returns true, if the leader's process seems
+ * to have ended. The signs are a restart before it learned of a later term, or a closed connection
+ * or port. */
 static bool diagnose_as_leader_exit(const struct context *context)
 {
     const struct search again = {.kinds = KIND(START),
@@ -612,6 +622,9 @@ static bool diagnose_as_leader_stall(const struct context *context)
     return false;
 }
 
+/* Records a pause as the likely cause, and returns true, if the old leader stepped down long after
+ * its successor's election. If a connection to it closed, an exit or a shutdown stays possible
+ * too. */
 static bool diagnose_as_paused_leader(const struct context *context)
 {
     const struct fact *notice = find_late_step_down(context);
@@ -894,6 +907,8 @@ static uint64_t earliest_silence_ns(const struct context *context)
     return last_ns - 3 * election_ns;
 }
 
+/* Stores in `outage` its possible causes, the log lines that show them, and when the leader was
+ * lost. Sets no cause if the logs show no sign that the leader was lost. */
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {

@@ -36,6 +36,8 @@ static uint64_t member_at_host(const struct logs *logs, const char *host)
     return 0;
 }
 
+/* Returns the link from the line's writer to the peer or host that the line names. Only the
+ * endpoints are set. */
 static struct broken_link link_named_in_line(const struct end *end, const struct logs *logs,
                                              const struct fact *fact)
 {
@@ -105,6 +107,8 @@ static bool should_replace_failure(const struct fact *later, const struct fact *
            later->low_ns > earlier->low_ns + wait_s * NS_PER_S;
 }
 
+/* Counts the failure in the log line `fact` for this link, unless it is out of date. Also decides
+ * whether this line becomes the one that the report quotes. */
 static void record_link_failure(struct broken_link *link, const struct logs *logs,
                                 const struct fact *fact)
 {
@@ -131,6 +135,8 @@ static void record_link_contact(struct broken_link *link, const struct fact *fac
     link->contact = fact;
 }
 
+/* Updates the broken links between members from one log line, which may show a failure or a
+ * contact. `places` maps a link's endpoints to its index in end->links. */
 static void update_links(struct end *end, struct map *places, const struct logs *logs,
                          const struct fact *fact)
 {
@@ -196,6 +202,8 @@ static uint64_t failure_lifetime_ns(const struct broken_link *link)
     return is_burst ? REPEAT_NS : min_u64(REPEAT_NS, max_u64(GAPS * gap_ns, LEAST_S * NS_PER_S));
 }
 
+/* Returns true if the link has not recovered, its last failure is close to the end of its node's
+ * log, and its peer has not been removed from the cluster. */
 static bool is_still_broken(const struct end *end, const struct incident *incident,
                             const struct broken_link *link)
 {
@@ -224,7 +232,7 @@ static bool is_link_relevant(const struct end *end, const struct incident *incid
                        reason_specificity(link->shown->reason) == SPECIFICITY_CONFIG_ERROR));
 }
 
-static void sort_links(struct end *end, const struct logs *logs)
+static void sort_links_by_node_and_peer(struct end *end, const struct logs *logs)
 {
     for (size_t i = 1; i < end->link_count; i++) {
         const struct broken_link link = end->links[i];
@@ -353,6 +361,8 @@ static void update_member_activity(const struct end *end, bool hides_votes,
     }
 }
 
+/* Updates the member's own view of who the voters are, if the log line lists voters or begins such
+ * a list. */
 static void update_voter_list(const struct end *end, const struct logs *logs,
                               struct member_state *state, const struct fact *fact)
 {
@@ -576,6 +586,9 @@ static void mark_readdressed_members(struct end *end, const struct logs *logs)
     }
 }
 
+/* Infers whether each member is running, unreachable or down, and counts the voters in each state.
+ * Then stores in incident->end whether the majority or the leader is lost, and whether a leader
+ * exists. */
 static void decide_quorum_and_leader_state(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -643,7 +656,7 @@ void compute_end_state(struct incident *incident, uint64_t until_ns)
                 incident->wipes[i].start;
     decide_quorum_and_leader_state(incident);
     filter_links(end, incident, is_link_relevant);
-    sort_links(end, logs);
+    sort_links_by_node_and_peer(end, logs);
 }
 
 void free_end_state(struct end *end)

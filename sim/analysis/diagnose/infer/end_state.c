@@ -1,5 +1,7 @@
 #include "sim/analysis/diagnose/infer/end_state.h"
 
+/* Ranks how much a failure reason says about the cause, from 0 (nothing) up to
+ * SPECIFICITY_CONFIG_ERROR. */
 int reason_specificity(enum reason reason)
 {
     switch ((int)reason) {
@@ -28,12 +30,15 @@ bool reason_is_error_reply_from_peer(enum reason reason)
            reason == REASON_ERROR;
 }
 
+/* Returns the member's state at the end of the logs, or NULL if no member has this id. */
 struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
     return member ? &end->member_states[member - logs->members] : NULL;
 }
 
+/* Returns when the member's log ends, corrected for clock skew and capped at end->at_ns. Returns 0
+ * if it has no log. An `id` of 0 stands for all logs. */
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id)
 {
     uint64_t last_ns = 0;

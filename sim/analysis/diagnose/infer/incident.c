@@ -70,11 +70,14 @@ bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
            (fact->kind == FACT_FOLLOWER && next && next->kind == FACT_START);
 }
 
+/* Returns true if the line reports a closed or refused connection. */
 bool suggests_peer_exited(const struct fact *fact)
 {
     return fact->reason == REASON_GONE || fact->reason == REASON_REFUSED;
 }
 
+/* Returns true if the line reports a slow disk write or a late heartbeat of at least half an
+ * election timeout. */
 bool is_long_stall(const struct incident *incident, const struct fact *fact)
 {
     return (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE) &&

@@ -118,6 +118,8 @@ static void record_campaign_from_candidate_log(struct incident *incident, const 
         add_vote(campaign, fact->node);
 }
 
+/* Fills incident->campaigns from the log lines, with the votes and refusals that each campaign
+ * got. */
 static void find_campaigns(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -179,6 +181,8 @@ static bool has_rival_campaign(const struct incident *incident,
     return false;
 }
 
+/* Returns true if the candidate learned of a higher term before it next timed out, campaigned or
+ * restarted. */
 static bool was_ended_by_higher_term(const struct incident *incident,
                                      const struct logged_campaign *campaign)
 {
@@ -196,6 +200,8 @@ static bool was_ended_by_higher_term(const struct incident *incident,
     return search_first(logs, &higher) != NULL;
 }
 
+/* Stores whether the campaign won and, if not, why it failed. Clears `known` if the logs do not
+ * show that. A pre-vote counts as won if a real vote followed it. */
 static void set_campaign_outcome(const struct incident *incident, struct logged_campaign *campaign)
 {
     const uint64_t leader = leader_of_term(incident, campaign->term, campaign->at);
@@ -236,6 +242,8 @@ static uint64_t estimate_exit_ns(const struct fact *before, const struct fact *s
     return before->high_ns;
 }
 
+/* Adds to incident->downs, for each restart of a member, the period from its estimated exit to that
+ * restart. */
 static void find_down_periods(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -430,8 +438,11 @@ static const struct fact *find_later_leader_mention(const struct incident *incid
     return last;
 }
 
-static void add_outage(struct incident *incident, const struct logged_leadership *before,
-                       const struct logged_leadership *after)
+/* Works out the cause and times of the outage between two leaderships, and adds it to the incident.
+ * `before` is NULL for the first election. `after` is NULL at the end of the logs; the outage is
+ * then left out unless the logs show that the leader was lost. */
+static void infer_and_add_outage(struct incident *incident, const struct logged_leadership *before,
+                                 const struct logged_leadership *after)
 {
     struct logged_outage outage = {.before = before, .after = after};
     outage.first = first_campaign_of_outage(incident, &outage);
@@ -613,8 +624,8 @@ void incident_reconstruct_from_logs(struct incident *incident, struct logs *logs
         set_campaign_outcome(incident, &incident->campaigns[i]);
     for (size_t i = 0; i <= incident->leadership_count; i++)
         if (i > 0 || incident->campaign_count > 0 || incident->leadership_count > 0)
-            add_outage(incident, i ? &incident->leaderships[i - 1] : NULL,
-                       i < incident->leadership_count ? &incident->leaderships[i] : NULL);
+            infer_and_add_outage(incident, i ? &incident->leaderships[i - 1] : NULL,
+                                 i < incident->leadership_count ? &incident->leaderships[i] : NULL);
     for (size_t i = 0; i < incident->outage_count; i++)
         if (incident->outages[i].before)
             narrow_campaign_times(incident, logs, &incident->outages[i]);

@@ -16,6 +16,8 @@ struct timeouts {
     uint64_t fetch_ns;
 };
 
+/* Counts the followers that timed out on the outage's old leader and did not return to it. Also
+ * returns the last such log line and the fetch timeout. */
 static struct timeouts find_follower_timeouts(const struct logs *logs,
                                               const struct logged_outage *outage)
 {
@@ -91,6 +93,8 @@ static void diagnose_as_rejoined_member(const struct incident *incident,
         outage->is_proven &= !logs->members[i].is_voter || logs->members[i].has_log;
 }
 
+/* Returns true if the writer of the line `resigned` followed a leader within FETCH_WAIT_NS of that
+ * line. */
 static bool followed_new_leader_at_once(const struct logs *logs, const struct fact *resigned)
 {
     const struct search follows = {
@@ -100,9 +104,11 @@ static bool followed_new_leader_at_once(const struct logs *logs, const struct fa
 }
 
 /* Distinguishes an isolated leader from a blocked one. A running leader resigns on time. A blocked
- * one resigns when it wakes up, and then finds its successor at once. */
-static void explain_resignation(const struct logs *logs, struct logged_outage *outage,
-                                const struct fact *resigned, const struct timeouts *timeouts)
+ * one resigns when it wakes up, and then finds its successor at once. Stores the possible causes
+ * and the evidence in `outage`. */
+static void diagnose_isolated_or_blocked(const struct logs *logs, struct logged_outage *outage,
+                                         const struct fact *resigned,
+                                         const struct timeouts *timeouts)
 {
     bool late = resigned->low_ns > outage->high_ns + timeouts->fetch_ns / 2 * 3 + NS_PER_S;
     uint32_t possible = late ? BIT(PAUSE) | BIT(DISK) : BIT(ISOLATE);
@@ -113,9 +119,9 @@ static void explain_resignation(const struct logs *logs, struct logged_outage *o
 
 /* Explains a leader's resignation when no follower logged a timeout. The followers were probably
  * down if the leader's connection attempts failed at once. A network partition would have made the
- * attempts hang. */
-static void explain_lone_resignation(const struct incident *incident, struct logged_outage *outage,
-                                     const struct fact *resigned, uint64_t fetch_ns)
+ * attempts hang. The result goes into the outage's start time and possible causes. */
+static void diagnose_lone_resignation(const struct incident *incident, struct logged_outage *outage,
+                                      const struct fact *resigned, uint64_t fetch_ns)
 {
     const struct logs *logs = incident->logs;
     const struct search links = {.kinds = KIND(DISCONNECTED),
@@ -285,13 +291,13 @@ void kraft_refine_outage(const struct incident *incident, struct logged_outage *
         outage->low_ns = timeouts.last->low_ns - timeouts.fetch_ns;
         outage->high_ns = timeouts.last->high_ns - timeouts.fetch_ns + FETCH_WAIT_NS;
         if (resigned && elected && elected->low_ns < own->high_ns + 4 * timeouts.fetch_ns)
-            explain_resignation(logs, outage, own, &timeouts);
+            diagnose_isolated_or_blocked(logs, outage, own, &timeouts);
         if (own && own->kind == FACT_START && elected) {
             set_possible_causes_and_evidence(logs, outage, BIT(EXIT), timeouts.last, own);
             outage->is_proven = false; /* it may have hung before it was killed */
         }
     } else if (resigned && !timeouts.last) {
-        explain_lone_resignation(incident, outage, own, timeouts.fetch_ns);
+        diagnose_lone_resignation(incident, outage, own, timeouts.fetch_ns);
     }
     if (elected && !own && outage_sole_possible_cause(outage) != LOST_EXIT)
         date_leader_loss_by_majority(incident, outage, timeouts.fetch_ns);

@@ -24,6 +24,8 @@ static uint64_t leader_named_in_line(const struct fact *fact)
     return fact->kind == FACT_LEADER ? fact->node : fact->peer;
 }
 
+/* Returns true if the line shows a member starting with an empty Raft log, and no list of voters
+ * follows it. */
 static bool is_start_without_data(const struct logs *logs, const struct fact *fact)
 {
     bool lists_voters = fact + 1 < logs->facts + logs->count && fact[1].kind == FACT_VOTER &&
@@ -138,6 +140,8 @@ static size_t count_term_resets_before(const struct incident *incident, size_t a
 
 /* ---- leaderships ---- */
 
+/* Returns the leader of `term`, or 0 if none is known. Term numbers can restart after data loss, so
+ * the log line index `at` selects which use of the number is meant. */
 uint64_t leader_of_term(const struct incident *incident, uint64_t term, size_t at)
 {
     const uint64_t *leader =
@@ -145,6 +149,8 @@ uint64_t leader_of_term(const struct incident *incident, uint64_t term, size_t a
     return leader ? *leader : 0;
 }
 
+/* Records that `leader` led in `term`, as the log line at index `at` shows. Does nothing if
+ * `leader` is 0 or the term already has a leader. */
 static void add_leadership(struct incident *incident, uint64_t term, uint64_t leader, size_t at)
 {
     if (!leader || leader_of_term(incident, term, at))
@@ -157,7 +163,7 @@ static void add_leadership(struct incident *incident, uint64_t term, uint64_t le
         (struct logged_leadership){term, leader, at, count_term_resets_before(incident, at)};
 }
 
-static int by_term(const void *a, const void *b)
+static int by_era_then_term(const void *a, const void *b)
 {
     const struct logged_leadership *one = a, *other = b;
     if (one->era != other->era)
@@ -168,7 +174,7 @@ static int by_term(const void *a, const void *b)
 static void sort_leaderships(struct incident *incident)
 {
     stable_sort(incident->leaderships, incident->leadership_count, sizeof *incident->leaderships,
-                by_term);
+                by_era_then_term);
 }
 
 /* Returns the term of the leader that this line reports as lost. The line's own term may be later,
@@ -224,6 +230,7 @@ static void add_earlier_leadership(struct incident *incident)
     }
 }
 
+/* Returns true if the line is one that a leader logs while it sends heartbeats or entries. */
 static bool is_replication_line(const struct fact *fact)
 {
     return fact->kind == FACT_HEARTBEAT_LATE || fact->kind == FACT_UNANSWERED ||
@@ -292,6 +299,8 @@ static void merge_guessed_terms(struct incident *incident)
     incident->leadership_count = kept;
 }
 
+/* Fills incident->leaderships with who led in which term, in order. Also records data losses, and
+ * where the term numbers restarted. */
 void find_leaderships(struct incident *incident)
 {
     const struct logs *logs = incident->logs;

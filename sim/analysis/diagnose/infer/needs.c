@@ -7,6 +7,7 @@ enum { LASTING_TIMEOUTS = 3 };
 /* After these lines a member neither leads nor knows a leader. */
 #define RESTING (KIND(FOLLOWER) | KIND(HIGHER_TERM) | KIND(START) | KIND(BOOT))
 
+/* Returns how long a failure must last to count as persistent. */
 static uint64_t persistence_threshold_ns(const struct incident *incident)
 {
     return LASTING_TIMEOUTS * incident->election_ns;
@@ -85,7 +86,7 @@ static bool voters_are_known(const struct incident *incident)
     return incident->end.voters_known || has_all_logs(incident);
 }
 
-static bool majority_is_down(const struct incident *incident)
+static bool too_many_voters_down_for_quorum(const struct incident *incident)
 {
     uint32_t down = count_voters_where(incident, is_down);
     return is_quorum_lost_without(incident, down) ||
@@ -152,6 +153,8 @@ static bool was_any_leader_elected(const struct incident *incident)
     return last_leader(incident) != NULL;
 }
 
+/* Returns true if the member is not the last leader, and is down or has logged a sign that it lost
+ * that leader. */
 static bool has_stopped_following(const struct incident *incident, const struct member_state *state)
 {
     return state != last_leader(incident) && (state->activity == ACTIVITY_DOWN || state->doubt);
@@ -216,6 +219,8 @@ static bool a_member_confirms_leader(const struct incident *incident)
     return false;
 }
 
+/* Returns true if the member has stopped following the last leader, or the leader cannot reach it.
+ * If the leader's state is unknown, a member that others cannot reach counts too. */
 static bool is_cut_off_from_leader(const struct incident *incident,
                                    const struct member_state *state)
 {
@@ -226,6 +231,8 @@ static bool is_cut_off_from_leader(const struct incident *incident,
             (leader->activity == ACTIVITY_UNKNOWN && state->presence == PRESENCE_UNREACHABLE));
 }
 
+/* Returns true unless the logs show so many voters cut off from the last leader that the rest are
+ * no quorum. */
 static bool leader_reaches_quorum(const struct incident *incident)
 {
     return incident->voters >
@@ -292,6 +299,7 @@ static bool no_voter_suggests_leader_is_gone(const struct incident *incident)
     return count_voters_where(incident, suggests_leader_is_gone) == 0;
 }
 
+/* Returns true if no line since the last leader's election reports its removal from the cluster. */
 static bool is_leader_still_member(const struct incident *incident)
 {
     const struct search removal = {
@@ -432,7 +440,7 @@ bool logs_prove(const struct incident *incident, enum statement statement)
         [STATEMENT_NO_LEADER] = {no_known_leader_remains, any_voter_down_or_without_leader,
                                  voters_are_known, logs_rule_out_unseen_leader},
         [STATEMENT_MAJORITY_LOST] = {voters_are_known, has_quorum_long_been_unavailable},
-        [STATEMENT_QUORUM_DOWN] = {voters_are_known, majority_is_down},
+        [STATEMENT_QUORUM_DOWN] = {voters_are_known, too_many_voters_down_for_quorum},
         [STATEMENT_NONE_LOST] = {has_leader_at_end, had_leader_and_lost_none,
                                  no_line_reports_leader_loss, no_leader_lost_before_the_first,
                                  no_restart_hides_leader_loss},

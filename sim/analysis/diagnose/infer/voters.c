@@ -13,7 +13,7 @@ static const struct fact *last_line_of_kinds(const struct logs *logs, uint64_t k
     return NULL;
 }
 
-static void add_voter(struct logs *logs, uint64_t id)
+static void mark_as_voter_unless_removed(struct logs *logs, uint64_t id)
 {
     const struct search removal = {.kinds = KIND(REMOVED), .peer = id, .to = logs->count};
     struct member *member = logs_member(logs, id);
@@ -34,10 +34,10 @@ static bool mark_asked_as_voters(struct logs *logs, const struct fact *campaign)
         count++;
     if (!count || !after || logs->format->asks_in_one_line)
         return false;
-    add_voter(logs, campaign->node);
+    mark_as_voter_unless_removed(logs, campaign->node);
     for (const struct fact *fact = search_next(logs, &own, campaign); fact != after;
          fact = search_next(logs, &own, fact))
-        add_voter(logs, fact->peer);
+        mark_as_voter_unless_removed(logs, fact->peer);
     return true;
 }
 
@@ -65,6 +65,8 @@ static uint32_t count_known_voters(const struct logs *logs)
     return count;
 }
 
+/* Marks the voters in `logs`, and stores in `incident` how many there are and whether that number
+ * is certain. If it is not, estimates it from the logged quorum size or the number of members. */
 void find_voters(struct incident *incident, struct logs *logs)
 {
     /* try the last two campaigns, as the log may be cut in the middle of the last one */
