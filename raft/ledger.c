@@ -64,6 +64,8 @@ static void begin_block(struct raft_ledger *ledger, size_t block)
     ledger->blocks[block] = (struct ledger_block){ledger->byte_count, ledger->chain};
 }
 
+/* Appends an entry and updates the chain hash. Packs the block if it is now full, and records the
+ * index if the entry is a membership change. */
 void ledger_append(struct raft_ledger *ledger, struct raft_entry entry)
 {
     size_t at = ledger->last % LEDGER_BLOCK;

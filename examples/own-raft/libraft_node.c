@@ -223,6 +223,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     (void)io, (void)done; /* never called: a node only ends by crashing */
 }
 
+/* Gives libraft the stored term, vote and log, with the initial configuration as entry 1. */
 static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
                    struct raft_snapshot **snapshot, raft_index *first, struct raft_entry **entries,
                    size_t *count)
@@ -243,6 +244,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     return 0;
 }
 
+/* Stores libraft's callbacks and its tick interval. open_node() schedules the first tick. */
 static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick,
                     raft_io_recv_cb receive)
 {
@@ -253,12 +255,14 @@ static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick,
     return 0;
 }
 
+/* Refuses to bootstrap: io_load() supplies the initial configuration instead. */
 static int io_bootstrap(struct raft_io *io, const struct raft_configuration *members)
 {
     (void)io, (void)members;
     return RAFT_CANTBOOTSTRAP;
 }
 
+/* Saves the new term, and clears the vote. */
 static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct node *node = io->impl;
@@ -295,6 +299,8 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     return 0;
 }
 
+/* Drops the entries from libraft's `index` on, which is raftsim's index - 1. Pending appends no
+ * longer wait for those entries. */
 static int io_truncate(struct raft_io *io, raft_index index)
 {
     struct node *node = io->impl;
@@ -314,6 +320,7 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
     return RAFT_IOERR; /* unused: the snapshot threshold is set too high to be reached */
 }
 
+/* Fails, because this adapter does not support snapshots. */
 static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
                            raft_io_snapshot_get_cb done)
 {
@@ -409,6 +416,7 @@ static void fill_message_header(const struct raft_message *message, struct rafts
     out->index = index > 0 ? index - 1 : 0;
 }
 
+/* Sends a message, and queues `done` for run_send_callbacks(). Refuses to send a snapshot. */
 static int io_send(struct raft_io *io, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done)
 {
@@ -432,6 +440,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     return 0;
 }
 
+/* Decodes a message from raftsim, and passes it to libraft. */
 static void receive(struct node *node, const struct raftsim_message *in)
 {
     char address[] = {(char)('0' + in->peer / 10), (char)('0' + in->peer % 10), 0};
@@ -460,6 +469,7 @@ static void receive(struct node *node, const struct raftsim_message *in)
 
 /* ---- the state machine: empty, because raftsim has its own ---- */
 
+/* Ignores the command, because raftsim has its own state machine. */
 static int apply(struct raft_fsm *machine, const struct raft_buffer *command, void **result)
 {
     (void)machine, (void)command;
@@ -467,30 +477,35 @@ static int apply(struct raft_fsm *machine, const struct raft_buffer *command, vo
     return 0;
 }
 
+/* Refuses to take a snapshot, because this adapter does not support them. */
 static int take_snapshot(struct raft_fsm *machine, struct raft_buffer *buffers[], unsigned *count)
 {
     (void)machine, (void)buffers, (void)count;
     return RAFT_BUSY;
 }
 
+/* Does nothing, because this state machine has no state to restore. */
 static int restore(struct raft_fsm *machine, struct raft_buffer *snapshot)
 {
     (void)machine, (void)snapshot;
     return 0;
 }
 
+/* Frees the finished request, and ignores its result. */
 static void on_applied(struct raft_apply *request, int status, void *result)
 {
     (void)status, (void)result;
     raft_free(request);
 }
 
+/* Frees the finished request, and ignores its status. */
 static void on_barrier(struct raft_barrier *request, int status)
 {
     (void)status;
     raft_free(request);
 }
 
+/* Frees the finished request. */
 static void on_transferred(struct raft_transfer *request)
 {
     raft_free(request);

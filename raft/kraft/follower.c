@@ -69,6 +69,8 @@ static void truncate_by_epoch(struct kraft *kraft, const struct raft_message *re
         kraft_truncate(kraft, last);
 }
 
+/* Appends the reply's records, if any, and raises the high watermark to the leader's, as far as the
+ * log reaches. */
 static void append_fetched_records(struct kraft *kraft, const struct raft_message *reply,
                                    const struct kraft_body *body)
 {

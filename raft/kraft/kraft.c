@@ -11,6 +11,8 @@ void kraft_report_event(struct kraft *kraft, struct raft_note note)
     raft_output_note(kraft->output, note);
 }
 
+/* Sets the epoch and vote, and schedules their disk write. A later epoch also clears the known
+ * leader and the count of random draws. */
 void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vote)
 {
     must(epoch > kraft->view.term || (epoch == kraft->view.term && !kraft->view.vote));

@@ -178,6 +178,7 @@ static void append_batch(struct kraft *kraft)
     answer_parked_fetches(kraft);
 }
 
+/* Reports the proposal `id` as dropped, or as refused if it is a voter change. */
 static void drop_proposal(struct kraft *kraft, uint64_t id)
 {
     enum raft_note_kind kind =

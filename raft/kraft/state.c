@@ -6,12 +6,14 @@
 
 /* ---- the timer ---- */
 
+/* Draws the next random number from the node's sequence for the current epoch. */
 uint64_t kraft_random_between(struct kraft *kraft, uint64_t low, uint64_t high)
 {
     uint64_t stream = chance_draw(kraft->input->chance_key, kraft->view.term);
     return chance_between(chance_draw(stream, kraft->draws++), low, high);
 }
 
+/* Restarts the node's one timer, replacing any wait that a resigning leader has set. */
 void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns)
 {
     kraft->since_ns = kraft->now_ns;
@@ -38,7 +40,8 @@ uint64_t kraft_timer_end_ns(const struct kraft *kraft)
 
 /* ---- transitions ---- */
 
-/* Switches to `state` and forgets all requests in flight, so that their replies are ignored. */
+/* Switches to `state` and forgets all requests in flight, so that their replies are ignored. Marks
+ * the new state's vote or EndQuorumEpoch requests as due. A former leader ends its epoch. */
 static void enter_state(struct kraft *kraft, enum kraft_state state)
 {
     static const enum raft_role roles[] = {
@@ -119,6 +122,8 @@ static void become_prospective(struct kraft *kraft, enum raft_note_kind why)
     kraft_set_election_timer(kraft);
 }
 
+/* Returns true if `a` ranks before `b`: the voter with the id `first` wins, then the longer
+ * replicated log, then the lower id. */
 static bool is_better_successor(const struct kraft_voter *a, const struct kraft_voter *b,
                                 uint32_t first)
 {
@@ -232,6 +237,7 @@ void kraft_count_votes(struct kraft *kraft)
     }
 }
 
+/* Starts a pre-vote if those are enabled, or else an election. A sole voter wins at once. */
 void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
 {
     if (kraft->options.pre_vote)
@@ -241,6 +247,8 @@ void kraft_campaign(struct kraft *kraft, enum raft_note_kind why)
     kraft_count_votes(kraft);
 }
 
+/* Handles the expiry of the current state's timer. A leader has then failed check quorum, and
+ * resigns. Other nodes give up a pre-vote, move to the next epoch, back off or campaign. */
 void kraft_on_timeout(struct kraft *kraft)
 {
     if (kraft->state == KRAFT_LEADER) {

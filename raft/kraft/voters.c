@@ -45,6 +45,8 @@ uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
     return from;
 }
 
+/* Recomputes the members and the voter table from all voter changes in the log, committed or
+ * not. */
 void kraft_reload_voters(struct kraft *kraft)
 {
     kraft->members = kraft->base;

@@ -48,6 +48,7 @@ type node struct {
 	timeoutTicks reflect.Value
 }
 
+// open creates a node's RawNode from the disk contents and settings in the Start call.
 func open(start *raftsim.Call, random *rand.ChaCha8) *node {
 	n := &node{storage: openStorage(start), random: random, commit: start.Commit, tick: start.Tick}
 	if n.tick == 0 { // the library counts time only in ticks, so choose a tick length
@@ -209,6 +210,7 @@ func (n *node) reportState(answer *raftsim.Answer) {
 	answer.Members = answer.Applied
 }
 
+// check panics if err is not nil.
 func check(err error) {
 	if err != nil {
 		panic(err)

@@ -71,6 +71,8 @@ type bubble struct {
 	garbage *collector
 }
 
+// Step hands the call to the node's goroutine and waits for its answer. It then collects garbage if
+// that is due.
 func (b *bubble) Step(call *raftsim.Call, answer *raftsim.Answer) {
 	b.calls <- call
 	<-b.done
@@ -117,6 +119,7 @@ const (
 	heapSlack         = 8 << 20
 )
 
+// newCollector also turns off Go's automatic garbage collection for the whole process.
 func newCollector() *collector {
 	debug.SetGCPercent(-1)
 	return &collector{limit: heapSlack}

@@ -17,6 +17,7 @@ func (e *echo) Step(_ *Call, answer *Answer) {
 	answer.SaveCommit = e.start.Commit
 }
 
+// serve runs Serve with echo nodes on the JSON calls, and returns its output.
 func serve(calls string) (string, error) {
 	var out strings.Builder
 	open := func(start *Call) Node { return &echo{*start} }

@@ -46,6 +46,8 @@ func openDisk(start *raftsim.Call, answer *raftsim.Answer) *disk {
 	return d
 }
 
+// loadLog fills the in-memory log from the Start call. Before those entries it puts a placeholder for
+// the snapshot, which it also restores, or else the initial members, which raises term 0 to 1.
 func (d *disk) loadLog(start *raftsim.Call) {
 	var members raft.Configuration
 	for _, node := range start.Voters {
@@ -79,6 +81,7 @@ func (d *disk) loadLog(start *raftsim.Call) {
 
 // ---- term and vote: these writes do not block, but raftsim holds back later messages ----
 
+// SetUint64 stores a value in memory. A new current term is also saved to raftsim's disk, with no vote.
 func (d *disk) SetUint64(key []byte, value uint64) error {
 	if string(key) == keyTerm && value != d.ballot.Term {
 		d.save(raftsim.Ballot{Term: value})
@@ -86,6 +89,7 @@ func (d *disk) SetUint64(key []byte, value uint64) error {
 	return d.InmemStore.SetUint64(key, value)
 }
 
+// Set stores a value in memory. A vote is also saved to raftsim's disk, with its term.
 func (d *disk) Set(key, value []byte) error {
 	if string(key) == keyCandidate {
 		term := must(d.GetUint64([]byte(keyVoteTerm)))
@@ -167,6 +171,7 @@ type sink struct {
 	meta raft.SnapshotMeta
 }
 
+// Create begins a snapshot, which takes effect when the returned sink is closed.
 func (d *disk) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration,
 	membersIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	return &sink{disk: d, meta: raft.SnapshotMeta{Version: version, Index: index, Term: term,
@@ -176,6 +181,8 @@ func (d *disk) Create(version raft.SnapshotVersion, index, term uint64, members 
 func (s *sink) ID() string    { return s.meta.ID }
 func (s *sink) Cancel() error { return nil }
 
+// Close completes a snapshot. One from the leader is restored, which blocks until it is durable. One of
+// the node's own compacts raftsim's log, if it is newer than the last snapshot.
 func (s *sink) Close() error {
 	d := s.disk
 	if s.String() == received {
@@ -189,6 +196,7 @@ func (s *sink) Close() error {
 	return nil
 }
 
+// List returns the latest snapshot, if there is one. Older snapshots are not kept.
 func (d *disk) List() ([]*raft.SnapshotMeta, error) {
 	if d.snapshot.Index == 0 {
 		return nil, nil
@@ -197,6 +205,7 @@ func (d *disk) List() ([]*raft.SnapshotMeta, error) {
 	return []*raft.SnapshotMeta{&meta}, nil
 }
 
+// Open returns the latest snapshot, whatever the ID. Its content is empty.
 func (d *disk) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	meta := d.snapshot
 	return &meta, io.NopCloser(&bytes.Buffer{}), nil

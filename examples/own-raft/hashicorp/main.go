@@ -73,6 +73,7 @@ func configure(start *raftsim.Call) *raft.Config {
 	return config
 }
 
+// Handle passes a call from raftsim to the library, and then asks for a snapshot if one is due.
 func (n *node) Handle(call *raftsim.Call) {
 	n.current = call
 	switch call.Name {
@@ -132,7 +133,7 @@ func (n *node) transfer(to uint64) error {
 
 // read implements ReadIndex (section 6.4 of Ongaro's thesis), with VerifyLeader as its round of
 // heartbeats.
-func (n *node) read(number uint64) error {
+func (n *node) read(readID uint64) error {
 	term, commit := n.raft.CurrentTerm(), n.raft.CommitIndex()
 	if n.raft.State() != raft.Leader || n.disk.termAt(commit) != term {
 		return raft.ErrNotLeader
@@ -143,7 +144,7 @@ func (n *node) read(number uint64) error {
 	if n.raft.CurrentTerm() != term {
 		return raft.ErrLeadershipLost
 	}
-	n.answer.Reads = append(n.answer.Reads, raftsim.ReadIndex{Read: number, Index: simIndex(commit)})
+	n.answer.Reads = append(n.answer.Reads, raftsim.ReadIndex{Read: readID, Index: simIndex(commit)})
 	return nil
 }
 
@@ -153,6 +154,8 @@ func (n *node) applied() uint64 {
 	return simIndex(max(n.raft.AppliedIndex(), n.disk.snapshot.Index))
 }
 
+// Report ends the current call from raftsim: it writes the node's state into the answer, and sorts the
+// answer's reads.
 func (n *node) Report() {
 	a := n.answer
 	n.current = nil
@@ -196,6 +199,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// check panics if err is not nil.
 func check(err error) {
 	if err != nil {
 		panic(err)

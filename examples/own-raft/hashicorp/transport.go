@@ -66,6 +66,8 @@ func (t *transport) AppendEntries(to raft.ServerID, _ raft.ServerAddress,
 	return t.await(t.sendAppend(to, request), response)
 }
 
+// sendAppend sends the request without waiting for the response. A request with no entries, previous
+// index or commit index is marked as a heartbeat.
 func (t *transport) sendAppend(to raft.ServerID, request *raft.AppendEntriesRequest) *rpc {
 	message := raftsim.Message{Kind: raftsim.MsgAppend, Term: request.Term,
 		Index: simIndex(request.PrevLogEntry), Entries: len(request.Entries)}
@@ -101,6 +103,7 @@ func (t *transport) TimeoutNow(to raft.ServerID, _ raft.ServerAddress,
 	return t.await(t.send(to, message, request), response)
 }
 
+// send sends the message with the request as its body, and returns the pending RPC to pass to await.
 func (t *transport) send(to raft.ServerID, message raftsim.Message, request any) *rpc {
 	t.lastRPC++
 	call := &rpc{t.lastRPC, time.Now(), make(chan payload, 1)}
@@ -110,6 +113,8 @@ func (t *transport) send(to raft.ServerID, message raftsim.Message, request any)
 	return call
 }
 
+// await blocks until the RPC's response arrives, and decodes it into response. It fails after the
+// timeout, or when the transport closes.
 func (t *transport) await(call *rpc, response any) error {
 	defer delete(t.pending, call.number)
 	select {
@@ -125,6 +130,8 @@ func (t *transport) await(call *rpc, response any) error {
 
 // ---- the receiver ----
 
+// receive handles a request in a new goroutine, or passes a response to the RPC that waits for it. A
+// response that no RPC waits for is dropped.
 func (t *transport) receive(call *raftsim.Call) {
 	var request any
 	switch call.Kind {

@@ -16,6 +16,7 @@ func encode(rpc uint64, message any) []byte {
 	return appendValue(binary.AppendUvarint(make([]byte, 0, 64), rpc), reflect.ValueOf(message))
 }
 
+// appendValue appends v to the bytes as varints: a struct field by field, and a slice after its length.
 func appendValue(to []byte, v reflect.Value) []byte {
 	switch v.Kind() {
 	case reflect.Pointer:

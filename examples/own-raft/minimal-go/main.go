@@ -91,6 +91,7 @@ func newNode(c *call) *node {
 	return &node{settings: *c, term: c.Term, vote: c.Vote, role: "follower", log: c.Log}
 }
 
+// last returns the index of the last log entry.
 func (n *node) last() uint64 { return uint64(len(n.log)) }
 
 func (n *node) termAt(index uint64) uint64 {
@@ -113,6 +114,7 @@ func (n *node) broadcast(send func(peer uint32)) {
 	}
 }
 
+// resetTimer restarts the heartbeat timer of a leader, or else the random election timer.
 func (n *node) resetTimer() {
 	wait := n.settings.Heartbeat
 	if n.role != "leader" {

@@ -13,6 +13,8 @@ function summarizeList(items, wordsOf, most = 4) {
   return items.length > most ? `${words} and ${items.length - most} more` : words;
 }
 
+/* Returns a node's role in words, such as "follows n1". A node without a role gets the state of its process instead.
+ * `name` gives the name for a node number. */
 function describeRole({process, role, lead, member}, name) {
   if (!role) return process;
   if (process === 'runs' && member === 'learner' && lead) return `learner of ${name(lead)}`;

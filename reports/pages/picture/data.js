@@ -95,6 +95,7 @@ function findMessageFlights(records, kinds) {
   return flights;
 }
 
+/* Returns, for each node number, the indexes of the trace events in which that node voted for a candidate. */
 function findVotes(records, kinds, nodes) {
   const votes = arrayByNode(nodes, () => []);
   for (let i = 0; i < records.count; i++)
@@ -161,6 +162,8 @@ function findWaitingPeriods(run) {
 
 const indexByName = names => Object.fromEntries(names.map((name, i) => [name, i]));
 
+/* Decodes the packed run, and derives the lists that the picture draws from: arrows, disk writes, messages in flight,
+ * cut links and waiting periods. */
 async function unpackRun(base64) {
   const bytes = await inflate(base64), line = bytes.indexOf(10);
   const facts = JSON.parse(new TextDecoder().decode(bytes.subarray(0, line)));

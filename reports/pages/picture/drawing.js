@@ -32,6 +32,7 @@ function assignLanes({nodes}) {
 
 const nameFont = narrow => `700 ${narrow ? 12 : 14}px ${FONT}`;
 
+/* Stores in `scene.size` the plot's margins, lane height and total height for a canvas of this width. */
 function computeLayout(scene, width) {
   const {facts} = scene.run, {g} = scene, narrow = width < 600, count = facts.nodes.length;
   g.font = nameFont(narrow);
@@ -54,11 +55,13 @@ function visibleRange(scene, from, to) {
 
 /* ---- time ---- */
 
+/* Rounds up to 1, 2 or 5 times a power of ten. */
 function roundUpAxisStep(step) {
   const power = 10 ** Math.floor(Math.log10(step));
   return [1, 2, 5, 10].map(factor => factor * power).find(round => round >= step);
 }
 
+/* Draws the time labels along the top, each with a vertical grid line. */
 function drawAxis(scene) {
   const {g, size, ink, run} = scene;
   g.font = PLAIN;
@@ -148,6 +151,8 @@ function assignFaultRows(scene) {
   scene.faultRows = ends.length;
 }
 
+/* Draws the visible faults as labelled bars above the lanes, and makes them clickable. Skips a fault whose row is not
+ * shown, or that ends too close to the previous one in its row. */
 function drawFaults(scene) {
   const {g, ink, size, run} = scene, next = [], past = [];
   const seen = run.facts.faults.filter(fault =>
@@ -293,6 +298,8 @@ function drawServingFlag(scene, x, y) {
   drawLabelInRange(scene, 'serves clients', [x + 11, x + 30], y - 16, 'tell');
 }
 
+/* Draws the symbol or label of trace event `i`, and makes it clickable. Draws nothing unless the event is a crash, a
+ * won election, a disconnection, the start of serving or a vote for another node. */
 function drawEventMark(scene, i) {
   const {g, ink, run} = scene, {records, kinds, facts} = run, kind = records.kind[i];
   const node = records.node[i], x = timeToX(scene, records.at[i]), y = laneY(scene, node);
@@ -407,6 +414,7 @@ function arrowEnds(scene, i) {
   return [x1, y1, Math.max(x2, x1) + 10, y1 + (y2 - y1) * part];
 }
 
+/* Returns the key in `ink` of the colour for the message of the send event `sent`. */
 function messageColour({records, messages}, sent) {
   const message = records.message[sent];
   if (message === messages.vote || message === messages.prevote) return 'ask';
@@ -416,9 +424,12 @@ function messageColour({records, messages}, sent) {
   return told.includes(message) ? 'tell' : 'quiet';
 }
 
+/* Returns true if trace event `i` is in `scene.story` (the selected event's causes, or the evidence of a violation), or
+ * is directly caused by the selected event. */
 const isHighlighted = (scene, i) =>
   scene.story.has(i) || (scene.chosen >= 0 && scene.run.records.cause[i] === scene.chosen);
 
+/* Draws the arrow of the message that arrives or is lost in trace event `i`. A lost message ends in a cross. */
 function drawArrow(scene, i) {
   const {g, ink, run} = scene, {records, kinds, messages} = run;
   const [x1, y1, x2, y2] = arrowEnds(scene, i), message = records.message[i];
@@ -457,7 +468,9 @@ function labelPriority(scene, i) {
   return message === messages.vote_reply || message === messages.prevote_reply ? 3 : 2;
 }
 
-function labelArrow(scene, i, named) {
+/* Labels the arrow of trace event `i` if there is room; a lost message is labelled as lost. The set `labelled` collects
+ * the broadcasts that have a label, so that their other arrows get none unless highlighted. */
+function labelArrow(scene, i, labelled) {
   const {g, run, size} = scene, {records, kinds} = run, sent = records.cause[i];
   const [x1, y1, x2, y2] = arrowEnds(scene, i), words = messageLabels(run, i);
   if (records.kind[i] === kinds.lost) {
@@ -466,7 +479,7 @@ function labelArrow(scene, i, named) {
     return;
   }
   const once = `${words[0]} ${records.node[sent]} ${records.at[sent]}`; // Label a broadcast only once.
-  if (named.has(once) && !isHighlighted(scene, i)) return;
+  if (labelled.has(once) && !isHighlighted(scene, i)) return;
   const ends = [[y1, y2], [y2, y1]].map(([from, to]) => [from, Math.sign(to - from)]), room = size.lane - 22;
   /* Try y positions in the gaps between lanes, so that the label covers no state bar. */
   const heights = ends.flatMap(([from, way]) => [.5, .25, .75].map(part => from + way * room * part));
@@ -477,11 +490,12 @@ function labelArrow(scene, i, named) {
         drawLabel(scene, text, left - half, y + 3, messageColour(run, sent));
       if (!box) continue;
       scene.hits.push({box, record: i});
-      named.add(once);
+      labelled.add(once);
       return;
     }
 }
 
+/* Returns the arrival and loss events in `list` whose messages are in flight during the visible time range. */
 function visibleArrows(scene, list) {
   const {records, arrows} = scene.run, seen = [];
   for (let k = firstIndexWhere(list, i => records.at[i] >= scene.from); k < list.length; k++) {
@@ -543,6 +557,8 @@ function drawMessageHistogram(scene, seen) {
   });
 }
 
+/* Draws the arrows in `drawn`, lost messages and, if enabled, routine messages; too many become a histogram. The
+ * arrows' labels are left for later, in the callback `scene.named`. */
 function drawMessages(scene, drawn) {
   const {g, run} = scene, {arrows} = run, NAMED = 150;
   const rest = scene.routine ? visibleArrows(scene, arrows.rest) : [];
@@ -551,17 +567,18 @@ function drawMessages(scene, drawn) {
   if (drawn.length > MANY) return drawMessageHistogram(scene, drawn);
   for (const i of drawn) if (!isHighlighted(scene, i)) drawArrow(scene, i);
   for (const i of drawn) if (isHighlighted(scene, i)) drawArrow(scene, i);
-  const named = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);
+  const labelled = new Set(), first = drawn.map(i => [labelPriority(scene, i), i]);
   first.sort((a, b) => b[0] - a[0] || a[1] - b[1]);
   scene.named = () => {
     g.font = PLAIN;
     for (const [, i] of first.slice(0, NAMED))
-      if (!scene.story.size || isHighlighted(scene, i)) labelArrow(scene, i, named);
+      if (!scene.story.size || isHighlighted(scene, i)) labelArrow(scene, i, labelled);
   };
 }
 
 /* ---- the whole plot ---- */
 
+/* Draws the left margin: the title of the fault rows, the nodes' clickable names and the partitions' names. */
 function drawLaneNames(scene) {
   const {g, ink, size, run} = scene;
   g.fillStyle = ink.paper;
@@ -599,6 +616,7 @@ function circleCauses(scene) {
   }
 }
 
+/* Draws a labelled vertical line where a safety rule was broken, if that time is in view. */
 function drawViolation(scene) {
   const {g, ink, run, size} = scene, {broken} = run.facts;
   if (!broken || broken.at < scene.from || broken.at > scene.to) return;

@@ -117,6 +117,8 @@ fn store_from_disk(start: &Start) -> Store {
 }
 
 impl RaftRs {
+    /// Reports the snapshots sent since the last call as delivered, then runs each tick that is due
+    /// and handles its `Ready`s.
     fn tick(&mut self, host: &Host, now_ns: u64) {
         // Assume that each snapshot arrived; raftsim does not say. If not, the next probe fails.
         for follower in take(&mut self.snapshots_sent) {
@@ -131,6 +133,7 @@ impl RaftRs {
         }
     }
 
+    /// Tells raft-rs that the pending writes up to log index `index` are durable.
     fn on_stored(&mut self, index: u64) {
         // Search from the back: a later write may end at a lower index if it truncated the log.
         if let Some(last) = self.writes.iter().rposition(|w| w.last_index <= index) {
@@ -158,6 +161,8 @@ impl RaftRs {
         self.timeout.update(host, &self.raw.raft);
     }
 
+    /// Passes the `Ready`'s snapshot, entries and hard state to raftsim's disk and to the store. A
+    /// change of the log is queued in `writes` until it is durable.
     fn write(&mut self, host: &Host, ready: &mut Ready) {
         let store = self.raw.mut_store();
         let (entries, snapshot) = (ready.take_entries(), ready.snapshot());
@@ -187,6 +192,8 @@ impl RaftRs {
         }
     }
 
+    /// Sends the `Ready`'s messages and answers its reads. Notes which followers were sent a
+    /// snapshot.
     fn send(&mut self, host: &Host, ready: &mut Ready) {
         for message in ready.messages() {
             convert::send(host, message, false);
@@ -202,6 +209,8 @@ impl RaftRs {
         }
     }
 
+    /// Applies a committed entry, then compacts the log if a snapshot is due. With
+    /// `step_down_on_removal`, a leader steps down if the entry removes it from the voters.
     fn apply(&mut self, host: &Host, entry: &Entry) {
         // `apply_conf_change` fails for a change that would leave no voter; raft-rs does not check
         // that earlier. Such a change fails on every node, so it is safe to skip.

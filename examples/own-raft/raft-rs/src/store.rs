@@ -36,6 +36,7 @@ impl Store {
         self.compacted.0 + self.entries.len() as u64
     }
 
+    /// Replaces the log from index `from` on with `entries`.
     pub fn append(&mut self, from: u64, entries: Vec<Entry>) {
         self.entries
             .truncate((from - self.first_entry_index()) as usize);
@@ -54,6 +55,7 @@ impl Store {
         *self = Self::new(self.hard_state.clone(), snapshot, Vec::new());
     }
 
+    /// Returns the position of log index `index` in `entries`, or an error if it is compacted.
     fn offset(&self, index: u64) -> Result<usize> {
         let offset = index.checked_sub(self.first_entry_index());
         Ok(offset.ok_or(StorageError::Compacted)? as usize)

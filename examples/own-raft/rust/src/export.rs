@@ -60,6 +60,8 @@ unsafe extern "C" fn open<N: Node>(
     Box::into_raw(Box::new(process)).cast()
 }
 
+/// Passes one input to the node, and records whether it was refused. A panic fails the simulation
+/// and drops the node.
 unsafe extern "C" fn step<N: Node>(process: *mut c_void, input: *const sys::Input) {
     let (process, input) = (&mut *process.cast::<Process<N>>(), &*input);
     let Some(node) = &mut process.node else {

@@ -104,6 +104,7 @@ impl Host {
         unsafe { (self.calls.log)(self.sim, line.as_ptr()) }
     }
 
+    /// Reports to raftsim that the library has failed, which ends the run.
     pub(crate) fn fail(&self, why: &str) {
         let why = CString::new(why.replace(char::is_control, " ")).unwrap_or_default();
         unsafe { (self.calls.fail)(self.sim, why.as_ptr()) }

@@ -40,6 +40,7 @@ pub struct Disk {
 }
 
 impl Disk {
+    /// Converts what the node's disk holds at its start to the types of raft-rs.
     pub(super) fn of(start: &Start) -> Self {
         Self {
             hard_state: convert::hard_state(start),
@@ -65,6 +66,7 @@ struct Done {
 }
 
 impl Io<'_> {
+    /// Sends a message, which leaves once the earlier writes are durable.
     pub fn send(&mut self, message: &Message) {
         convert::send(self.host, message, true);
     }

@@ -29,6 +29,8 @@ impl ElectionTimeout {
         self.update_for(host, raft.term, raft.state);
     }
 
+    /// Draws a new timeout if the term or role differs from the last call's, unless the role is
+    /// pre-candidate.
     pub(super) fn update_for(&mut self, host: &Host, term: u64, role: StateRole) {
         let now = Some((term, role));
         if std::mem::replace(&mut self.drawn_for, now) != now && role != StateRole::PreCandidate {

@@ -104,6 +104,8 @@ impl Tasks {
         now_ns.saturating_sub(self.start_ns)
     }
 
+    /// Advances tokio's clock to `now_ns`, and runs the tasks until all are waiting. Panics with a
+    /// `Failure` if a task has failed.
     fn run_until_idle(&mut self, now_ns: u64) {
         let monitor = &self.monitor;
         let now = self.start + Duration::from_nanos(self.elapsed_ns(now_ns));
@@ -133,6 +135,8 @@ impl Monitor {
         self.sleeps.lock().unwrap().begin_poll();
     }
 
+    /// Records a failure if the task that was just polled has panicked or blocked the thread, or if
+    /// this run has had too many polls.
     fn end_poll(&self, spawned_at: &Location) {
         let slept_often = self.sleeps.lock().unwrap().end_poll();
         let slept_long = self.watchdog.end_poll();
@@ -171,6 +175,7 @@ mod tests {
 
     const MS: u64 = 1_000_000;
 
+    /// Creates a runtime whose node starts at 7 ms, and spawns `task` on it.
     fn start(seed: u64, task: impl Future<Output = ()> + Send + 'static) -> Tasks {
         let tasks = Tasks::with_seed(seed, 7 * MS, Duration::ZERO);
         tasks.enter(|| tokio::spawn(task));

@@ -28,6 +28,7 @@ struct Usage {
 }
 
 impl Sleeps {
+    /// Notes the thread's context switches and page faults so far, to compare after a long poll.
     pub fn begin_run(&mut self) {
         self.usage = thread_usage();
     }
@@ -52,6 +53,7 @@ impl Sleeps {
     }
 }
 
+/// Returns true if a debugger or another tracer is attached to this process.
 fn is_traced() -> bool {
     fs::read_to_string("/proc/self/status").is_ok_and(|text| !text.contains("TracerPid:\t0\n"))
 }

@@ -81,6 +81,8 @@ impl Watchdog {
     }
 }
 
+/// Samples the simulation's thread through its `stat` file until the watchdog is dropped. Aborts
+/// the process if a poll is not expected to return.
 fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
     while let Some(watchdog) = watchdog.upgrade() {
         thread::sleep(SAMPLE_INTERVAL);
@@ -107,7 +109,7 @@ fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
 }
 
 impl Poll {
-    /// Returns the problem if the poll is not expected to return.
+    /// Counts the sample, and returns the problem if the poll is not expected to return.
     fn check(&mut self, sample: Option<Sample>) -> Option<&'static str> {
         let Some(sample) = sample else {
             return (self.samples >= SAMPLES_WITHOUT_PROC).then_some(BLOCKS_OR_SPINS);

@@ -55,6 +55,8 @@ struct Session {
 }
 
 impl Elector {
+    /// Handles one call from raftsim. If this node is or now becomes the controller, the answer has
+    /// its next command, if any, and the time to wake it.
     pub fn step(&mut self, now: u64, call: Call) -> Answer {
         let metadata = &mut self.metadata;
         match call {
@@ -158,6 +160,7 @@ impl Controller {
         session.stops = heartbeat.stops;
     }
 
+    /// Returns when to wake: at the pending retry, or else at the next session expiry or rebalance.
     fn next_timer(&self, now: u64) -> Option<u64> {
         let expiries = self.sessions.values().map(|session| session.expires_at + 1);
         let next = expiries.filter(|&at| at > now).chain(self.rebalance_at);
@@ -236,6 +239,7 @@ impl Controller {
 }
 
 impl Session {
+    /// Returns true if the session has not expired and its broker is not shutting down.
     fn is_active(&self, now: u64) -> bool {
         now <= self.expires_at && !self.stops
     }
@@ -247,6 +251,8 @@ impl Metadata {
         brokers.map(|broker| broker.broker).collect()
     }
 
+    /// Returns true if the request is from the partition's leader, has the current partition epoch,
+    /// and lists only unfenced brokers.
     fn allows_isr_request(&self, request: &AlterIsr) -> bool {
         let is_current = self.partitions.get(&request.partition).is_some_and(|old| {
             old.leader == request.broker && old.partition_epoch == request.partition_epoch
@@ -255,6 +261,8 @@ impl Metadata {
         is_current && request.isr.iter().all(is_unfenced)
     }
 
+    /// Returns the leader and ISR changes that the partitions need if exactly these brokers are
+    /// unfenced.
     fn plan_all_partitions(&self, unfenced: &Unfenced) -> Vec<Change> {
         let plan = |assignment| self.plan_partition(assignment, unfenced, Elect::default());
         self.settings.partitions.iter().filter_map(plan).collect()
