@@ -420,6 +420,7 @@ def print_findings(scores: list[Score], with_misses: bool) -> None:
 
 
 def markdown_table(scores: list[Score]) -> str:
+    """Returns a table that counts diagnose's errors and found causes, by excerpt size, by system and in total."""
     groups: dict[str, list[Score]] = collections.defaultdict(list)
     for score in sorted(scores, key=lambda score: (score.size != "single logs", score.size)):
         groups[score.size].append(score)

@@ -56,6 +56,7 @@ class Loss(NamedTuple):
 
 
 def read_faults(folder: pathlib.Path) -> list[Fault]:
+    """Reads faults.tsv. A fault without a recorded end lasts forever, except a wipe, which lasts RESTART_S."""
     with open(folder / "faults.tsv", newline="") as file:
         rows = list(csv.DictReader(file, delimiter="\t"))
     faults = []
@@ -70,6 +71,7 @@ def read_faults(folder: pathlib.Path) -> list[Fault]:
 
 
 def read_trace(folder: pathlib.Path) -> list[Json]:
+    """Reads the events in trace.jsonl, and adds each event's time in seconds under the key "at"."""
     records = map(json.loads, (folder / "trace.jsonl").read_text().splitlines())
     return [{**record, "at": record["at_ns"] / 1e9} for record in records]
 

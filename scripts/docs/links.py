@@ -44,6 +44,7 @@ def heading_anchors(path: str) -> set[str]:
 
 
 def why_link_is_dead(page: pathlib.Path, link: str) -> str | None:
+    """Returns the reason, or None if the link works. A link with a scheme, such as https:, is not checked."""
     if re.match(r"[a-z]+:", link):
         return None
     file, _, anchor = urllib.parse.unquote(link).partition("#")
@@ -58,6 +59,7 @@ def why_link_is_dead(page: pathlib.Path, link: str) -> str | None:
 
 
 def dead_links() -> list[str]:
+    """Returns a message with the file, line and reason for each dead link in the Markdown files. Code is skipped."""
     found = []
     for page in markdown_files():
         text = SPAN.sub(blank, FENCED.sub(blank, page.read_text()))

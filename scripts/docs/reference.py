@@ -107,6 +107,7 @@ def key_tables(program: str) -> list[str]:
 
 
 def action_sections(program: str) -> list[str]:
+    """Returns the Markdown lines that document each action: its help, an example and a table of its parameters."""
     schema = Schema(program)
     items = schema.action_schemas("item")
     lines: list[str] = []

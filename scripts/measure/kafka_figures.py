@@ -66,6 +66,7 @@ def read_real_samples(name: str, version: str, *faults: str) -> list[dict[str, s
 
 
 def sorted_times(values: list[Any]) -> list[float]:
+    """Returns the values as sorted numbers. A missing value (None or "") becomes infinity."""
     return sorted(math.inf if value in (None, "") else float(value) for value in values)
 
 
@@ -85,6 +86,7 @@ def compare_to_range(what: str, wanted: float, got: float, low: int, high: int) 
 
 
 def scenario_settings(version: str, *actions: Action) -> dict[str, str]:
+    """Returns the --set values that select this Kafka version's preset and make the actions the timeline."""
     return {"cluster.raft.preset": f"kraft-{version}", "timeline": json.dumps(actions)}
 
 

@@ -79,6 +79,7 @@ def run_and_measure(words: list[str]) -> Sample:
 
 
 def simulate(program: str, system: str, action: dict[str, Any], seconds: int) -> list[Sample]:
+    """Simulates the system under the fault `action`, which lasts `seconds`. Returns the metrics of each seed."""
     timeline = [{"at": {"uniform": ["8s", "10s"]}, "for": f"{seconds}s", **action}]
     words = [program, "run", "scenarios/figures/packet-loss.json", "--format", "trace"]
     for setting in (*SYSTEMS[system], f"timeline={json.dumps(timeline)}", f"duration={min(2 * seconds + 18, 72)}s"):

@@ -56,6 +56,8 @@ plant()
     sed 's/^/    | /' "$folder/first"
 }
 
+# Tests the example without a mistake, and exits the script if it fails. Does nothing if the user chose mistakes by
+# name.
 test_unchanged_example()
 {
     [ -z "$chosen" ] || return 0
@@ -68,6 +70,7 @@ test_unchanged_example()
     echo "the correct loop: $(grep ' passed, ' "$folder/page"), $seconds CPU seconds"
 }
 
+# Prints the totals. Succeeds if mistakes were planted, all were found, and at most one was not explained.
 print_totals_and_check()
 {
     echo "$found of $all found, $explained explained"

@@ -1,6 +1,8 @@
 /* Pans and zooms the view by pointer, wheel and touch, and draws the overview of the whole run. page.js installs the
  * listeners. Turning the wheel without a modifier key scrolls the page as usual. */
 
+/* Returns the range of axis positions, limited to the run plus a 2 % margin on each side. A very narrow range is
+ * widened. */
 function clampView(scene, from, to) {
   const end = scene.scale.place(scene.run.facts.end);
   const span = Math.min(end * 1.04, Math.max(to - from, 20));
@@ -8,6 +10,7 @@ function clampView(scene, from, to) {
   return {from: start, to: start + span};
 }
 
+/* Schedules a redraw of the plot, the overview strip and the time cursor for the next frame, unless one is pending. */
 function redraw(scene) {
   scene.frame ||= requestAnimationFrame(() => {
     scene.frame = 0;
@@ -35,12 +38,14 @@ function moveView(scene, from, to, glides = true) {
   scene.gliding = requestAnimationFrame(glide);
 }
 
+/* Multiplies the view's width by `factor` around the pixel `x`, so a factor below 1 zooms in. `glides` animates it. */
 function zoom(scene, factor, x = scene.size.left + scene.size.span / 2, glides = true) {
   const {view, size} = scene;
   const place = view.from + (x - size.left) / size.span * (view.to - view.from);
   moveView(scene, place - (place - view.from) * factor, place + (view.to - place) * factor, glides);
 }
 
+/* Moves the view by the fraction `part` of its width, to the right if positive. `glides` animates the move. */
 function pan(scene, part, glides = true) {
   const {from, to} = scene.view, way = (to - from) * part;
   moveView(scene, from + way, to + way, glides);
@@ -59,6 +64,8 @@ function centreViewOn(scene, time, glides) {
 
 /* ---- hit testing ---- */
 
+/* Returns the distance in pixels to a line. A box gets a small fixed distance if it contains the point, and otherwise
+ * Infinity. A `weak` shape counts as farther away, so that other shapes are preferred. */
 function distanceToShape(hit, x, y) {
   if (hit.box) {
     const [x1, y1, x2, y2] = hit.box, inside = x >= x1 && x <= x2 && y >= y1 && y <= y2;
@@ -70,6 +77,7 @@ function distanceToShape(hit, x, y) {
   return Math.hypot(x - x1 - near * (x2 - x1), y - y1 - near * (y2 - y1)) + (hit.weak ? 2 : 0);
 }
 
+/* Returns the nearest shape that is less than 8 pixels from the point, or null. */
 function shapeAtPoint(scene, x, y) {
   let best = null, least = 8;
   for (const hit of scene.hits) {
@@ -100,6 +108,7 @@ function listenToWheel(scene, canvas) {
   }, {passive: false});
 }
 
+/* Pans for one pointer, and zooms for two. `before` and `after` hold the pointers' x positions. */
 function panOrPinchZoom(scene, before, after) {
   if (after.length === 1) return pan(scene, (before[0] - after[0]) / scene.size.span, false);
   const was = Math.max(20, Math.abs(before[0] - before[1]));
@@ -108,7 +117,7 @@ function panOrPinchZoom(scene, before, after) {
 }
 
 /* Handles dragging, pinching and clicking on the canvas. `does` holds the callbacks click(hit, x) and hover(hit, x, y),
- * where `hit` is the shape under the pointer. */
+ * where `hit` is the shape under the pointer. A double click zooms in. */
 function listenToPointer(scene, canvas, does) {
   const fingers = new Map();
   let moved = 0;
@@ -163,6 +172,7 @@ function overviewImage(scene) {
   return canvas;
 }
 
+/* Draws the strip that shows the whole run, and highlights the part that is in view. */
 function drawOverview(scene) {
   const {overview, run, ink, size} = scene, {facts} = run, g = overview.getContext('2d');
   const x = time => time / facts.end * size.width;

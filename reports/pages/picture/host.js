@@ -19,6 +19,7 @@ function postViewToPlayground({cursor, view, scale, playing, routine}) {
     shortened: scale.shortened, routine, speed: $('speed').value}});
 }
 
+/* Restores the previous plot's time cursor, zoom and toolbar settings, and resumes playback if it was playing. */
 function restoreView(scene, {cursor, from, to, playing, shortened, routine, speed}) {
   $('shorten').checked = scene.scale.shortened = shortened;
   $('routine').checked = scene.routine = routine;
@@ -28,6 +29,8 @@ function restoreView(scene, {cursor, from, to, playing, shortened, routine, spee
   if (playing) play(scene);
 }
 
+/* In the playground, restores the previous plot's view, or starts playback if asked to. Then reports that the page is
+ * ready, and from then on forwards height changes and Ctrl+Z, and accepts requests for the focus. */
 function connectToPlayground(scene) {
   if (!inPlayground) return;
   const {view, plays} = JSON.parse(window.name.slice(FRAME_NAME_PREFIX.length));

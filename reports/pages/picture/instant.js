@@ -6,6 +6,7 @@ const PROCESSES = ['not started', 'down', 'blocked', 'runs'], LEFT_OUT = 16;
 /* Returns the last item at or before `time` from a sorted list of [time, ...] items. */
 const lastAtOrBefore = (list, time) => list[firstIndexWhere(list, item => item[0] > time) - 1];
 
+/* Returns a node's state at `time` in a simulated run. If the node is down or not started, only `process` is set. */
 function simulatedNodeState({facts, states}, node, time) {
   const track = states[node], i = firstIndexWhere(track.at, at => at > time) - 1;
   const process = PROCESSES[i < 0 ? 0 : track.status[i] & 3];
@@ -32,7 +33,7 @@ function loggedNodeState({facts, records, votes}, node, time) {
 }
 
 /* Returns the messages in flight as [{sent, part}], where `part` is the fraction of the way travelled. A message that
- * never arrives stays halfway. */
+ * never arrives stays halfway. `sent` is the index of the trace event that sent the message. */
 function messagesInFlightAt({records, kinds, flights}, time) {
   const found = flights.endless.filter(sent => records.at[sent] <= time).map(sent => ({sent, part: .5}));
   for (let sent = firstIndexWhere(records.at, at => at >= time - flights.longest); records.at[sent] <= time; sent++) {
@@ -44,6 +45,8 @@ function messagesInFlightAt({records, kinds, flights}, time) {
   return found.sort((a, b) => a.sent - b.sent);
 }
 
+/* Returns the state at `time`: the nodes, messages in flight, cut links, active faults and unhealthy Kafka
+ * partitions. */
 function clusterAt(run, time) {
   const {facts} = run, nodeAt = run.states ? simulatedNodeState : loggedNodeState;
   return {

@@ -33,6 +33,7 @@ function rangesFreeOfArrows(scene, [from, top, to, bottom]) {
   return from < to ? [...clear, [from, to]] : clear;
 }
 
+/* Returns whether the box lies within the plot's width, overlaps no occupied box and is crossed by no arrow. */
 function canPlaceLabel(scene, box) {
   const meets = other => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3];
   const crosses = line => {

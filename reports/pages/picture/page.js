@@ -3,6 +3,7 @@
 
 const $ = id => document.getElementById(id);
 
+/* Creates an HTML element with this text and these properties. */
 function element(tag, text, properties = {}) {
   const item = document.createElement(tag);
   if (text !== undefined) item.textContent = text;
@@ -27,7 +28,8 @@ function causesOf(run, chosen) {
   return new Set([...found].sort((a, b) => a - b));
 }
 
-/* Highlights a trace event and its causes, and lists them in the "Why?" panel. Pass -1 to clear the selection. */
+/* Highlights a trace event and its causes, and lists them in the "Why?" panel. Pass -1 to clear the selection.
+ * Selecting an event also moves the time cursor to it. */
 function selectEvent(scene, chosen) {
   const {run} = scene, {records} = run, x = chosen < 0 ? 0 : timeToX(scene, records.at[chosen]);
   scene.chosen = chosen;
@@ -45,6 +47,7 @@ function selectEvent(scene, chosen) {
   redraw(scene);
 }
 
+/* Returns an HTML list of the trace events whose indexes are in `story`, each with its time and a link to it. */
 function makeEventList(scene, story) {
   const {records, kinds, facts} = scene.run, list = element('ol');
   for (const i of story) {
@@ -94,6 +97,7 @@ function showViolation(scene) {
   setCursor(scene, broken.at);
 }
 
+/* Returns the index of the trace event that began the campaign, or -1. */
 function findCampaignEvent(run, campaign) {
   const {records, kinds} = run;
   for (let i = firstIndexWhere(records.at, at => at >= campaign.at); i < records.count; i++) {
@@ -112,6 +116,7 @@ function longestOutageIndex({outages, end}) {
     outages[best].startup || length(outage) > length(outages[best]) ? i : best, 0);
 }
 
+/* Moves the view and the time cursor to outage `i`, and shows its name and explanation. `glides` animates the move. */
 function showOutage(scene, i, glides) {
   const {facts} = scene.run, outage = facts.outages[i], end = outage.end ?? facts.end;
   const first = facts.campaigns.find(campaign => campaign.outage === i);
@@ -196,7 +201,8 @@ function parseTime(text) {
   return parseDuration(text);
 }
 
-/* Shows the outage, event or time that a URL fragment such as "outage=2" names. Returns false if it does not exist. */
+/* Shows the outage, event or time that a URL fragment such as "outage=2" names. Returns false if it does not exist. It
+ * pauses playback in either case. */
 function showFragment(scene, place, glides) {
   const {facts, records} = scene.run, [what, value = ''] = place.split('='), number = Number(value);
   const time = what === 'at' ? parseTime(value) : null;
@@ -231,6 +237,7 @@ function jumpToSearchMatch(scene, text) {
 
 /* ---- the page ---- */
 
+/* Resets `scene.ink`, which looks up the page's CSS colour variables by name and caches them. */
 function readColours(scene) {
   const style = getComputedStyle(document.documentElement);
   scene.ink = new Proxy({}, {
@@ -238,6 +245,7 @@ function readColours(scene) {
   });
 }
 
+/* Recomputes the layout for the available width, and resizes the plot and the overview strip to match. */
 function resizeCanvases(scene, scale = devicePixelRatio || 1) {
   computeLayout(scene, scene.canvas.parentElement.clientWidth);
   for (const [canvas, height] of [[scene.canvas, scene.size.height], [scene.overview, 46]]) {
@@ -248,6 +256,7 @@ function resizeCanvases(scene, scale = devicePixelRatio || 1) {
   }
 }
 
+/* Shows the description of the shape `hit` near (x, y), or hides the tooltip if there is no shape. */
 function showTooltip(scene, hit, x, y) {
   const tip = $('tip'), {run} = scene;
   tip.hidden = !hit;
@@ -258,6 +267,8 @@ function showTooltip(scene, hit, x, y) {
   tip.style.top = `${y + 18}px`;
 }
 
+/* Jumps to the clicked outage or event, or offers faults for the clicked node. Any other click clears the selection,
+ * and moves the time cursor to `x`. */
 function handleClick(scene, hit, x) {
   const {facts} = scene.run;
   if (hit?.outage !== undefined) return navigateTo(scene, outageFragment(facts, hit.outage));
@@ -309,6 +320,7 @@ function listenToToolbar(scene) {
   return does;
 }
 
+/* Installs the keyboard shortcuts. `does` holds the toolbar's actions, and `player` maps keys to playback actions. */
 function listenToKeys(scene, does, player) {
   const keys = {
     ArrowLeft: () => pan(scene, -.25), ArrowRight: () => pan(scene, .25), '+': does.in, '=': does.in,

@@ -4,6 +4,7 @@ const PARTITION = 21;
 const partitionRows = scene => scene.run.facts.partitions?.rows ?? [];
 const partitionRowTop = (scene, i) => scene.size.rowsTop + i * PARTITION;
 
+/* Draws a partition's row as one bar per change of its leader or in-sync replicas, each with a label and a tooltip. */
 function drawLeaderAndIsr(scene, row, y) {
   const {g, ink, run} = scene, {changes} = row, name = node => run.facts.nodes[node - 1].name;
   const first = firstIndexWhere(changes, change => change[0] > scene.from) - 1;

@@ -16,6 +16,7 @@ function placeCursorLineAndPostView(scene) {
   postViewToPlayground(scene);
 }
 
+/* Shows the time cursor's time, the latest event at or before it, and how long ago that event was. */
 function showCurrentEvent({run, events, cursor}) {
   const [at, ...records] = lastAtOrBefore(events, cursor) ?? [];
   const MOST = 2, all = [...new Set(records.map(i => run.facts.sentences[run.records.sentence[i]]))];
@@ -27,8 +28,8 @@ function showCurrentEvent({run, events, cursor}) {
 }
 
 /* Moves the time cursor and shows the cluster's state at that time. `blur` is the simulated time between two animation
- * frames. If `blur` exceeds 1.5 times the median message delay, messages are hidden, because they would only
- * flicker. */
+ * frames. If `blur` exceeds 1.5 times the median message delay, messages are hidden, because they would only flicker.
+ * Also closes the "What if?" panel. */
 function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
@@ -69,17 +70,21 @@ function pause(scene) {
   putCursorInUrl(scene);
 }
 
+/* Pauses playback, moves the time cursor to `time`, and puts that time into the URL. */
 function seek(scene, time) {
   pause(scene);
   setCursor(scene, time);
   putCursorInUrl(scene);
 }
 
+/* Moves the time cursor to the next event (`way` is 1) or the previous one (-1), or else to the run's end or start. */
 function stepToEvent(scene, way) {
   seek(scene, adjacentEventTime(scene, way) ?? (way > 0 ? scene.run.facts.end : 0));
   keepCursorInView(scene);
 }
 
+/* Starts playback at the time cursor, or from the beginning if the run is over. If the user prefers reduced motion,
+ * playback jumps from event to event. */
 function play(scene) {
   const {scale, run: {facts}} = scene;
   if (scene.cursor >= facts.end) setCursor(scene, 0);
@@ -103,6 +108,7 @@ function play(scene) {
   updatePlayButton(scene);
 }
 
+/* Selects the next (`way` is 1) or the previous (-1) entry in the menu of playback speeds. */
 function changeSpeed(way) {
   const speed = $('speed');
   speed.selectedIndex = Math.max(0, Math.min(speed.length - 1, speed.selectedIndex + way));

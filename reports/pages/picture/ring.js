@@ -3,6 +3,7 @@
 
 const RING = {x: 180, y: 146, radius: 96, unnamedRadius: 132}, ZONE_GAP = .4, MAX_NODES_WITH_LINKS = 9, MAX_NODES_WITH_NAMES = 20;
 
+/* Creates an SVG element, and appends it to `parent` if one is given. */
 function svgElement(tag, attributes = {}, parent = undefined) {
   const item = document.createElementNS('http://www.w3.org/2000/svg', tag);
   for (const [name, value] of Object.entries(attributes)) item.setAttribute(name, value);
@@ -22,6 +23,7 @@ function nodeAnglesOnRing(nodes) {
   return {apart, angles: nodes.map(node => apart * (order.indexOf(node) + zones.indexOf(node.zone) * ZONE_GAP))};
 }
 
+/* Draws an arc along the ring behind the nodes of each zone. */
 function addZones(ring, nodes, angles) {
   for (const zone of new Set(nodes.map(node => node.zone).filter(Boolean))) {
     const own = angles.filter((_, i) => nodes[i].zone === zone), from = Math.min(...own), to = Math.max(...own) + 1e-3;
@@ -43,6 +45,8 @@ function addLinksIfFewNodes(ring, nodes, onClick) {
     }
 }
 
+/* Draws a node, with its name and zone unless the ring has too many nodes. Returns the elements that showRing
+ * updates. */
 function addNode(ring, {name, zone}, node, angle) {
   const [x, y] = ring.places[node], {size} = ring;
   const group = svgElement('g', {transform: `translate(${x} ${y})`}, ring.svg);
@@ -84,6 +88,7 @@ function messagePosition(ring, from, to, part) {
   return [x - 4 * (b[1] - a[1]) / length, y + 4 * (b[0] - a[0]) / length];
 }
 
+/* Draws the last 200 of the messages in flight as dots on their links, replacing the previous dots. */
 function showMessages(ring, run, messages) {
   const MOST = 200, {records} = run;
   ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {

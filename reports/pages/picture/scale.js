@@ -1,6 +1,7 @@
 /* Maps times to positions on the axis; page.js calls makeScale. Idle time is compressed. A gap between two events is
  * drawn to scale up to 1.5 times the median message delay; beyond that, its width grows only logarithmically. */
 
+/* Maps `x` piecewise linearly from the ascending points `from` to the points `to`. Beyond the ends, the slope is 1. */
 function interpolate(from, to, x) {
   const last = from.length - 1;
   if (x <= from[0]) return to[0] + (x - from[0]);
@@ -9,6 +10,7 @@ function interpolate(from, to, x) {
   return to[a] + (x - from[a]) * (to[b] - to[a]) / (from[b] - from[a]);
 }
 
+/* Returns the sorted times of arrows, marks, waits and outages, and of the run's start and end. */
 function timesOfDrawnEvents(run, marks) {
   const {facts, records, arrows} = run, times = [0, facts.end];
   for (const i of arrows.drawn) times.push(records.at[i], records.at[records.cause[i]]);

@@ -28,6 +28,8 @@ function applicableActions(scene, {from, to}) {
   return facts.whatIf.offers.filter(offer => offer.aim === 'from' ? to : !to && suitsNode(offer));
 }
 
+/* Builds the offered fault at the time cursor, and sends it to the playground. Outside the playground, copies a command
+ * that reruns the scenario with it. Shows a message instead if the duration is invalid or the run is over. */
 function addFault(scene, offer) {
   const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = parseDuration(length);
   const at = faultStartTime(run, scene.cursor);
@@ -42,6 +44,8 @@ function addFault(scene, offer) {
   return postToPlayground({fault, endless, cutShort: endsEarly && 'for' in fault && (endless || at + lasts > run.facts.end)});
 }
 
+/* Shows the raftsim command that plots the run with the fault added, and copies it to the clipboard. If copying fails,
+ * selects the command for the user to copy. */
 async function copyCommand(whatIf, offer, fault) {
   const command = `${whatIf.command} --set ${shellQuote(`timeline[${whatIf.position}]=${JSON.stringify(fault)}`)}`;
   const then = `plots this run with "${offer.name}" added (${offer.help}).`;

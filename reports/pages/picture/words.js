@@ -37,6 +37,7 @@ function axisLabel(us, decimals) {
 /* Maps raftsim's reasons for a failed campaign to the wording in the candidate's label. */
 const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its priority is lower'};
 
+/* Returns wordings of the votes that a candidate got and needed, roughly from longest to shortest. */
 function campaignLabels({facts}, campaign) {
   const {node, prevote, term, votes, needs, won, failure} = campaign, MANY = 5;
   const others = votes.filter(voter => voter !== node).map(voter => facts.nodes[voter - 1].name);
@@ -49,6 +50,7 @@ function campaignLabels({facts}, campaign) {
     ...wins ? [`wins ${TERM} ${term}`] : end ? [`${votes.length} of ${needs}${end}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
 }
 
+/* Returns wordings for the bar that shows a node's state `look`, such as 'LEADER'. Some states have none. */
 function stateBarLabels(run, look, term, campaign) {
   const controller = run.facts.partitions?.controller;
   switch (look) {
@@ -111,6 +113,7 @@ function outageName({outages, partitions}, i) {
   return outages[i].startup ? 'start-up' : `${kindOf(outages[i])} ${alike.indexOf(outages[i]) + 1} of ${alike.length}`;
 }
 
+/* Returns alternative wordings of an outage's length and cause. The caller draws the first that fits. */
 function outageLabels(run, outage) {
   /* If real logs show no end of the outage, state no duration: a node whose log is missing may have become leader. */
   if (origin !== null && outage.end === null)

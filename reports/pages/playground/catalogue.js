@@ -16,6 +16,8 @@ function adaptGeneratedScenario(text) {
   return applyChanges(portable, changesToRemoveAction(portable, 'heal'));
 }
 
+/* Runs raftsim in the repository's root, `top`. Returns its version, schema, shipped scenarios and presets with
+ * faults. */
 export function makeCatalogue(program, top) {
   const raftsim = (...words) => spawnSync(program, words, {cwd: top, encoding: 'utf8', maxBuffer: 1 << 26}).stdout;
   const runJson = (...words) => JSON.parse(raftsim(...words, '--format', 'json'));

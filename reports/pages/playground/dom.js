@@ -23,6 +23,7 @@ export function columnsOf(pre) {
   return Math.floor(pre.clientWidth / context.measureText('0').width);
 }
 
+/* Makes the browser save `text` as a JSON file called `name`. */
 export function download(name, text) {
   const href = URL.createObjectURL(new Blob([text], {type: 'application/json'}));
   element('a', {href, download: name}).click();

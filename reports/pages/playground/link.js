@@ -23,6 +23,7 @@ export async function gunzipBase64(base64, limit = Infinity) {
   return new Blob(chunks);
 }
 
+/* Returns a URL fragment that holds raftsim's version and the scenario's text, gzipped and in base64url. */
 export async function scenarioToFragment(version, scenario) {
   const packed = await new Response(new Blob([scenario]).stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer();
   const base64url = toBase64(new Uint8Array(packed)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');

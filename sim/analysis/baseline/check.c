@@ -36,6 +36,8 @@ static void strip_clients_for_comparison(cJSON *root, uint32_t count)
         }
 }
 
+/* Returns true if the interval between requests, `every`, has a higher median or high end than the
+ * saved interval. */
 static bool sends_less_often(const struct distribution *every, const struct distribution *saved)
 {
     return distribution_median(every) > distribution_median(saved) ||
@@ -320,7 +322,8 @@ static void fail_if_more_harms_than_baseline(struct baseline_check *check)
         check->change.rating = RATING_WORSE;
 }
 
-/* Returns whether the baseline check passes, fails or is undecided. */
+/* Returns whether the baseline check passes, fails or is undecided. `before` is the side that the
+ * current runs were compared with: SAVED_VALUES or SAVED_AGAIN. */
 static enum verdict gate_verdict(const struct baseline_check *check, uint32_t before)
 {
     enum verdict verdict = change_gate(&check->change);
@@ -378,6 +381,8 @@ static void adjust_for_objectives(struct baseline_check *check)
     text_close(&setting);
 }
 
+/* Compares the current runs with the side `before`, and stores the result in check->change. Sets
+ * check->verdict from the current runs alone, without regard to that comparison. */
 static void compare_runs_with_baseline(struct baseline_check *check, uint32_t before)
 {
     criteria_choose_printed(&check->criteria, check->runs);
@@ -422,8 +427,9 @@ void baseline_check_judge(struct baseline_check *check, double tolerance)
         check->why = why_undecided(check);
 }
 
-/* Runs both the saved and the current scenario on `seeds` seeds, and judges the change again.
- * The saved scenario has reproduced the baseline, so its new runs can replace the saved values. */
+/* Runs both the saved and the current scenario on `seeds` seeds, and judges the change again. The
+ * saved scenario has reproduced the baseline, so its new runs can replace the saved values. If not
+ * all runs finish, the earlier verdict stays. */
 static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
 {
     struct runs *runs = allocate(1, sizeof *runs);

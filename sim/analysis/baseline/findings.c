@@ -75,6 +75,8 @@ static void write_changes(const struct baseline_check *check, enum rating rating
         write_metric_change(verdict, verdict->against, label, doc);
 }
 
+/* If the baseline file has no record of some harms, prints a note that says so, and whether the
+ * saved scenario could be run again instead. */
 static void write_missing_data_note(const struct baseline_check *check, struct doc *doc)
 {
     uint32_t lacks = check->runs->sides[SAVED_VALUES].lacks;
@@ -90,6 +92,7 @@ static void write_missing_data_note(const struct baseline_check *check, struct d
                                         : ", so the saved scenario was run again");
 }
 
+/* Prints what got worse or better since the baseline, worst first, with reasons and caveats. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
 {
     static const enum rating order[] = {RATING_WORSE, RATING_MIXED,  RATING_UNSURE,

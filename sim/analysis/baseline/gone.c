@@ -23,6 +23,7 @@ static bool any_fails_by_improvement(const struct expectation_result *findings, 
     return false;
 }
 
+/* Returns true if `findings` has at least one result for the check, and all of those held. */
 static bool did_expectation_pass(const struct expectation *check,
                                  const struct expectation_result *findings, uint32_t count)
 {

@@ -53,6 +53,7 @@ static struct change frequency_change(const struct run_hits sides[2], enum ratin
                            .judged = rating};
 }
 
+/* Adds the significant changes of one metric's quantiles and mean to the JSON list. */
 static void add_statistic_changes(cJSON *list, const struct comparison *c)
 {
     for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++)
@@ -70,6 +71,8 @@ static void add_supporting_metric(cJSON *list, const struct comparison *whole, u
     compare_close(&c);
 }
 
+/* Adds each significant change to the JSON list: of harms, of the judged metrics, and of the rates
+ * and supporting metrics that belong to those. */
 static void add_changes(cJSON *list, const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;

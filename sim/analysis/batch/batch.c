@@ -6,6 +6,7 @@
 #include "sim/base/terminal.h"
 #include "sim/scenario/settings.h"
 
+/* Returns true if one of the settings sets the scenario's "until" key. */
 static bool overrides_until(const struct settings *changes)
 {
     for (uint32_t i = 0; changes && i < changes->count; i++)
@@ -52,6 +53,7 @@ struct batch_state {
     struct progress progress;
 };
 
+/* Calls the batch's `work` callback for one job, creating the first reusable run if needed. */
 static void run_job_in_worker(void *context, void *state, uint64_t job, struct bytes *result)
 {
     struct batch_state *batch_state = context;
@@ -61,6 +63,8 @@ static void run_job_in_worker(void *context, void *state, uint64_t job, struct b
     batch_state->batch->work(batch_state->batch->context, batch_state->run_slots, job, result);
 }
 
+/* Passes a result to the batch's `take` callback, and counts the job as done. Once `take` has
+ * returned false, later results are dropped. */
 static void deliver_result(void *context, uint64_t job, const struct bytes *result)
 {
     struct batch_state *batch_state = context;
@@ -69,6 +73,7 @@ static void deliver_result(void *context, uint64_t job, const struct bytes *resu
     batch_state->done++;
 }
 
+/* Buffers this job's result, then delivers the buffered results whose earlier jobs are all done. */
 static void deliver_results_in_job_order(void *context, uint64_t job, const struct bytes *result)
 {
     struct batch_state *batch_state = context;
@@ -79,6 +84,8 @@ static void deliver_results_in_job_order(void *context, uint64_t job, const stru
         deliver_result(batch_state, batch_state->done, &batch_state->waiting[batch_state->done]);
 }
 
+/* Tells the batch's `lost` callback, and counts the job as done. Aborts if results must be
+ * delivered in order. */
 static void report_crashed_job(void *context, uint64_t job, const char *why)
 {
     struct batch_state *batch_state = context;
@@ -111,6 +118,7 @@ static void run_jobs_in_forked_workers(struct batch_state *batch_state)
                                   .tick = show_progress_and_check_stop});
 }
 
+/* Runs the jobs in forked workers, showing progress. Results are delivered as they arrive. */
 void batch_run(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch, .progress = progress_begin(batch->what)};
@@ -118,6 +126,8 @@ void batch_run(const struct job_batch *batch)
     progress_end(&batch_state.progress);
 }
 
+/* Runs the jobs, and delivers their results in job order. With one worker or one job, it runs them
+ * in this process. */
 void batch_run_in_order(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch,

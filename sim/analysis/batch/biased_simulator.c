@@ -163,6 +163,8 @@ static uint64_t bias_draw(struct biased_simulator *sim, uint32_t id,
     return bits;
 }
 
+/* Returns true if this draw may begin the run's burst of long delays. During the burst, returns
+ * true while a delay lasts, no election was counted and the burst has room for another delay. */
 static bool should_bias_draw(struct biased_simulator *sim, uint32_t source)
 {
     struct biased_run *now = &sim->now;
@@ -299,6 +301,9 @@ static void track_fault_chain(struct biased_simulator *sim, const struct deed *o
     now->chain_ns = max_u64(now->chain_ns, now->chain_to_ns - now->chain_from_ns);
 }
 
+/* Observes a trace record: counts elections, tracks overlapping faults, and estimates when a
+ * campaign will be over. When the first leader serves, it may also set the earliest time for the
+ * burst of long delays. */
 static void track_elections_and_faults(void *state, const struct cluster_state *cluster,
                                        const struct record *record)
 {
@@ -376,6 +381,8 @@ static void reset_run_and_weight(struct biased_simulator *sim, const double *cha
     now->weight = sim->trigger_count * (double)DAY_NS / period_ns;
 }
 
+/* Prepares a run of the crash-free scenario with the simulator's observers, limited to `events`
+ * events. */
 static void prepare_run(struct biased_simulator *sim, struct run *run, uint64_t seed,
                         uint64_t events)
 {

@@ -213,6 +213,7 @@ static uint64_t add_long_delay_ranges(struct delays *delays, struct delay_source
 
 /* ---- distributions that are sources of long delays ---- */
 
+/* Appends a delay distribution to the list. It owns the ranges added since its `first_range`. */
 static void append_source(struct delays *delays, struct delay_source source)
 {
     source.range_count = delays->range_count - source.first_range;
@@ -319,6 +320,7 @@ static uint64_t largest_processing_time_factor(const struct scenario *crash_free
     return most;
 }
 
+/* Returns true if any link or any fault of the scenario loses packets. */
 static bool loses_packets(const struct scenario *crash_free)
 {
     for (uint32_t i = 0; i < crash_free->class_count; i++)
@@ -412,6 +414,8 @@ uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scen
     return 0;
 }
 
+/* Appends "slow messages". Unless `latency` is that of the default link class, also names the first
+ * link that has it. */
 static void describe_slow_link(const struct scenario *crash_free,
                                const struct distribution *latency, struct text *text)
 {

@@ -27,6 +27,8 @@ static uint64_t processing_time_with_fault(const struct item *fault, uint64_t dr
     return fault->action->on_step ? fault->action->on_step(&occurrence, 1, draw, step_ns) : step_ns;
 }
 
+/* Returns the delay in ns that the fault adds to a message of this kind. `draw` selects the random
+ * outcome. */
 static uint64_t message_delay_with_fault(const struct item *fault, uint64_t draw,
                                          enum raft_message_kind kind)
 {
@@ -67,6 +69,8 @@ uint64_t fault_processing_time_factor(const struct item *fault)
 
 /* ---- from a run ---- */
 
+/* Simulates the scenario with seed 1, up to its duration or an event limit. The caller frees the
+ * run. */
 static struct run *run_once(const struct scenario *scenario)
 {
     enum { EVENTS_MAX = 2000000 };
@@ -76,6 +80,7 @@ static struct run *run_once(const struct scenario *scenario)
     return run;
 }
 
+/* Simulates one run, and returns true if the fault is not active at its end, or never began. */
 static bool is_healed_by_end_of_run(const struct scenario *scenario, const struct item *fault)
 {
     struct run *run = run_once(scenario);
@@ -104,7 +109,8 @@ static bool is_link_open(const struct cluster_state *cluster, uint32_t from, uin
     return from == to || !cluster->cuts[from * cluster->stride + to];
 }
 
-/* Returns true if a run ends with cut links that do not split the nodes into separate groups. */
+/* Returns true if a run ends with cut links that do not split the nodes into separate groups. It
+ * simulates one run to find out. */
 bool ends_partly_connected(const struct scenario *scenario)
 {
     struct run *run = run_once(scenario);
@@ -117,6 +123,7 @@ bool ends_partly_connected(const struct scenario *scenario)
     return partly;
 }
 
+/* Estimates the mean from 256 evenly spaced quantiles. Adds 1 ns, so the result is never 0. */
 double distribution_mean_ns(const struct distribution *distribution)
 {
     enum { POINTS = 256 };

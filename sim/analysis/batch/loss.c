@@ -77,6 +77,7 @@ static double long_gap_probability(const struct heartbeat_path *path, double hea
     return sum / ARRIVALS;
 }
 
+/* Returns how many heartbeats a day arrive on this path, including KRaft's extra fetches. */
 static double heartbeats_per_day(const struct heartbeat_path *path, double heartbeat_ns)
 {
     return (double)DAY_NS / heartbeat_ns * (1 + path->extra_fetches) * (1 - path->lost);
@@ -288,6 +289,8 @@ static double fault_loss_probability(const struct item *fault)
     return probability_number(fault->action->link_effect(fault->params).loss);
 }
 
+/* Returns true if the fault loses at least HEAVY_LOSS of the packets. For KRaft without TCP, any
+ * loss counts, because one lost packet stalls the follower. */
 bool loss_can_silence_link(const struct scenario *scenario, const struct item *fault)
 {
     bool one_loss_stalls = scenario_is_kraft(scenario) && !scenario->tcp;
@@ -349,6 +352,7 @@ double worst_loss_bound_per_day(const struct scenario *scenario)
     return most;
 }
 
+/* Returns the highest p99 one-way latency of any link between two voters. */
 uint64_t slowest_link_p99_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
