@@ -148,7 +148,7 @@ static bool can_stop_sampling(const struct needless_request *request,
 }
 
 /* Runs rounds of doubling size until the election rate is known well enough or the event budget is
- * spent. */
+ * spent. If sampling meets an obstacle, the result has just that obstacle and no upper bound. */
 static struct sampled_rate sample_until_settled(const struct needless_request *request,
                                                 struct sampler *sampler,
                                                 const struct needless *needless)
@@ -179,6 +179,8 @@ static struct sampled_rate sample_until_settled(const struct needless_request *r
     return found;
 }
 
+/* Replays the sampler's example of a needless election, and passes a description of its long delays
+ * to wanted->show. */
 static void replay_example_election(const struct needless_replay *wanted,
                                     const struct sampler *sampler)
 {
@@ -200,7 +202,8 @@ static void replay_example_election(const struct needless_replay *wanted,
 }
 
 /* Estimates the rate of needless elections by importance sampling. Also stores the cost of the runs
- * and the main cause of the elections in `needless`. */
+ * and the main cause of the elections in `needless`. Replays one election if the request asks for
+ * that. */
 static struct sampled_rate sample_election_rate(const struct needless_request *request,
                                                 struct biased_simulator *sim,
                                                 const struct scenario *crash_free,
@@ -278,7 +281,7 @@ static void choose_best_rate_estimate(struct needless *needless, const struct sa
 }
 
 /* Returns true if a long delay could replace a healthy leader, or if packet loss could do so more
- * than `limit` times per day. */
+ * than `limit` times per day. Also returns true if the delays cannot be fully analysed. */
 static bool can_have_needless_elections(struct scenario *crash_free, double limit)
 {
     struct biased_simulator *sim = biased_simulator_new(crash_free, false);

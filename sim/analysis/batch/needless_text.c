@@ -34,6 +34,7 @@ static bool is_rate_negligible(const struct needless *needless)
     return needless->bounds.high * DAYS_A_MONTH < 0.01;
 }
 
+/* Returns true if the estimate has no rate, but its lower bound exceeds the default limit. */
 static bool should_report_lower_bound(const struct needless *needless)
 {
     return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;

@@ -104,6 +104,7 @@ uint32_t fault_max_overlaps(const struct item *fault)
     return count;
 }
 
+/* Returns "cut" for any fault that cuts links, and otherwise the name of the fault's action. */
 static const char *fault_kind_name(const struct item *fault)
 {
     return fault_has_effect(fault, EFFECT(CUTS_LINKS)) ? "cut" : fault->action->name;
@@ -236,6 +237,9 @@ uint64_t last_node_start_ns(const struct scenario *scenario)
     return latest_ns;
 }
 
+/* Edits the scenario's JSON into a run of the planned duration without crashes, checks or
+ * objectives, and reads it into `crash_free`. Keeps the Kafka topics if `topics` is set. Returns
+ * false if the result is invalid. */
 static bool build_crash_free_scenario(const struct scenario *scenario,
                                       const struct quiet_plan *plan, bool topics,
                                       struct scenario *crash_free)

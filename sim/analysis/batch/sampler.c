@@ -98,6 +98,8 @@ static void add_weighted_delay_counts(const struct sums_layout *at,
         sums[at->draw_count + i] += weight * burst->taken[i];
 }
 
+/* Adds a run's delay counts to `sums`, weighted once by its elections and once by its near miss.
+ * Its elections are attributed to the distribution of its longest delay. */
 static void add_run_to_weighted_sums(const struct sampler *sampler,
                                      const struct biased_result *burst, double *sums)
 {
@@ -111,6 +113,8 @@ static void add_run_to_weighted_sums(const struct sampler *sampler,
     sums[at.causes + longest->source] += burst->elections;
 }
 
+/* In a worker process, executes one job's importance-sampled runs, stopping after a run that was
+ * cut short. Writes a `struct job_head` and the weighted sums to `result`. */
 static void run_sampling_job(void *context, struct run **run_slots, uint64_t job,
                              struct bytes *result)
 {
@@ -143,7 +147,8 @@ static void run_sampling_job(void *context, struct run **run_slots, uint64_t job
     free(weighted);
 }
 
-static bool receive_result(void *context, uint64_t job, const struct bytes *result)
+/* Copies a worker's sums into the round. Returns true so that the batch continues. */
+static bool store_job_result(void *context, uint64_t job, const struct bytes *result)
 {
     struct round *round = context;
     size_t count = job_sums_layout(round->sampler->sim).count;
@@ -153,6 +158,7 @@ static bool receive_result(void *context, uint64_t job, const struct bytes *resu
     return true;
 }
 
+/* Counts the crash, and marks the job as cut short, which leaves the sampled rate unknown. */
 static void count_crashed_job(void *context, uint64_t job, const char *why)
 {
     struct round *round = context;
@@ -161,13 +167,15 @@ static void count_crashed_job(void *context, uint64_t job, const char *why)
     round->sampler->lost++;
 }
 
+/* Executes at least `runs` runs with the current probabilities, and adds their results to the
+ * sampler. The run with the most weighted elections, if any, becomes the example to replay. */
 static void run_round(struct sampler *sampler, uint64_t runs)
 {
     const struct sums_layout at = job_sums_layout(sampler->sim);
     struct round round = {sampler, (runs + ROUND_JOBS - 1) / ROUND_JOBS,
                           .weighted = allocate(ROUND_JOBS * at.count, sizeof(double))};
     batch_run(&(struct job_batch){"batches of runs with long delays", ROUND_JOBS, sampler->jobs,
-                                  &round, run_sampling_job, receive_result,
+                                  &round, run_sampling_job, store_job_result,
                                   .lost = count_crashed_job});
     struct biased_run_sums sums = {0};
     const struct job_head *largest = round.heads;
@@ -192,7 +200,8 @@ static void run_round(struct sampler *sampler, uint64_t runs)
 
 /* ---- sampling probabilities ---- */
 
-static void cap_probabilities(double *chances, uint32_t count)
+/* Scales the probabilities down in proportion if their sum exceeds CHANCE_MAX. */
+static void cap_probability_sum(double *chances, uint32_t count)
 {
     double total = 0;
     for (uint32_t i = 0; i < count; i++)
@@ -222,7 +231,7 @@ static void set_initial_probabilities(struct sampler *sampler)
                 first_delays[stage] / (source->role == DELAY_PER_EVENT ? drawn * draws : 1);
             for (uint32_t i = 0; i < source->range_count; i++)
                 chances[i] = total / source->range_count;
-            cap_probabilities(chances, source->range_count);
+            cap_probability_sum(chances, source->range_count);
         }
 }
 
@@ -253,6 +262,8 @@ static void shift_probabilities(struct sampler *sampler, const double *sums, dou
         }
 }
 
+/* Recomputes the probabilities of injecting long delays: starts from the initial ones, and shifts
+ * them towards the delays that have led to elections and near misses. */
 static void update_probabilities(struct sampler *sampler)
 {
     const struct sums_layout at = job_sums_layout(sampler->sim);
@@ -266,9 +277,9 @@ static void update_probabilities(struct sampler *sampler)
                         NEAR_MISS_LEARNING_RATE);
     for (size_t stage = 0; stage < BURST_STAGES; stage++)
         for (uint32_t id = 0; id < delays->source_count; id++)
-            cap_probabilities(sampler->chances + stage * delays->range_count +
-                                  delays->sources[id].first_range,
-                              delays->sources[id].range_count);
+            cap_probability_sum(sampler->chances + stage * delays->range_count +
+                                    delays->sources[id].first_range,
+                                delays->sources[id].range_count);
 }
 
 /* ---- the sampler ---- */
@@ -301,6 +312,7 @@ void sampler_close(struct sampler *sampler)
     free(sampler->example.chances);
 }
 
+/* Adapts the sampling probabilities to the results so far, then executes at least `runs` runs. */
 void sampler_run_round(struct sampler *sampler, uint64_t runs)
 {
     update_probabilities(sampler);
@@ -354,6 +366,7 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
     return found;
 }
 
+/* Returns the source of delays with the most weighted elections, or NULL if there were none. */
 const struct delay_source *sampler_main_election_cause(const struct sampler *sampler)
 {
     const struct delays *delays = biased_simulator_delays(sampler->sim);

@@ -136,6 +136,8 @@ bool shortens_timeouts(const struct scenario *before, const struct scenario *aft
 
 /* ---- the system's recommended minimum ---- */
 
+/* Returns true if the timeout is shorter than the number of round trips that the system recommends,
+ * on the slowest link between voters. Then appends the reason to `why`, if given. */
 bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
                                   struct text *why)
 {
@@ -255,6 +257,8 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
     return true;
 }
 
+/* Returns true, and appends the reason to `why`, if the election timeout is below the recommended
+ * minimum or causes too many needless elections. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
 {
     return timers_are_too_tight(scenario, scenario, why);
@@ -271,6 +275,8 @@ static struct needless estimate_elections_precisely(const struct scenario *scena
         .seed = 1, .counts_loss_elections = true});
 }
 
+/* Returns true if the whole confidence interval of `more` is above both that of `less` and
+ * `limit`. */
 static bool is_significantly_higher(const struct needless *less, const struct needless *more,
                                     double limit)
 {
@@ -290,6 +296,8 @@ static bool needs_more_precision(const struct needless *less, const struct needl
            more->bounds.high > 1.25 * less->bounds.high;
 }
 
+/* Returns true if the change may depose healthy leaders more often. Returns false if the delays of
+ * `after` were not measured. */
 static bool may_add_needless_elections(const struct scenario *before, const struct scenario *after)
 {
     return !delays_are_placeholders(after) &&
@@ -389,7 +397,8 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
     return excessive;
 }
 
-/* Returns true if the scenario has significantly more needless elections than it allows. */
+/* Returns true if the scenario has significantly more needless elections than it allows. Then
+ * appends their rate to `why`, if given. */
 bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate_needless_elections(scenario, false);
@@ -410,6 +419,8 @@ struct long_run {
     double amounts[HARM_COUNT];
 };
 
+/* Runs a crash-free copy of the scenario for at most `events` events, and returns its simulated
+ * time and harms. Returns {0} if the copy is invalid. */
 static struct long_run run_without_crashes(const struct scenario *scenario,
                                            const struct quiet_plan *plan, uint64_t events)
 {
@@ -442,6 +453,8 @@ static enum harm_id added_harm(const struct long_run *old_run, const struct long
     return HARM_COUNT;
 }
 
+/* Runs both scenarios without crashes for up to a simulated day. Returns true if `after` has a harm
+ * that `before` lacks, and then names it in `why`, if given. */
 static bool long_run_shows_new_harm(const struct scenario *before, const struct scenario *after,
                                     struct text *why)
 {

@@ -26,6 +26,8 @@ struct search {
     const struct item *fault;
 };
 
+/* Returns a watched fault that has affected the message's sender, receiver or link since
+ * `since_ns`, or NULL. */
 static const struct item *fault_on_link_since(const struct search *search,
                                               const struct cluster_state *cluster,
                                               const struct record *record, uint64_t since_ns)
@@ -42,6 +44,8 @@ static const struct item *fault_on_link_since(const struct search *search,
     return NULL;
 }
 
+/* Returns true for a broker's heartbeat if the search is about brokers. Otherwise returns true for
+ * a leader's message or a follower's reply between two voters. */
 static bool is_keepalive_message(const struct search *search, const struct cluster_state *cluster,
                                  const struct record *record)
 {
@@ -53,6 +57,8 @@ static bool is_keepalive_message(const struct search *search, const struct clust
            raft_set_has(&cluster->members.voters, record->peer);
 }
 
+/* Measures the time since the previous keepalive message on this link. Records the longest gap
+ * during a watched fault, and learns the usual gap from those without one. */
 static void track_message_gap(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -77,6 +83,8 @@ static void track_message_gap(void *state, const struct cluster_state *cluster,
     }
 }
 
+/* Prepares the search for a new run: forgets each link's last message, and starts tracking the gaps
+ * between delivered messages. */
 static void subscribe_to_deliveries(void *context, const struct cluster_state *cluster)
 {
     struct search *search = context;

@@ -7,6 +7,7 @@
 #include "sim/observe/measure/service.h"
 #include "sim/show/light.h"
 
+/* Returns the index of the metric that the report prints first, or 0 if it prints none. */
 static uint32_t first_printed_criterion(const struct criteria *criteria)
 {
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
@@ -16,6 +17,8 @@ static uint32_t first_printed_criterion(const struct criteria *criteria)
     return 0;
 }
 
+/* Compares both scenarios on each metric. Stores in `verdict` the comparisons, their combined
+ * rating, the deciding metric, and any metric that moved the opposite way. */
 static void compare_all_metrics(struct change_verdict *verdict, const struct criteria *criteria,
                                 double tolerance)
 {
@@ -152,6 +155,8 @@ static void adjust_for_acks(struct change_verdict *verdict)
                  words[harms->ack_risk[weaker]]);
 }
 
+/* Rates scenario `after` against `before` by harms and metrics, then adjusts the rating for a
+ * timeout that is too short and for changed acknowledgements. */
 static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
                                                      const struct criteria *criteria,
                                                      uint32_t before, uint32_t after,
@@ -219,7 +224,8 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
     return trial;
 }
 
-/* Compares two parameter combinations of a study by their harms and metrics only. */
+/* Compares two parameter combinations of a study by their harms, metrics and acknowledgements.
+ * The risk of a short timeout does not count. */
 struct change_verdict judge_study_combinations(const struct runs *runs,
                                                const struct criteria *criteria, uint32_t before,
                                                uint32_t after, double tolerance)
@@ -282,6 +288,9 @@ uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
                                                                         : 0;
 }
 
+/* Returns true if the change has a risky timeout, a remaining harm or failed check, or a metric
+ * that moved against the deciding one. Also true if it is rated BETTER although its metrics alone
+ * would not pass. */
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return verdict->veto.count || has_harm_after_change(&verdict->harms) || verdict->against ||

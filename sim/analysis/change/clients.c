@@ -6,6 +6,8 @@
 /* Weights for the similarity of two clients. Each outweighs all smaller ones together. */
 enum { SAME_ACKS = 1, SAME_LOAD = 2, SAME_TOPIC = 4 };
 
+/* Returns true if both clients have the same median interval, active period, request size and
+ * location. */
 static bool has_same_load(const struct client_plan *first, const struct client_plan *second)
 {
     return distribution_median(&first->every) == distribution_median(&second->every) &&

@@ -76,6 +76,8 @@ void criteria_add_named(struct criteria *criteria, struct runs *runs, const char
     add_criterion(criteria, NULL, compare_ask(runs, metric));
 }
 
+/* Returns true if the trial runs lost no leader, so that startup is measured instead of
+ * failover. */
 static bool is_cold_start(const struct typical_failover_metrics *usual)
 {
     return strcmp(text_of(&usual->raft), COLD_START) == 0;
@@ -133,6 +135,8 @@ static bool clients_are_comparable(const struct criterion *row, const struct sce
     return (same_waits || !row->needs_acks) && (same_partitions || !row->needs_same_partitions);
 }
 
+/* Returns true if every scenario's partitions and clients are enough like those of the last
+ * scenario to compare this metric. */
 static bool is_criterion_comparable(const struct criterion *row, const struct runs *runs)
 {
     const struct side *last = &runs->sides[runs->side_count - 1];
@@ -146,8 +150,9 @@ static bool is_criterion_comparable(const struct criterion *row, const struct ru
 /* Appends the criterion's metric name, narrowed to the most common cause of failover:
  * "partition.convergence_ms" may become "partition[crash].convergence_ms". Appends nothing if the
  * criterion does not apply. */
-static void add_metric_name(const struct criterion *row,
-                            const struct typical_failover_metrics *usual, struct text *name)
+static void append_metric_name_for_cause(const struct criterion *row,
+                                         const struct typical_failover_metrics *usual,
+                                         struct text *name)
 {
     if (row->episodes == OUTAGES_NONE) {
         text_add(name, "%s", row->metric);
@@ -167,7 +172,7 @@ static bool request_metric(const struct criterion *row, struct runs *runs,
                            const struct typical_failover_metrics *usual, uint32_t *metric)
 {
     struct text name = {0};
-    add_metric_name(row, usual, &name);
+    append_metric_name_for_cause(row, usual, &name);
     bool applies = name.count && (!row->of_topics || all_have_topics(runs));
     if (applies)
         *metric = compare_ask(runs, text_of(&name));

@@ -17,6 +17,8 @@ struct trial {
     bool differs;
 };
 
+/* In a worker process, runs one seed with the setting undone, and writes the run's fingerprint to
+ * `result`. */
 static void run_with_setting_undone(void *context, struct run **worlds, uint64_t job,
                                     struct bytes *result)
 {
@@ -28,6 +30,8 @@ static void run_with_setting_undone(void *context, struct run **worlds, uint64_t
     bytes_add(result, &print, sizeof print);
 }
 
+/* Records in the trial whether this seed's fingerprint changed when the setting was undone. Returns
+ * false if it did, which stops the batch. */
 static bool compare_fingerprint(void *context, uint64_t job, const struct bytes *result)
 {
     struct trial *trial = context;
@@ -37,8 +41,8 @@ static bool compare_fingerprint(void *context, uint64_t job, const struct bytes 
     return !trial->differs;
 }
 
-/* Returns true if undoing a setting changes any run. It stops at the first seed that differs, so
- * it is cheap for a setting that has an effect. */
+/* Returns true if undoing a setting changes any run. It stops at the first seed that differs, so it
+ * is cheap for a setting that has an effect. It also returns true if the user interrupts it. */
 static bool any_run_differs(const struct runs *runs, uint32_t side, const struct scenario *undone)
 {
     struct trial trial = {runs, &runs->sides[side], undone, false};
@@ -160,6 +164,8 @@ static bool is_key_covered(const struct key_effect *effects, size_t count,
     return key->only_respelled || key->exercised;
 }
 
+/* Returns the changed JSON keys that no run tested, found by undoing each and running again. Adds
+ * the tested ones to `exercised`. */
 static struct differences find_untested_keys(const struct runs *runs, uint32_t before,
                                              uint32_t after, struct paths *exercised)
 {
@@ -249,7 +255,8 @@ void add_unsimulated_settings(struct differences *found, const struct cluster_sh
         (struct key_difference){.path = list.data, .field = &unsimulated};
 }
 
-/* Returns the settings that differ between two scenarios but that no run put to the test. */
+/* Returns the settings that differ between two scenarios but that no run put to the test. Returns
+ * none if not all seeds were run. */
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after)
 {
     if (runs->done <= runs->last - runs->first)

@@ -108,6 +108,9 @@ static int worse_run_in_checks(const struct pair *pair)
     return alone[0] == alone[1] ? NEITHER : alone[1];
 }
 
+/* Counts one seed: which scenarios have the harm, and which is `worse` (0, 1 or NEITHER). Keeps as
+ * the example the first seed on which the changed scenario is worse, or else the first on which it
+ * has the harm. */
 static void tally_harm(struct harm_change *row, const bool has[2], int worse, uint64_t seed)
 {
     if ((worse == 1 && !row->against[1]) || (has[1] && !row->runs[1] && !row->against[1]))
@@ -207,6 +210,8 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
 
 /* ---- all seeds ---- */
 
+/* Fills pair->partners, which maps each check of the changed scenario to the identical checks of
+ * the original. */
 static void pair_identical_checks(struct pair *pair)
 {
     const struct expectations *first = &pair->scenarios[0]->expect;
@@ -237,6 +242,8 @@ static enum rating sign_test_verdict(const struct harm_change *change, uint32_t 
                                                                            : RATING_SAME;
 }
 
+/* Returns true if the run ended undecided, either before the scenario's duration or in a scenario
+ * that gives none. */
 static bool stopped_early(const struct side *side, uint64_t job)
 {
     const struct run_facts *facts = &side->facts[job];
@@ -258,6 +265,9 @@ static enum rating rate_allowing_for_early_stops(const struct harm_change *chang
     return may_be_worse ? rating_worst(rating, RATING_UNSURE) : rating;
 }
 
+/* Compares scenarios `before` and `after` seed by seed, and rates the change in each harm, in
+ * failed checks and in acknowledgements. The verdict is the worst rating of a harm or of the
+ * checks. */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance)
 {
@@ -316,6 +326,7 @@ bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint6
     return change->against[1] > change->against[0] + (id == HARM_safety ? 0 : chance);
 }
 
+/* Returns the bit set of the harms that the change introduces or makes worse. */
 uint32_t harms_added(const struct harm_comparison *comparison)
 {
     uint32_t added = 0;

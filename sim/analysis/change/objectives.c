@@ -43,6 +43,7 @@ static bool meets_all_objectives(const struct objective_answers *answers)
     return true;
 }
 
+/* Returns the worst of the ratings for broken safety, lost data and dropped records. */
 static enum rating data_safety_verdict(const struct harm_comparison *harms)
 {
     return rating_worst(

@@ -72,6 +72,8 @@ static void write_header(const struct compare_report *report, const uint32_t *or
     text_close(&name);
 }
 
+/* Writes a cell with each metric's largest value in one run, preceded where needed by the number of
+ * outages. */
 static void write_metrics(const struct runs *runs, const uint32_t *order, uint32_t side,
                           uint64_t seed, struct csv *csv)
 {

@@ -58,6 +58,8 @@ void add_scenario_legend_label(const struct compare_report *report, uint32_t sid
     text_close(&words);
 }
 
+/* Sets up the axes, and adds each scenario's curve of the high percentiles of the charted
+ * metric. */
 static void add_tail_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = comparison_to_chart(report);
@@ -99,6 +101,8 @@ static void add_percentile_marks(const struct comparison *c, struct diagram *dia
     }
 }
 
+/* Sets up the axes, adds each scenario's percentile curve of the charted metric, and marks their
+ * p99 or p50. */
 static void add_percentile_curves(const struct compare_report *report, struct diagram *diagram)
 {
     const struct comparison *c = comparison_to_chart(report);
@@ -120,7 +124,9 @@ static void add_percentile_curves(const struct compare_report *report, struct di
         add_percentile_marks(c, diagram);
 }
 
-static struct diagram open_diagram(const struct compare_report *report, const char *what)
+/* Returns an empty diagram titled "SCENARIO: `what`", with the seeds as its note. The title begins
+ * with a warning if a run broke safety. */
+static struct diagram new_titled_diagram(const struct compare_report *report, const char *what)
 {
     struct diagram diagram = {0};
     if (compare_is_unsafe(report->runs))
@@ -148,7 +154,7 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
     struct result_summary summary = summarise_main_result(report);
     if (summary.kind != SUMMARY_OF_AMOUNT)
         return DRAWN;
-    struct diagram diagram = open_diagram(report, summary.title);
+    struct diagram diagram = new_titled_diagram(report, summary.title);
     struct text words = {0};
     diagram.x = (struct axis){.label = summary.unit, .time = summary.is_time};
     diagram.y = (struct axis){.label = "", .lanes = true, .to = 2};
@@ -171,8 +177,8 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
                                   const char *name, struct error *error)
 {
-    struct diagram curves = open_diagram(report, "distribution");
-    struct diagram quantiles = open_diagram(report, "tail");
+    struct diagram curves = new_titled_diagram(report, "distribution");
+    struct diagram quantiles = new_titled_diagram(report, "tail");
     struct text curves_name = {0};
     text_add(&curves_name, "%s" CURVES_SUFFIX, name);
     add_percentile_curves(report, &curves);

@@ -46,6 +46,8 @@ static uint32_t describe_failed_scenarios(const struct compare_report *report, e
     return shown;
 }
 
+/* Prints how many runs broke safety, had no leader or were undecided, each with a command to replay
+ * one. Also reports seeds that crashed raftsim or were not run. */
 void compare_print_failures(const struct compare_report *report, struct doc *doc)
 {
     const struct {

@@ -52,6 +52,8 @@ static bool build_pair_with_same_topology(struct compare_report *report,
                                error);
 }
 
+/* Describes in all->edits the settings that differ between the clusters, apart from their topology.
+ * Returns false if the scenarios cannot be built. */
 static bool find_changed_settings(struct fault_comparison *all, struct error *error)
 {
     struct compare_report report = {0};
@@ -64,6 +66,8 @@ static bool find_changed_settings(struct fault_comparison *all, struct error *er
     return ok;
 }
 
+/* Returns NULL if the standard fault called `name` applies to `cluster`, which is A (the original
+ * cluster). Otherwise returns a phrase that says it does not. */
 static const char *why_not_applicable(const struct cluster_spec *cluster, const char *name)
 {
     struct cluster_fault rows[CLUSTER_FAULTS_MAX];
@@ -230,6 +234,9 @@ static bool passes_rerun_at_equal_size(const struct fault_comparison *all,
     return passes;
 }
 
+/* Runs and judges both clusters under one fault, and stores the rating and gate verdict in `fault`.
+ * A result that does not pass may be rerun, or excused as noise or as the cost of more
+ * redundancy. */
 static void compare_under_fault(const struct fault_comparison *all, struct compared_fault *fault)
 {
     const struct variant *b = &fault->report.variants[1];
@@ -333,6 +340,9 @@ static bool has_more_serious_result(const struct compared_fault *one,
            (others->verdict != one->rating || harms_headline_row(own) < harms_headline_row(others));
 }
 
+/* Sets the overall rating and gate verdict from those of all faults and their objectives, and picks
+ * the fault to report first. Untested settings, lower fault tolerance or incomplete runs turn a
+ * pass into undecided. */
 static void combine_verdicts(struct fault_comparison *all)
 {
     struct objective_answers *answers[CLUSTER_FAULTS_MAX];

@@ -53,6 +53,9 @@ static struct result_summary summarise_fault_result(const struct compared_fault 
     return summarise_main_result(&fault->report);
 }
 
+/* Returns the seed that best shows the changed cluster's problem: broken safety, else a missed
+ * objective, else the main harm, else the largest rise of the deciding metric, else the first
+ * seed. */
 static uint64_t seed_to_explain(const struct compared_fault *fault)
 {
     const struct variant *b = &fault->report.variants[1];
@@ -173,6 +176,7 @@ static void list_cluster_differences(const struct fault_comparison *all, struct 
     text_add(lines, "%s", text_of(&all->edits));
 }
 
+/* Prints the files of A and B, and the simulated settings in which they differ. */
 static void print_changes(const struct fault_comparison *all, struct doc *doc)
 {
     struct text lines = {0};
@@ -204,7 +208,7 @@ static void print_assumed_settings(const struct fault_comparison *all, struct do
 
 /* ---- text and Markdown ---- */
 
-static void print_table(const struct fault_comparison *all, struct doc *doc)
+static void print_fault_results_table(const struct fault_comparison *all, struct doc *doc)
 {
     static const struct doc_column columns[] = {
         {"fault", .at = 0},
@@ -233,6 +237,8 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
     }
 }
 
+/* Explains the less obvious result labels that the table uses, and lists the faults that were not
+ * tested. */
 static void print_legend(const struct fault_comparison *all, struct doc *doc)
 {
     static const char *const meanings[][2] = {
@@ -256,6 +262,8 @@ static void print_legend(const struct fault_comparison *all, struct doc *doc)
     text_add(text, "%s", text->count ? "." : "");
 }
 
+/* Prints where each cluster's settings come from, and each tested fault's own verdict with a
+ * command to replay one run. */
 static void print_details(const struct fault_comparison *all, struct doc *doc)
 {
     for (int side = 0; side < 2; side++)
@@ -290,7 +298,7 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
         compare_warnings(&all->faults[0].report, doc_paragraph(doc, "", 0));
     print_changes(all, doc);
     print_assumed_settings(all, doc);
-    print_table(all, doc);
+    print_fault_results_table(all, doc);
     print_legend(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
         add_explain_command(all, all->leading, doc_command(doc, "To see why:", 12));

@@ -135,6 +135,7 @@ static struct result_summary summarise_objective(const struct compare_report *re
     return summary;
 }
 
+/* Rewrites counts such as "3 of 20" as percentages, and then removes the unit from the title. */
 void result_summary_use_percentages(struct result_summary *summary)
 {
     for (int side = 0; side < 2; side++) {
@@ -148,6 +149,7 @@ void result_summary_use_percentages(struct result_summary *summary)
     }
 }
 
+/* Leaves the title alone if it contains '.' or '_', as a metric's key does. */
 void result_summary_capitalise_title(struct result_summary *summary)
 {
     if (!strpbrk(summary->title, "._"))

@@ -84,6 +84,8 @@ static void insert_sorted(const struct compare_report *report, struct compare_fi
     findings->items[at] = finding;
 }
 
+/* Returns the findings about each changed scenario's harms, untested settings and metrics, worst
+ * first. The caller frees `items`. */
 struct compare_findings findings_in_order(const struct compare_report *report)
 {
     size_t most = (size_t)report->runs->side_count * (report->metric_count + 2);
@@ -107,6 +109,8 @@ struct compare_findings findings_in_order(const struct compare_report *report)
     return findings;
 }
 
+/* Returns true if, for some changed scenario, this metric decided the rating or is the main one
+ * that moved the opposite way. */
 static bool affects_a_verdict(const struct compare_report *report, uint32_t criterion)
 {
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
@@ -212,6 +216,8 @@ static void add_why_unsure(const struct harm_change *change, struct text *text)
         text_add(text, ". This could be chance, so run more seeds");
 }
 
+/* Appends the sentences on harms: the main harm, normally after a verdict in capitals, then
+ * possibly a second harm and the failed checks. */
 static void describe_harms(const struct variant *variant, struct text *text)
 {
     const struct harm_comparison *harms = &variant->change.harms;

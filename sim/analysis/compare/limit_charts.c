@@ -21,6 +21,8 @@ const struct objective_answer *find_matching_objective(const struct objective_an
 /* A configuration's name that is wider than this gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
+/* Adds a horizontal bar for `value` below height `top`, labelled with `words`, and widens the x
+ * axis to fit. An unknown or infinite value gets just the label. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
              const char *words)
 {

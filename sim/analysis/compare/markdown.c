@@ -29,8 +29,10 @@ static void add_scenario_bullet(const struct compare_report *report, uint32_t si
     text_add(text, "\n");
 }
 
-static void add_comparison(const struct compare_report *report, const struct comparison *c,
-                           struct doc *doc)
+/* Adds one metric's table with its legend, the rates that got worse, and a command to replay the
+ * run that changed most. */
+static void add_metric_comparison(const struct compare_report *report, const struct comparison *c,
+                                  struct doc *doc)
 {
     bool fell = c->verdict == rating_of_move(c, false);
     const struct extreme *most = fell && c->fell.seed != UINT64_MAX ? &c->fell : &c->rose;
@@ -66,7 +68,7 @@ static void add_finding(const struct compare_report *report, const struct compar
     text_clear(&words);
     if (finding->kind == FOUND_METRIC &&
         (finding->comparison->verdict != RATING_SAME || compare_has_changed(finding->comparison)))
-        add_comparison(report, finding->comparison, doc);
+        add_metric_comparison(report, finding->comparison, doc);
     if (finding->kind == FOUND_HARMS)
         add_harm_comparison_table(report, finding->side, doc);
     if (finding->kind == FOUND_HARMS && add_harm_command(report, finding->side, &words)) {

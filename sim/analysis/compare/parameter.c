@@ -30,6 +30,8 @@ struct amount amount_read(const char *text, size_t size)
     return amount;
 }
 
+/* Stores the first `size` bytes of `value` as the setting "PATH=VALUE". Returns false if the
+ * parameter is full. */
 bool parameter_add_value(struct parameter *parameter, const char *value, size_t size)
 {
     struct text setting = {0};
@@ -153,7 +155,7 @@ static bool add_amount_as_value(struct parameter *parameter, struct amount amoun
 }
 
 /* Adds all values of a range to the parameter. If the range has no step, the values between its
- * ends are multiples of the default step. */
+ * ends are multiples of the default step. Returns false if there are too many values. */
 static bool add_range(struct parameter *parameter, const struct range *range)
 {
     double from = range->from.number;

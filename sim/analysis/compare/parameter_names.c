@@ -7,6 +7,8 @@
 #include "sim/base/paths.h"
 #include "sim/scenario/settings.h"
 
+/* Appends one part of a setting's path as words, such as "round trip" for "rtt". The parts
+ * "cluster" and "raft" are dropped. */
 static void add_readable_key(const char *key, size_t size, struct text *text)
 {
     static const char *const names[][2] = {
@@ -82,6 +84,7 @@ void parameter_set_title(struct parameter *parameter, const struct scenario *sce
     text_close(&words);
 }
 
+/* Returns true if this value of a parameter is "true" or "false". */
 bool parameter_is_boolean(const char *value)
 {
     return strcmp(value, "true") == 0 || strcmp(value, "false") == 0;

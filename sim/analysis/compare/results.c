@@ -15,6 +15,8 @@ struct side_by_side {
     const char *name;
 };
 
+/* Starts a row labelled `what`, with the group's heading if it is the group's first row. Returns
+ * the label's cell, so that the caller can extend it. */
 static struct text *begin_row(struct side_by_side *table, const char *what)
 {
     doc_row(table->doc, table->name);
@@ -22,7 +24,7 @@ static struct text *begin_row(struct side_by_side *table, const char *what)
     return doc_cell(table->doc, what);
 }
 
-static void add_time(struct result_time time, struct text *text)
+static void append_time_to_list(struct result_time time, struct text *text)
 {
     const char *least = time.known && time.at_least ? ">=" : "";
     time.at_least = false;
@@ -37,9 +39,9 @@ static void add_times_cell(const struct result_times *times, struct doc *doc)
         return;
     }
     struct text *text = doc_cell(doc, "");
-    add_time(times->p50, text);
-    add_time(times->p99, text);
-    add_time(times->longest, text);
+    append_time_to_list(times->p50, text);
+    append_time_to_list(times->p99, text);
+    append_time_to_list(times->longest, text);
 }
 
 static struct short_text mean_per_run_text(const struct results *results, struct result_count count)
@@ -67,6 +69,8 @@ static const char *leader_kind_label(const struct side_by_side *table, bool part
     return partitions ? "partitions" : table->sides[0]->controller ? "controller" : "Raft";
 }
 
+/* Adds the convergence times of the partition leaders or of the Raft leader. Further rows count how
+ * often the same leader resumed and how often there was no convergence, if either happened. */
 static void add_convergence_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
@@ -91,6 +95,7 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
         doc_cell(table->doc, short_count(sides[side]->unconverged).text);
 }
 
+/* Adds a row with the percentage of elections that were won in their first term. */
 static void add_first_term_row(struct side_by_side *table)
 {
     begin_row(table, table->sides[0]->epochs ? "won in first epoch" : "won in first term");
@@ -169,6 +174,8 @@ static void add_headline_row(const struct compare_report *report, struct doc *do
     doc_cell(doc, lead.texts[1].text);
 }
 
+/* Prints the table of convergence, term churn, failover and client waits, with one column each for
+ * A and B. */
 static void print_side_by_side(const struct compare_report *report, struct doc *doc)
 {
     const struct runs *runs = report->runs;
@@ -221,6 +228,8 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
     }
 }
 
+/* Prints each scenario's convergence, term churn and failover, in a layout that fits the width.
+ * Prints nothing if no seed was run. */
 void compare_print_results(const struct compare_report *report, struct doc *doc)
 {
     must(report->runs->with_results);

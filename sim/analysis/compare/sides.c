@@ -57,6 +57,8 @@ bool plan_compared_scenarios(struct compare_report *report, const struct sides_r
            refuse(error, "--matrix allows at most %d combinations", SIDES_MAX - 1);
 }
 
+/* Returns which value of parameter number `axis` is used in combination number `row`. The last
+ * parameter varies fastest. */
 uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis)
 {
     for (uint32_t later = axis + 1; later < report->axis_count; later++)
@@ -92,6 +94,8 @@ static bool inherit_objectives(struct variant *variant, const struct variant *fi
     return read;
 }
 
+/* Reads scenario number `side` with its settings and parameter values applied. It may inherit the
+ * original scenario's objectives. Returns false if it is invalid. */
 static bool read_compared_scenario(struct compare_report *report,
                                    const struct sides_request *request, uint32_t side,
                                    struct error *error)
@@ -148,7 +152,8 @@ const struct scenario *first_invalid_scenario(const struct compare_report *repor
     return NULL;
 }
 
-/* Reads all scenarios to compare, each with its own settings applied. */
+/* Reads all scenarios to compare, each with its own settings applied. Also sets the parameters'
+ * titles and units. Fails if the scenarios disagree on stopping after the failover. */
 bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
                                  struct error *error)
 {
@@ -214,6 +219,7 @@ void run_compared_scenarios(struct compare_report *report, uint32_t jobs)
     }
 }
 
+/* Frees the runs and verdicts and resets the chosen metrics, but keeps the scenarios. */
 static void close_results(struct compare_report *report)
 {
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)

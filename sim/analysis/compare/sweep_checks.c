@@ -21,6 +21,8 @@ static struct missed_limit describe_missed_limit(const char *kind, const struct 
     return missed;
 }
 
+/* Finishes the totals, and describes the first check of sweep.expect whose value is clearly worse
+ * than its limit. The name is empty if there is none. */
 static struct missed_limit first_failed_check(struct totals *totals)
 {
     struct sweep sweep;

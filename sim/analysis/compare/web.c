@@ -111,8 +111,10 @@ bool draw_comparison_objectives(const struct compare_report *report, const char 
     return draw_objective_charts(&settings, folder, name, page, error);
 }
 
-static bool write_page(const struct compare_report *report, const char *folder, const char *name,
-                       struct error *error)
+/* Writes the comparison's index.html into `folder`, and draws the objectives' charts for it.
+ * Returns false if either fails. */
+static bool write_index_html(const struct compare_report *report, const char *folder,
+                             const char *name, struct error *error)
 {
     const struct scenario *scenario = &report->variants[0].scenario;
     struct doc doc = {.format = DOC_HTML};
@@ -164,7 +166,7 @@ enum drawn write_comparison_html(const void *report, const char *folder, const c
                                  struct error *error)
 {
     enum drawn drawn = draw_comparison_charts(report, folder, name, error);
-    return write_page(report, folder, name, error) ? drawn : DRAWN_FAILED;
+    return write_index_html(report, folder, name, error) ? drawn : DRAWN_FAILED;
 }
 
 /* Adds a verdict box to the page, with the text before the first colon as its heading. */

@@ -32,8 +32,9 @@ static uint64_t longest_stall_ns(const struct incident *incident, enum lost_caus
     return most_ns;
 }
 
-/* Runs each seed without and with the changed setting, and sums the outage times in
- * `simulation`. */
+/* Runs each seed without and with the changed setting, and sums the outage times in `simulation`.
+ * Leaves out a seed if a run is undecided or fewer faults fired with the change, and stops when the
+ * event budget is spent. */
 static void run_before_and_after(const struct scenario *logged, struct trial_variant *with,
                                  uint32_t seeds, struct simulation *simulation)
 {
@@ -99,7 +100,8 @@ static void add_simulated_outage_times(const struct simulation *simulation, stru
              short_counted(simulation->seeds, "run").text);
 }
 
-/* Appends the advice to start the members with `flag`, and whether the simulation confirmed it. */
+/* Appends the advice to start the members with `flag`, and whether the simulation confirmed it.
+ * Frees simulation.setting. */
 static void add_flag_advice(struct simulation simulation, const char *flag, const char *effect,
                             struct text *text)
 {
@@ -117,7 +119,8 @@ static void add_flag_advice(struct simulation simulation, const char *flag, cons
     text_close(&simulation.setting);
 }
 
-/* Appends whether a longer election timeout helped in the simulation, if one could run. */
+/* Appends whether a longer election timeout helped in the simulation, if one could run. Frees
+ * simulation.setting. */
 static void add_timeout_advice(struct simulation simulation, struct text *text)
 {
     if (simulation.seeds && simulation.setting.count) {
@@ -132,6 +135,8 @@ static void add_timeout_advice(struct simulation simulation, struct text *text)
     text_close(&simulation.setting);
 }
 
+/* Appends the advice for outages with this cause, if there is any. A suggested flag or longer
+ * timeout is first simulated on up to `seeds` seeds. */
 static void add_advice_for_cause(const struct incident *incident, enum lost_cause cause,
                                  uint32_t seeds, struct text *text)
 {

@@ -53,6 +53,7 @@ static void begin_sentence(struct text *text)
 
 /* ---- what is missing ---- */
 
+/* Returns true if a known broker lost its partitions and the logs do not show why. */
 static bool has_unknown_cause(const struct handover *handover)
 {
     return handover->broker != KAFKA_NOBODY && !causes[handover->cause].name;
@@ -373,6 +374,8 @@ static void describe_partition_state(const struct logs *logs,
     text_add(text, ")");
 }
 
+/* Prints how to recover unhealthy partitions, which logs to collect for unknown ones, and a command
+ * that checks their state. */
 static void print_partition_advice(struct doc *doc, const struct logged_brokers *brokers)
 {
     bool leaderless = brokers->healths[HEALTH_LEADERLESS];
@@ -397,7 +400,10 @@ static void print_partition_advice(struct doc *doc, const struct logged_brokers 
              leaderless ? "unavailable" : "under-replicated");
 }
 
-static void print_partitions(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
+/* Prints the PARTITIONS section: examples of each unhealthy or unknown state, then advice. Prints
+ * nothing if there are partitions and all are healthy. */
+static void print_unhealthy_partitions(struct doc *doc, const struct logged_brokers *brokers,
+                                       bool verbose)
 {
     static const char *const labels[] = {"  no leader", "  under min ISR", "  out of sync",
                                          "  unknown"};
@@ -436,7 +442,8 @@ static void add_line_references(const struct logs *logs, const struct handover *
     text_add(text, ")");
 }
 
-/* Prints the BROKERS section: the latest events in which a broker lost its partitions. */
+/* Prints the BROKERS section: the latest events in which a broker lost its partitions. Then
+ * suggests logs to collect for unknown causes. */
 static void print_broker_events(struct doc *doc, const struct logged_brokers *brokers)
 {
     size_t count = brokers->handover_count, first = count - min_u64(count, HANDOVERS_SHOWN);
@@ -467,11 +474,12 @@ static void print_broker_events(struct doc *doc, const struct logged_brokers *br
     map_close(&already_printed);
 }
 
+/* Prints the sections PARTITIONS and BROKERS, each if it has something to add to the summary. */
 void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
 {
     if (!brokers || (!brokers_have_trouble(brokers) && !logs_show_partition_leaders(brokers)))
         return;
-    print_partitions(doc, brokers, verbose);
+    print_unhealthy_partitions(doc, brokers, verbose);
     /* The summary already describes the latest broker event. Print the list of events only in
      * verbose mode, or if one involves possible data loss, a failed disk or an unknown cause. */
     bool is_needed = false;
@@ -485,10 +493,10 @@ void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers
 
 /* ---- JSON ---- */
 
-static void json_add_broker_id(cJSON *object, const char *name, int32_t broker)
+/* Adds null if the value is negative. */
+static void json_add_int_or_null(cJSON *object, const char *name, int32_t value)
 {
-    cJSON_AddItemToObject(object, name,
-                          broker < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(broker));
+    cJSON_AddItemToObject(object, name, value < 0 ? cJSON_CreateNull() : cJSON_CreateNumber(value));
 }
 
 static void json_add_broker_ids(cJSON *object, const char *name,
@@ -523,7 +531,7 @@ static cJSON *lost_partitions_to_json(const struct logged_brokers *brokers,
     const struct logs *logs = brokers->incident->logs;
     cJSON *tree = cJSON_CreateObject();
     struct text text = {0};
-    json_add_broker_id(tree, "broker", handover->broker);
+    json_add_int_or_null(tree, "broker", handover->broker);
     json_add_line_reference(tree, "began", logs, handover->at);
     if (handover->fenced || handover->cause == HANDOVER_MOVE)
         cJSON_AddBoolToObject(tree, "fenced", handover->fenced);
@@ -535,7 +543,7 @@ static cJSON *lost_partitions_to_json(const struct logged_brokers *brokers,
     cJSON *successors = cJSON_AddArrayToObject(tree, "new_leaders");
     for (size_t i = 0; i < handover->successor_count; i++) {
         cJSON *successor = cJSON_CreateObject();
-        json_add_broker_id(successor, "broker", handover->successors[i].broker);
+        json_add_int_or_null(successor, "broker", handover->successors[i].broker);
         tree_add_count(successor, "partitions", handover->successors[i].count);
         cJSON_AddItemToArray(successors, successor);
     }
@@ -562,11 +570,11 @@ void json_add_brokers(cJSON *object, const struct logged_brokers *brokers)
         cJSON *tree = cJSON_CreateObject();
         cJSON_AddStringToObject(tree, "name", partition->name);
         cJSON_AddStringToObject(tree, "state", health_names[partition->health]);
-        json_add_broker_id(tree, "leader", partition->leader);
+        json_add_int_or_null(tree, "leader", partition->leader);
         json_add_broker_ids(tree, "isr", &partition->isr);
         json_add_broker_ids(tree, "replicas", &partition->replicas);
-        json_add_broker_id(tree, "min_isr",
-                           partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
+        json_add_int_or_null(tree, "min_isr",
+                             partition->min_isr ? partition->min_isr : KAFKA_NOT_LOGGED);
         cJSON_AddItemToArray(partitions, tree);
     }
     cJSON *handovers = cJSON_AddArrayToObject(object, "handovers");

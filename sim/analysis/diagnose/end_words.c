@@ -272,8 +272,10 @@ static bool is_link_worth_listing(const struct incident *incident, const struct 
     return !is_in_summary && !fails_only_because_peer_is_down(incident, link);
 }
 
-static void print_member(struct doc *doc, const struct incident *incident,
-                         const struct member_state *state, bool verbose)
+/* Prints the member's state at the end of the logs, and the peers that it cannot reach or that
+ * reject it. */
+static void print_member_and_links(struct doc *doc, const struct incident *incident,
+                                   const struct member_state *state, bool verbose)
 {
     const struct logs *logs = incident->logs;
     char label[60];
@@ -344,6 +346,8 @@ static void print_end_evidence(struct doc *doc, const struct incident *incident,
     }
 }
 
+/* Returns true if the logs end with a leader and no obstacle, and no member is leaderless, lost its
+ * data or has an unreported stall. */
 static bool is_cluster_healthy(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->logs->member_count; i++)
@@ -374,6 +378,8 @@ static bool have_same_description(const struct incident *incident,
     return alike;
 }
 
+/* Prints the final state of up to 15 members. Unless `verbose` is set, one line stands for all
+ * voters if they have the same description. */
 static void print_members(struct doc *doc, const struct incident *incident, bool verbose)
 {
     enum { MEMBERS_MAX = 15 };
@@ -391,7 +397,7 @@ static void print_members(struct doc *doc, const struct incident *incident, bool
         return;
     }
     for (size_t i = 0; i < count; i++)
-        print_member(doc, incident, members[i], verbose);
+        print_member_and_links(doc, incident, members[i], verbose);
 }
 
 /* Prints the section AT THE END and the recovery steps, unless the cluster ends up healthy. */

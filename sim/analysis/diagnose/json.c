@@ -8,6 +8,7 @@
 #include "sim/logs/stamp.h"
 #include "sim/show/json/tree.h"
 
+/* Adds null if the text is empty. */
 static void json_add_and_free_text(cJSON *object, const char *name, struct text *text)
 {
     if (text->count)

@@ -15,11 +15,14 @@ struct glyph diagnosis_glyph_for_state(enum look look)
                                      : (struct glyph){look_glyph(look), look, look_name(look)};
 }
 
+/* Returns the member's latest state change, or the state LOOK_UNKNOWN if there is none. */
 static struct look_change last_change(const struct lane *lane)
 {
     return lane->count ? lane->items[lane->count - 1] : (struct look_change){.look = LOOK_UNKNOWN};
 }
 
+/* Appends the change, unless the state and term stay the same. Its time is raised if needed to keep
+ * the changes in order. */
 static void add_state_change(struct lane *lane, struct look_change change)
 {
     const struct look_change *last = lane->count ? &lane->items[lane->count - 1] : NULL;

@@ -22,6 +22,7 @@ static bool names_contain(const struct names *names, const char *name)
     return false;
 }
 
+/* Ignores duplicates. Beyond NAMES_MAX names, it just notes that some were left out. */
 static void names_add(struct names *names, const char *name)
 {
     if (names_contain(names, name) || names->count > NAMES_MAX)
@@ -85,7 +86,7 @@ static bool is_down(const struct incident *incident, uint64_t id)
 }
 
 /* Returns the link failure with the most specific reason, or NULL. Among equally specific reasons,
- * the one on most links wins. */
+ * the one on most links wins. Links to peers that are down are ignored. */
 static const struct fact *main_link_failure(const struct incident *incident)
 {
     const struct fact *best = NULL;
@@ -111,6 +112,7 @@ static bool has_same_voters(const struct member_state *one, const struct member_
     return shared == one->voter_count && shared == other->voter_count;
 }
 
+/* Members that are down or logged no voter list are ignored. */
 static bool voter_lists_differ(const struct incident *incident)
 {
     const struct member_state *first = NULL;
@@ -242,6 +244,8 @@ static void add_who_cannot_reach(const struct names *nodes, const struct names *
     names_close(&others);
 }
 
+/* Appends who cannot reach whom and why, for the links that fail for the same reason as `failure`.
+ * Links to peers that are down are left out. */
 static void describe_broken_links(const struct incident *incident, const struct fact *failure,
                                   struct text *text)
 {
@@ -290,6 +294,8 @@ static bool were_down_voters_shut_down(const struct incident *incident)
     return true;
 }
 
+/* Appends which members are down, the reason from the log line `fatal` if it gives one, and the
+ * size of a quorum if that is lost. */
 static void describe_down_members(const struct incident *incident, const struct fact *fatal,
                                   struct text *text)
 {

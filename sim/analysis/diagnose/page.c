@@ -126,6 +126,8 @@ static void add_clock_skew_notes(const struct logs *logs, struct text *text)
     }
 }
 
+/* Appends the election timeout, heartbeat interval and pre-vote setting. Appends nothing if the
+ * logs do not show the timeout. */
 static void describe_election_settings(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;

@@ -118,7 +118,8 @@ static uint64_t *sent_record_slot(struct drawing *drawing, enum sent what,
 }
 
 /* Adds the arrival of a message at the node that logged it. If the sender did not log the message,
- * it is drawn as sent at the same instant. */
+ * it is drawn as sent at the same instant. Returns the arrival's record number, or 0 if the sender
+ * is unknown. */
 static uint32_t add_message_arrival(struct drawing *drawing, enum sent what,
                                     struct picture_record arrival)
 {
@@ -136,6 +137,8 @@ static uint32_t add_message_arrival(struct drawing *drawing, enum sent what,
     return append_trace_record(drawing, arrival);
 }
 
+/* Adds a trace record for sending the message, and remembers it so that the arrival can be linked
+ * to it. Does nothing if the receiver is unknown. */
 static void add_sent_message(struct drawing *drawing, enum sent what, struct picture_record message)
 {
     message.kind = RECORD_SENT;
@@ -144,8 +147,9 @@ static void add_sent_message(struct drawing *drawing, enum sent what, struct pic
         *sent_record_slot(drawing, what, &message) = append_trace_record(drawing, message);
 }
 
-/* Turns a voter's log line into trace records: the request's arrival, the decision and the
- * reply. */
+/* Turns a voter's log line into trace records: the request's arrival, the decision and the reply. A
+ * pre-vote has no decision record, and an ignored request has no reply. Returns the number of the
+ * decision's record, or else that of the arrival. */
 static uint32_t add_voter_records(struct drawing *drawing, const struct fact *fact,
                                   struct picture_record record)
 {
@@ -200,6 +204,8 @@ static uint32_t add_term_change_record(struct drawing *drawing, const struct fac
     return add_message_arrival(drawing, SENT_OTHER, record);
 }
 
+/* Adds the arrival of a message whose sending is not logged. Returns its record number, or 0 if the
+ * sender is unknown or is the receiver itself. */
 static uint32_t add_received_message(struct drawing *drawing, enum raft_message_kind message,
                                      struct picture_record record)
 {
@@ -231,6 +237,8 @@ static enum record_kind record_kind_of(const struct fact *fact)
     }
 }
 
+/* Adds the caption and trace records that show one log line. Returns the number of the record that
+ * stands for the line, or 0 if there is none. */
 static uint32_t add_records_for_line(struct drawing *drawing, const struct fact *fact)
 {
     struct picture_record record = {.at_us = time_since_origin_us(drawing, fact->point_ns),
@@ -472,6 +480,7 @@ static void json_add_fault(const struct drawing *drawing, cJSON *faults, const s
     cJSON_AddItemToArray(faults, item);
 }
 
+/* Adds the array "faults": the periods in which a member was down or stalled for long. */
 static void json_add_faults(const struct drawing *drawing, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
@@ -543,6 +552,8 @@ static uint64_t first_campaign_us(const struct drawing *drawing, const struct lo
     return first ? time_since_origin_us(drawing, campaign_time_ns(drawing, first)) : 0;
 }
 
+/* Adds the array "parts", which splits the outage from `from_us` on into waiting for a campaign,
+ * pre-votes and voting. It is empty if no vote or no new leader followed. */
 static void json_add_outage_phases(const struct drawing *drawing,
                                    const struct logged_outage *outage, cJSON *item,
                                    uint64_t from_us)
@@ -562,7 +573,8 @@ static void json_add_outage_phases(const struct drawing *drawing,
         json_add_phase(parts, "voting", end_us);
 }
 
-static void add_labelled_text(cJSON *list, const char *what, struct text *text)
+/* Adds {"what", "text"} to `list` unless `text` is empty, and clears `text`. */
+static void move_labelled_text_to_json(cJSON *list, const char *what, struct text *text)
 {
     cJSON *item = cJSON_CreateObject();
     if (text->count) {
@@ -575,6 +587,8 @@ static void add_labelled_text(cJSON *list, const char *what, struct text *text)
     text_clear(text);
 }
 
+/* Adds the array "told", with the outage's summary, cause, evidence, logs to collect and advice. It
+ * is empty if no earlier leader is known. */
 static void add_outage_explanation(const struct drawing *drawing,
                                    const struct logged_outage *outage, cJSON *item)
 {
@@ -583,17 +597,17 @@ static void add_outage_explanation(const struct drawing *drawing,
     if (!outage->before)
         return;
     append_outage_summary(drawing->incident, outage, &text);
-    add_labelled_text(list, "summary", &text);
+    move_labelled_text_to_json(list, "summary", &text);
     append_cause_and_certainty(outage, &text);
-    add_labelled_text(list, "cause", &text);
+    move_labelled_text_to_json(list, "cause", &text);
     for (uint32_t i = 0; i < outage->evidence_count; i++) {
         append_quoted_log_line(drawing->logs, &drawing->logs->facts[outage->evidence[i]], &text);
-        add_labelled_text(list, i ? "" : "evidence", &text);
+        move_labelled_text_to_json(list, i ? "" : "evidence", &text);
     }
     suggest_logs_for_outage(drawing->incident, outage, &text);
-    add_labelled_text(list, "next", &text);
+    move_labelled_text_to_json(list, "next", &text);
     append_outage_advice(drawing->incident, outage, &text);
-    add_labelled_text(list, "advice", &text);
+    move_labelled_text_to_json(list, "advice", &text);
     text_close(&text);
 }
 
@@ -637,6 +651,8 @@ static uint64_t time_axis_origin_ns(const struct incident *incident)
     return first_ns / NS_PER_S * NS_PER_S;
 }
 
+/* Adds the page's top-level fields, such as the verdict, recovery steps, replay command, time axis
+ * and number of records. */
 static void json_add_summary(const struct drawing *drawing, const char *command, cJSON *tree)
 {
     const struct incident *incident = drawing->incident;
