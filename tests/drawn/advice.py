@@ -79,6 +79,7 @@ def run_json(path: Path, command: str, *flags: str) -> Json:
 
 
 def explain_scenario(path: Path, scenario: Json) -> Json:
+    """Writes the scenario to `path`, and returns the JSON output of `explain` for it."""
     path.write_text(json.dumps(scenario))
     return run_json(path, "explain", "--seeds", "8", "--jobs", "1")
 

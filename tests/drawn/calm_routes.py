@@ -73,6 +73,7 @@ def random_scenario(seed: int) -> Json:
 
 
 def sweep_metric_values(program: str, file: Path, runs: str, flags: list[str]) -> dict[str, list[float]]:
+    """Sweeps the scenario, and returns the per-run values of each metric in METRICS. Exits if a run is missing."""
     ran = subprocess.run([program, "sweep", str(file), "--runs", runs, "--jobs", "1", "--format", "csv", *flags],
                          capture_output=True, text=True, check=False)
     rows = list(csv.DictReader(ran.stdout.splitlines()))

@@ -16,6 +16,8 @@ def used_keys(value):
 
 
 def schema_keys(generator):
+    """Yields every key that the scenario schema defines. A key that only some actions have is yielded as (action,
+    key)."""
     for schema in [generator.schema, *generator.definitions.values()]:
         yield from schema.get("properties", [])
     for part in generator.actions.values():

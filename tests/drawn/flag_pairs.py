@@ -55,6 +55,7 @@ class Pairs:
                        and not Case(self.generator, 0, command, pair, None, None).values(flag, argument)})
 
     def unknown_suggested_flags(self, output):
+        """Finds the raftsim commands that the output suggests, and lists their flags that --help does not have."""
         lines = re.findall(re.escape(self.program) + r" ([a-z]+)([^;&|\n]*)", output.replace("\\\n", " "))
         return [f"{command} {flag}" for command, rest in lines if command in self.tables
                 for flag in re.findall(r" (--[a-z-]+=?)", rest) if flag not in self.tables[command]]

@@ -145,6 +145,8 @@ class Case:
         return list(stores)
 
     def choose_logs(self):
+        """Returns one or all log files of a random recorded cluster, and stores the first file's times as values for
+        --since and --until."""
         logs = sorted(self.chance.choice(sorted((self.folder / "../shared/history").iterdir())).glob("*.log"))
         self.times = re.findall(r"\d{4}-\d\d-\d\d[T ](\d\d:\d\d:\d\d)", logs[0].read_text(errors="replace")) or self.times
         return [str(log) for log in logs[:self.chance.choice([1, len(logs), len(logs)])]]

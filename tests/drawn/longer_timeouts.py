@@ -21,6 +21,8 @@ NODE_FAULTS = ["crash", "stop", "pause", "isolate", "disk-stall"]
 
 
 def random_raft_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
+    """Returns a partial Raft scenario, its faults, the name of its timeout setting, and the least value to try for
+    it."""
     preset, count = chance.choice(list(TIMEOUTS)), chance.choice([2, 3, 3, 4, 5])
     most = chance.sample([f"n{i + 1}" for i in range(count)], chance.randint((count + 1) // 2, count))
     faults: Any
@@ -33,6 +35,8 @@ def random_raft_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[s
 
 
 def random_kafka_case(chance: random.Random) -> tuple[dict[str, Any], list[dict[str, Any]], str, int]:
+    """Returns a partial Kafka scenario, its faults, the name of its timeout setting, and the least value to try for
+    it."""
     brokers, factor = ["b1", "b2", "b3"], chance.randint(1, 3)
     faults = [{"do": chance.choice(NODE_FAULTS), "node": node} for node in chance.sample(brokers, chance.randint(1, 2))]
     plan = {"cluster": {"nodes": [*brokers, "c1"], "controllers": ["c1"], "raft": {"preset": "kraft-4.3"}},

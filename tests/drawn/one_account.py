@@ -117,6 +117,7 @@ def harms_named_by_commands(commands, run, titles):
 
 
 def disagreements(commands, run, titles):
+    """Returns a sentence for each command that names a different most serious harm than `run` does."""
     return [f"run names {most_serious_harm(run)}, but {command} {harm}"
             for command, harm in harms_named_by_commands(commands, run, titles) if harm != most_serious_harm(run)]
 

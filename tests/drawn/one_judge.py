@@ -47,6 +47,7 @@ def as_set_flags(changes):
 
 
 def with_change(scenario, change):
+    """Returns a copy of the scenario with one change of the form "dotted.path=value" applied."""
     other = json.loads(json.dumps(scenario))
     path, value = change.split("=")
     *parents, key = path.split(".")

@@ -55,6 +55,7 @@ def run_json(*words, flags=("--jobs", "1", "--format", "json")):
 
 
 def objective_answer(result):
+    """Returns the answer for the result's first objective, such as "met", and the measured value."""
     return result["objectives"][0]["answer"], result["objectives"][0]["value"]
 
 

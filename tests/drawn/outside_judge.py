@@ -121,16 +121,20 @@ class RequestHistory:
     since: float | None = None  # The current wait began at this time.
 
     def record_request(self, now: float, number: int) -> None:
+        """Marks the request as pending, and begins a wait unless one is under way."""
         self.pending[number] = now
         self.since = now if self.since is None else self.since
 
     def record_reply(self, now: float, number: int, success: bool) -> None:
+        """Stores the reply and its latency. A success ends the current wait; for a partition, so does a failure that
+        leaves nothing pending. A partition with pending records then begins a new wait."""
         self.replies.append((now, now - self.pending.pop(number), success))
         if success or (self.is_partition and not self.pending):
             self.end_wait(now)
             self.since = now if self.is_partition and self.pending else None
 
     def end_wait(self, now: float) -> None:
+        """Records the current wait, if any, as lasting until `now`. Leaves self.since unchanged."""
         if self.since is not None:
             self.waits.append((self.since, now))
 
@@ -271,6 +275,9 @@ def worse_variants(scenario: Json, exceeded_at: float) -> dict[str, Json]:
 
 
 def check_seed(program: str, folder: Path, seed: int, counts: Counter[str], problems: dict[str, list[str]]) -> None:
+    """Runs the seed's scenario, and compares raftsim's harms with the client symptoms in its trace. For some long
+    outages, also checks that worse variants are not green. Adds to `counts` and `problems`, and deletes the scenario
+    files if nothing failed."""
     def run(scenario: Json, output: str, name: str = "") -> str:
         path = folder / f"{seed}{name and '-'}{name}.json"
         path.write_text(json.dumps(scenario))

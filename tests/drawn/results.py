@@ -26,6 +26,8 @@ RESULT_METRICS = ["convergence_ms", "cold_start_ms", "not_converged", "first_ter
 
 
 def run_raftsim(command, scenario, *words, form="json"):
+    """Writes the scenario and runs the command on it; a sweep covers just the scenario's seed. Returns the JSON output
+    or the first CSV row, or None if nothing was printed."""
     file = folder / "scenario.json"
     file.write_text(json.dumps(scenario))
     seeds = ["--seeds", f"{scenario['seed']}..{scenario['seed']}", "--jobs", "1"] if command == "sweep" else []
@@ -81,6 +83,7 @@ def printed_and_measured(scenario, run):
 
 
 def result_times(run):
+    """Returns the run's cold start time, and its longest convergence and failover times, in milliseconds."""
     return {"cold start": run["metrics"]["cold_start_ms"], "convergence": metric_statistic(run["metrics"], "failover.convergence_ms", "max"),
             "failover": metric_statistic(run["metrics"], "failover.outage_ms", "max")}
 

@@ -28,6 +28,7 @@ COMPARED_BY_PRESENCE = {"veto", "vetoes"}
 
 
 def make_fault(action, **parameters):
+    """Returns a timeline entry. Trailing underscores are removed from parameter names, so from_ becomes "from"."""
     return {"do": action, **{name.rstrip("_"): value for name, value in parameters.items()}}
 
 
@@ -65,6 +66,7 @@ def equivalent_pairs(chance):
 
 
 def build_scenario(fragment, preset):
+    """Returns a complete scenario with the fragment's nodes and faults, plus a leader crash at 13 s."""
     return {"duration": "20s", "disk": {"fsync": "2ms"}, "network": {"latency": "1ms"},
             "cluster": {"nodes": fragment.get("nodes", 3), "step": "1ms", "raft": {"preset": preset}},
             "timeline": [make_fault("crash", at="13s", node="leader", for_="4s"), *fragment.get("timeline", [])],
@@ -91,6 +93,7 @@ def compared_fields(tree, path=""):
 
 
 def run_json(folder, *words):
+    """Runs raftsim on the folder's s.json. Returns its JSON output as "page", and its exit status as "verdict"."""
     ran = subprocess.run([PROGRAM, *words, "s.json", "--format", "json"], cwd=folder, capture_output=True, check=False)
     assert ran.stdout, (folder, words, ran.stderr)
     return {"page": json.loads(ran.stdout), "verdict": ran.returncode}

@@ -30,6 +30,8 @@ class Case:
 
 
 def random_case(seed: int) -> Case:
+    """Returns a random scenario for `tune`, with the lower limits that the recommended election timeout must
+    respect."""
     chance = random.Random(seed)
     preset = PRESETS[seed % len(PRESETS)]
     is_etcd = preset.startswith(ETCD)

@@ -9,6 +9,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* If the bytes decode as a message, checks that an append's entries fit its body, and that the
+ * message encodes to the same bytes again. */
 static void check_message_round_trip(const uint8_t *bytes, size_t size)
 {
     struct decoded_message decoded_message = {0};
@@ -24,6 +26,8 @@ static void check_message_round_trip(const uint8_t *bytes, size_t size)
     free(again.data);
 }
 
+/* For each whole frame at the start of the bytes, checks that it and its message encode to the same
+ * bytes again, and that it counts as incomplete without its last byte. */
 static void check_frames_round_trip(const uint8_t *bytes, size_t size)
 {
     struct frame frame, part;
@@ -41,6 +45,8 @@ static void check_frames_round_trip(const uint8_t *bytes, size_t size)
     free(again.data);
 }
 
+/* Checks the input as one message and as a series of frames, and then as frames with repaired
+ * checksums. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     uint8_t *fixed = memcpy(allocate(size, 1), data, size);

@@ -13,6 +13,7 @@ struct input {
     char path[60];
 };
 
+/* Writes the data to a file in /tmp whose name includes `number`, and returns its path. */
 static struct input write_temporary_log(int number, const uint8_t *data, size_t size)
 {
     struct input input;
@@ -22,6 +23,7 @@ static struct input write_temporary_log(int number, const uint8_t *data, size_t 
     return input;
 }
 
+/* Sorts and diagnoses the logs, and writes the text, verbose, JSON and HTML output to /dev/null. */
 static void diagnose_in_all_formats(struct logs *logs)
 {
     struct incident incident;

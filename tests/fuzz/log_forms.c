@@ -23,6 +23,8 @@ static bool check_and_timestamp_line(void *context, struct log_entry *entry)
     return entry->number % 2;
 }
 
+/* Splits the stream into lines, checks each with check_and_timestamp_line, and discards the
+ * results. If splitting fails, checks that the error is one line. */
 static void split_file_into_lines(void *context, struct log_stream *stream)
 {
     struct tracks tracks = {.today = {2026, 12, 21}};

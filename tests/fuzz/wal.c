@@ -12,6 +12,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 /* Sizes in bytes: the file header, the fixed fields of a WAL record, and one log entry. */
 enum { HEADER = 8, FIELDS = 32, ENTRY = 16 };
 
+/* Decodes the bytes as a write-ahead log, and appends a record to its valid part. Checks that the
+ * result decodes to the same entries plus the new one. */
 static void check_decode_and_append(const uint8_t *bytes, size_t size)
 {
     struct wal wal, again;
@@ -35,6 +37,7 @@ static void check_decode_and_append(const uint8_t *bytes, size_t size)
     free(file.data);
 }
 
+/* Checks the input as a write-ahead log, both unchanged and with repaired checksums. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     uint8_t *fixed = memcpy(allocate(size, 1), data, size);

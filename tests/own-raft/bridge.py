@@ -96,10 +96,12 @@ def entry_to_json(entry: Any) -> list[Any]:
 
 
 def on_append(_: Any, start: int, entries: Any, count: int) -> None:
+    """Records in the pending answer that the library writes `count` log entries from index `start` on."""
     answer["append"] = {"from": start, "entries": [entry_to_json(entries[i]) for i in range(count)]}
 
 
 def on_send(_: Any, pointer: Any) -> None:
+    """Adds the message that the library sends to the pending answer."""
     sent = pointer.contents
     answer.setdefault("send", []).append({
         "to": sent.peer, "kind": KINDS[sent.kind], "term": sent.term, "index": sent.index, "reject": bool(sent.reject),
@@ -124,6 +126,7 @@ def changes_from_json(changes: list[Any]) -> Any:
 
 
 def entry_from_json(entry: list[Any]) -> Entry:
+    """Converts a JSON log entry to its C struct, and adds its data to `kept` so that the pointer stays valid."""
     if entry[1] is None:
         return Entry(entry[0], EMPTY, 0, None)
     data = changes_from_json(entry[2]) if entry[1] == "members" else U64(entry[1])
@@ -136,6 +139,7 @@ def node_id_array(call: dict[str, Any], key: str) -> Any:
 
 
 def start_node(call: dict[str, Any]) -> int:
+    """Opens a node in the C library with the state and settings in `call`, and returns its address."""
     log = (Entry * len(call["log"]))(*[entry_from_json(entry) for entry in call["log"]])
     voters, learners, outgoing = node_id_array(call, "voters"), node_id_array(call, "learners"), node_id_array(call, "outgoing")
     index, term = call.get("snapshot", [0, 0])

@@ -32,6 +32,7 @@ struct node {
     uint64_t next[NODES_MAX + 1];   /* by node: Raft's nextIndex; used by the leader */
 };
 
+/* Sets the next wake-up: a heartbeat interval for a leader, else a random election timeout. */
 static void reset_timer(struct node *node, uint64_t now_ns)
 {
     uint64_t wait_ns = node->start.heartbeat_ns;
@@ -78,6 +79,7 @@ static void write_log_from(struct node *node, uint64_t from, const struct entry 
     free(written);
 }
 
+/* Raises the commit index to `index` if that is higher. The entries count as applied at once. */
 static void commit_to(struct node *node, uint64_t index)
 {
     if (index > node->state.commit)
@@ -277,6 +279,8 @@ static void propose_command(struct node *node, uint64_t command)
     broadcast_append(node);
 }
 
+/* Tells the peer `to` to campaign at once if it has the whole log. Otherwise, or if `to` is this
+ * node, marks the request as refused. */
 static void transfer_leadership(struct node *node, uint32_t to)
 {
     struct body nothing = {0, 0};

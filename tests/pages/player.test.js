@@ -39,6 +39,8 @@ const KINDS = {
   'BeginQuorumEpoch request': 'begin epoch', 'EndQuorumEpoch request': 'end epoch',
 };
 
+/* Asserts that the player's node rows, messages in flight (`flying`) and text about partitions (`troubled`) agree with
+ * `explain --at` for the same time. */
 function assertMatchesExplain(scenario, at, {rows, flying, troubled}) {
   const {state} = JSON.parse(spawnSync(RAFTSIM, ['explain', scenario, '--at', at, '--format', 'json'], {cwd: top}).stdout);
   const explanationOf = what => state.find(line => line.what === what)?.text ?? '', where = `${scenario} at ${at}`;

@@ -47,6 +47,7 @@ async function clickAndSaveDownload(page, button) {
 }
 const downloadScenario = async page => readFileSync(await clickAndSaveDownload(page, page.locator('#download')), 'utf8');
 
+/* Replaces the whole text in the playground's editor with the scenario. */
 async function replaceText(page, scenario) {
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+a');

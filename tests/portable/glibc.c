@@ -19,16 +19,19 @@ int glibc_sprintf_chk(char *to, int flag, size_t room, const char *format,
 void unused_vsnprintf(void) __asm__("__vsnprintf_chk");
 int glibc_fcntl64(int file, int command, void *argument) __asm__("fcntl64");
 
+/* Replaces glibc's fortified memcpy with a plain one, without the overflow check. */
 void *glibc_memcpy_chk(void *to, const void *from, size_t size)
 {
     return memcpy(to, from, size);
 }
 
+/* Replaces glibc's fortified memset with a plain one, without the overflow check. */
 void *glibc_memset_chk(void *to, int byte, size_t size)
 {
     return memset(to, byte, size);
 }
 
+/* Replaces glibc's fortified snprintf with a plain one, which ignores `flag` and `room`. */
 int glibc_snprintf_chk(char *to, size_t size, int flag, size_t room, const char *format, ...)
 {
     va_list values;
@@ -39,6 +42,7 @@ int glibc_snprintf_chk(char *to, size_t size, int flag, size_t room, const char 
     return count;
 }
 
+/* Replaces glibc's fortified sprintf. Truncates output that does not fit in `room` bytes. */
 int glibc_sprintf_chk(char *to, int flag, size_t room, const char *format, ...)
 {
     va_list values;

@@ -65,6 +65,7 @@ def in_raft_terms(explained):
 
 
 def run_and_read_trace(program, path, scenario, setting=None):
+    """Writes the scenario to `path`, runs it, and returns the Facts of its trace."""
     path.write_text(re.sub(r'(?={"at": "\d)', "\n", json.dumps(scenario)))
     trace = path.with_name("trace.jsonl")
     ran = subprocess.run([program, "run", path, "--trace", trace], stdout=subprocess.DEVNULL, check=False)
@@ -73,6 +74,8 @@ def run_and_read_trace(program, path, scenario, setting=None):
 
 
 def check_partition_sentences(program, path, seed):
+    """Explains the seed's random Kafka scenario, and yields the results of check_sentences() for its partition
+    outages."""
     facts = run_and_read_trace(program, path, partitions.random_scenario(seed))
     explained = explain(program, path, "--seeds", "1", "--jobs", "1")
     for outage in explained["partition_outages"]:
@@ -80,6 +83,8 @@ def check_partition_sentences(program, path, seed):
 
 
 def check_raft_sentences(generator, program, path, seed):
+    """Explains the seed's random Raft scenario, and yields the results of check_sentences() for its outages and for one
+    instant (--at). Skips a run in which two leaders have the same term."""
     facts = run_and_read_trace(program, path, *random_scenario(generator, seed))
     if facts.reuses_a_term():
         yield "(a run in which two leaders have one term)", None, True

@@ -46,11 +46,13 @@ class Range:
 
 
 def parse_instant(text):
+    """Returns the range of nanoseconds that a time such as "1.234 s", truncated to milliseconds, can stand for."""
     low = round(float(text[:-2]) * 1000) * MS
     return Range(low, low + MS - 1)
 
 
 def parse_duration(text):
+    """Returns the range of nanoseconds that a rounded duration such as "1.5 s" can stand for."""
     number, unit = text.split()
     scale = MS if unit == "ms" else 1000 * MS
     decimals = max(0, 3 - len(number.partition(".")[0]))  # Assume three digits: trailing zeros are not printed.
@@ -176,6 +178,7 @@ def exited(ctx, at, node):
 
 @checks_sentence("[Aa]t {t}:? {n} was removed by an operator")
 def was_removed(ctx, at, node):
+    """Checks that an action had begun to remove or replace the node by the time `at`."""
     return any(node in fault.nodes for fault in ctx.facts.faults_between(0, at.high, "remove-node", "replace-node"))
 
 
@@ -207,6 +210,7 @@ def were_wiped(ctx, nodes):
 
 @checks_sentence("^{n} stopped being a voter at {t}, when an operator (?:removed it|made it a learner) .line {i}")
 def stopped_being_voter(ctx, node, since, line):
+    """Checks that the fault on this scenario line is a membership change of the node, and began by the time `since`."""
     fault = fault_on_line(ctx, line)
     return node in fault.nodes and fault.begin <= since.high and fault.entry["do"].endswith("-node")
 
@@ -230,6 +234,7 @@ def client_waited(ctx, begin, end):
 
 @checks_sentence("^Partition leaders are elected .* no controller after {t}")
 def had_no_controller_since(ctx, since):
+    """Checks that no leader, which in Kafka is the active controller, began to serve after `since`."""
     return not any(one["node"] for one in ctx.facts.find("serving", since.high + 1))
 
 
@@ -240,23 +245,28 @@ def was_paused(ctx, at, node):
 
 @checks_sentence("[Aa]t {t}:? {n} was blocked by slow processing")
 def was_blocked_by_slow_fault(ctx, at, node):
+    """Checks that a "slow" fault hit the node in the 5 s up to `at`, and that the node was blocked or sent nothing when
+    the outage was noticed."""
     return (any(node in fault.nodes for fault in ctx.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
-            and (node in ctx.states_at_loss()[-1].blocked or is_silent(ctx, node)))
+            and (node in ctx.states_at_loss()[-1].blocked or sent_nothing_lately(ctx, node)))
 
 
-def is_silent(ctx, node):
+def sent_nothing_lately(ctx, node):
     """Returns whether the node sent nothing for half an election timeout before the outage was noticed."""
     return not ctx.facts.find("sent", ctx.noticed - ctx.facts.setting.shortest // 2, ctx.noticed - 1, node=node)
 
 
 @checks_sentence("[Aa]t {t}:? {n} was cut off")
 def was_cut_off(ctx, at, node):
+    """Checks that at the time `at` some link was cut, and the node could not reach a quorum."""
     return any(state.cut and len(state.reachable_from(node)) < ctx.facts.quorum
                for state, _ in ctx.facts.state_spans(*at))
 
 
 @checks_sentence("a disk write on {n} took {d}")
 def write_duration_matches(ctx, node, took):
+    """Checks that `took` exceeds a quarter of the shortest election timeout. It must also equal the time from one of
+    the node's disk events before the outage was noticed to a write that completed after the outage began."""
     ends = [one["at_ns"] for one in ctx.facts.find("durable", ctx.begin, node=node)]
     begins = [one["at_ns"] for kind in ("write", "durable") for one in ctx.facts.find(kind, 0, ctx.noticed, node=node)]
     return took.high > ctx.facts.setting.shortest // 4 and any(took.contains(end - begin) for end in ends
@@ -265,6 +275,7 @@ def write_duration_matches(ctx, node, took):
 
 @checks_sentence("a disk write on {n} hung for at least {d}")
 def write_hung_until_end(ctx, node, hung):
+    """Checks that the node completed no disk write during the last `hung` of the run."""
     return not ctx.facts.find("durable", ctx.facts.end - hung.low + 1, node=node)
 
 
@@ -274,6 +285,7 @@ def writes_hung(ctx, _at, nodes):
 
 
 def responding_nodes(ctx, node, begin, end):
+    """Returns the node itself and the followers whose messages it received between `begin` and `end`."""
     return {one["from"] for one in ctx.facts.received_messages(node, begin, end, FROM_FOLLOWER)} | {node}
 
 
@@ -284,24 +296,30 @@ def early_outage_period(ctx):
 
 
 def lacks_replies_from_quorum(ctx, node):
+    """Checks that fewer than a quorum, counting the node itself, answered it early in the outage. Is false if the
+    outage was noticed at once."""
     return ctx.noticed > ctx.begin and len(responding_nodes(ctx, node,
                                                             *early_outage_period(ctx))) < ctx.facts.quorum
 
 
 @checks_sentence("[Aa]t {t}:? {n} stepped down")
 def stepped_down(ctx, at, node):
+    """Checks that the node stepped down at the time `at`. In a paragraph about the partition orders/0, a
+    "partition_left" event counts too."""
     left = "partition_left" if "orders/0" in ctx.paragraph else "stepped_down"
     return ctx.facts.find("stepped_down", *at, node=node) or ctx.facts.find(left, *at, node=node)
 
 
 @checks_sentence("[Aa]t {t}:? {n} lost its quorum")
 def lost_quorum(ctx, _at, node):
+    """Checks that the node got too few replies, or could not reach a quorum of nodes whose disks did not hang."""
     return lacks_replies_from_quorum(ctx, node) or any(len(state.reachable_from(node) - state.hung) < ctx.facts.quorum
                                             for state in ctx.states_at_loss())
 
 
 @checks_sentence("[Aa]t {t}:? {n} stopped getting answers from a quorum")
 def stopped_getting_answers(ctx, _at, node):
+    """Checks that fewer than a quorum answered the node early in the outage. Does not check the stated time."""
     return lacks_replies_from_quorum(ctx, node)
 
 
@@ -336,6 +354,7 @@ def follower_was_target_of_fault(ctx, node):
 
 @checks_sentence("[Aa]t {t}:? {n} was deposed")
 def was_deposed(ctx, _at, node):
+    """Checks that the node is the lost leader, and that some node had a higher term when the outage was noticed."""
     return node == ctx.lost and any(ctx.facts.term(peer, ctx.noticed) > ctx.term for peer in ctx.facts.names)
 
 
@@ -358,16 +377,21 @@ def transfer_aborted(ctx):
 
 @checks_sentence("^{n} could not take over")
 def successor_failed(ctx, heir):
+    """Checks that `heir`, the target of a leadership transfer, did not become leader during the outage."""
     return not ctx.facts.find("became_leader", ctx.begin, ctx.end, node=heir)
 
 
 @checks_sentence("^{i} commands? (?:was|were) dropped")
 def dropped_count_matches(ctx, count):
+    """Checks that exactly `count` proposals were dropped during the outage."""
     return count == len(ctx.facts.find("proposal_dropped", ctx.begin, ctx.end))
 
 
 @checks_sentence("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
 def stepped_down_without_quorum(ctx, waited):
+    """Checks that the lost leader stepped down when the outage was noticed. Fewer than a quorum must have answered it in
+    the last 95 % of the time `waited` (by default, about an election timeout), unless the sentence cites its own
+    clock."""
     waited = waited.low if waited else ctx.facts.setting.shortest - ctx.facts.setting.tick
     answered = responding_nodes(ctx, ctx.lost, ctx.noticed - waited * 19 // 20, ctx.noticed - 1)
     return ctx.facts.find("stepped_down", ctx.noticed, ctx.noticed, node=ctx.lost) and (
@@ -419,6 +443,8 @@ def leader_lacked_quorum(ctx):
 
 @checks_sentence("kept sending .*, so no follower campaigned", "still sends .*, so no follower campaigns")
 def followers_still_heard_leader(ctx):
+    """Checks that nobody campaigned during the outage, and that some node received a leader's message in its second
+    half. For a single instant, checks just for such a message within the last election timeout."""
     if ctx.begin == ctx.end:  # The sentence describes a single instant (--at).
         return any(ctx.facts.received_messages(node, ctx.end - ctx.facts.setting.longest, ctx.end)
                    for node in ctx.facts.names)
@@ -431,6 +457,8 @@ def followers_still_heard_leader(ctx):
 
 @checks_sentence("^From {t} to {t}, {n} applied no entries while it was the leader or had a client waiting")
 def applied_nothing(ctx, begin, end, node):
+    """Checks that the node applied no entry between `begin` and `end`, although it was the leader or had got a proposal
+    at `begin`."""
     facts = ctx.facts
     leaders = [one["node"] for one in facts.find("serving", 0, begin.high)]
     needed = node in leaders[-1:] or facts.find("proposed", *begin, node=node)
@@ -471,6 +499,7 @@ def quorum_and_voters_match(ctx, needed, voters):
 
 @checks_sentence("[Oo]nly {ns} could respond")
 def only_these_running(ctx, ran):
+    """Checks that exactly the nodes `ran` were running throughout the period, and that they are fewer than a quorum."""
     return len(ran) < ctx.facts.quorum and all(state.running() == ran for state in ctx.states())
 
 
@@ -481,6 +510,7 @@ def no_voter_running(ctx):
 
 @checks_sentence("[Nn]o (?:two|group of {i}) voters could reach each other")
 def no_quorum_connected(ctx, needed):
+    """Checks that the quorum size is `needed` (2 if not stated), and that no quorum was connected during the period."""
     return (needed or 2) == ctx.facts.quorum and not any(ctx.facts.has_connected_quorum(state)
                                                          for state in ctx.states())
 
@@ -509,6 +539,7 @@ def were_blocked(ctx, nodes):
 
 @checks_sentence("^{ns} (?:was|were) cut off from (?:{n}|each other)(?: because|[.])")
 def were_cut_off(ctx, nodes, other):
+    """Checks that throughout the period the nodes ran but could not reach `other`, or each other if it is not given."""
     others = {other} if other else nodes
     return all(node in state.running() and not state.reachable_from(node) & others - {node}
                for state in ctx.states() for node in nodes)
@@ -516,6 +547,8 @@ def were_cut_off(ctx, nodes, other):
 
 @checks_sentence("^{ns} (?:was|were) (?:down|paused|blocked by|cut off).*line {i}")
 def cited_fault_explains_absence(ctx, nodes, line):
+    """Checks that the action on this scenario line can cause the state that the sentence names, such as "paused", and
+    that such an action had hit each of the nodes."""
     action = fault_on_line(ctx, line).entry["do"]
     kinds = {"down": TAKES_DOWN, "paused": ("pause",), "disk writes": ("disk-stall", "disk-slow"),
              "slow processing": ("slow",), "cut off": ("cut", "isolate", "partition", "hold", "flap")}
@@ -618,17 +651,22 @@ def leader_messages_since(ctx, since):
 
 @checks_sentence("^(?:It|n. had) last heard from {n} at {t}")
 def last_heard_leader_at(ctx, leader, at):
+    """Checks that the campaigning node last heard from a leader, namely `leader`, at the time `at`, and that it
+    campaigned one timeout later."""
     return (any(one["from"] == leader for one in ctx.facts.received_messages(ctx.node, *at))
             and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at))
 
 
 @checks_sentence("^n. had fetched nothing from {n} since {t}")
 def fetched_nothing(ctx, _leader, at):
+    """Checks that the campaigning node accepted no leader message after `at`, and that it campaigned one timeout
+    later."""
     return not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
 
 
 @checks_sentence("^n. had not heard from a leader since it started at {t}")
 def timer_began_at_start(ctx, at):
+    """Checks that the campaigning node started at the time `at`, heard no leader, and campaigned one timeout later."""
     return ctx.facts.find("started", *at, node=ctx.node) and not leader_messages_since(ctx, at) and campaign_matches_timeout(ctx, at)
 
 
@@ -656,12 +694,15 @@ def timer_began_at_last_campaign(ctx, at):
 
 @checks_sentence("^{n} had been blocked from {t} to {t}")
 def was_blocked(ctx, named, begin, end):
+    """Checks that `named` is the campaigning node, and was blocked from `begin` until `end`. A blocked period counts as
+    ending at the campaign at the latest."""
     return any(node == named == ctx.node and begin.contains(first) and end.contains(min(last, ctx.campaign["at_ns"]))
                for node, first, last in ctx.facts.blocked_periods())
 
 
 @checks_sentence("had shortened that timeout by {i} ticks")
 def skipped_ticks_match(ctx, ticks):
+    """Checks that the preset is an etcd one, and that `ticks` is two less than the election timeout in ticks."""
     setting = ctx.facts.setting
     return setting.raft["preset"].startswith("etcd") and ticks == setting.shortest // setting.tick - 2
 
@@ -674,12 +715,15 @@ def clock_fault_hit_node(ctx):
 
 @checks_sentence("^Traffic between {n} and {n} was affected by .*line {i}")
 def fault_affected_link(ctx, node, leader, line):
+    """Checks that `node` is the campaigning node, and that the fault on this scenario line had hit its link with the
+    leader, in either direction, by the time of the campaign."""
     fault = fault_on_line(ctx, line)
     return node == ctx.node and fault.begin <= ctx.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
 
 
 @checks_sentence("^The campaign began {d} after the leader was lost")
 def campaign_delay_matches(ctx, after):
+    """Checks that the campaign began the duration `after` into the outage."""
     return after.contains(ctx.campaign["at_ns"] - ctx.begin)
 
 
@@ -694,6 +738,7 @@ def campaign_deposed_leader(ctx):
 
 @checks_sentence("^That campaign was under way when")
 def campaign_was_under_way(ctx):
+    """Checks that the campaign began by the start of the outage, and that its node had not become a follower since."""
     return ctx.campaign["at_ns"] <= ctx.begin and not ctx.facts.find(
         "became_follower", ctx.campaign["at_ns"] + 1, ctx.begin - 1, node=ctx.node)
 
@@ -727,11 +772,15 @@ def select_campaign_asking_for_votes(ctx, at, node, what):
 
 @checks_sentence(r" and got only {i} of {i} \((?:{ns}|its own)\)")
 def got_too_few_votes(ctx, got, size, voters):
+    """Checks that the stated vote count `got` equals the number of named voters and is below the quorum of a cluster of
+    `size`, and that the paragraph claims no win. Does not check the votes against the trace."""
     return len(voters or {ctx.node}) == got < size // 2 + 1 == ctx.facts.quorum and " became " not in ctx.paragraph
 
 
 @checks_sentence(r" and won with {i} of {i} \({ns}\)")
 def got_enough_votes(ctx, got, size, voters):
+    """Checks that the stated vote count `got` equals the number of named voters and reaches the quorum of a cluster of
+    `size`, and that the paragraph claims a win. Does not check the votes against the trace."""
     return len(voters) == got >= ctx.facts.quorum == size // 2 + 1 and " became " in ctx.paragraph
 
 
@@ -761,11 +810,14 @@ def both_campaigned(ctx, one, other):
 
 @checks_sentence("^n. became a candidate")
 def becomes_candidate(ctx):
+    """Checks that the campaigning node won its pre-vote, and went on to ask for real votes in that term."""
     return ctx.facts.find("campaign", ctx.campaign["at_ns"], node=ctx.node, why="prevote won",
                           term=ctx.campaign["term"])
 
 
 def vote_refusals(ctx, voter, *reasons):
+    """Returns the trace events in which the voter refused the candidate for one of the reasons, since the campaign
+    began."""
     return [one for one in ctx.facts.find("refused", ctx.campaign["at_ns"], node=voter, candidate=ctx.node,
                                           prevote=ctx.campaign["prevote"]) if one["why"] in reasons]
 
@@ -788,12 +840,16 @@ def had_voted(ctx, voters, whom):
 
 @checks_sentence("^{ns} had recently heard from the leader(?: {n})?(?: .at {t})?")
 def refused_within_lease(ctx, voters, leader, at):
+    """Checks that each voter refused because of a leader lease. If `at` is given, at least one of them must have heard
+    from `leader` at that time."""
     heard = [one["from"] for voter in voters for one in ctx.facts.received_messages(voter, *at)] if at else [leader]
     return leader in heard and all(vote_refusals(ctx, voter, "leader lease") for voter in voters)
 
 
 @checks_sentence("^{n} was still the leader")
 def voter_was_leader(ctx, voter):
+    """Checks that the voter refused the candidate because there was a leader, and had itself won the term that it was
+    in."""
     return any(ctx.facts.find("became_leader", node=voter, term=ctx.facts.term(voter, one["at_ns"] - 1))
                for one in vote_refusals(ctx, voter, "leader lease", "follows a leader"))
 
@@ -840,6 +896,7 @@ def rejected_request(ctx, voters):
 
 @checks_sentence("^{ns} (?:was|were) unresponsive")
 def were_unresponsive(ctx, voters):
+    """Checks that all the voters were blocked at once, at some time after the campaign began."""
     return any(voters <= state.blocked for state, _ in ctx.facts.state_spans(ctx.campaign["at_ns"], NEVER))
 
 
@@ -852,6 +909,7 @@ def voted_for_candidate(ctx, voters):
 
 @checks_sentence("^{ns} got the request but did not reply")
 def did_not_reply(ctx, voters):
+    """Checks that each voter received the vote request, but sent no vote reply in the campaign's term."""
     return all(campaign_messages(ctx, "delivered", "vote", node=voter, **{"from": ctx.node})
                and not ctx.facts.find("sent", kind="vote_reply", node=voter, to=ctx.node, term=ctx.campaign["term"])
                for voter in voters)
@@ -859,6 +917,7 @@ def did_not_reply(ctx, voters):
 
 @checks_sentence("^The campaign failed at {t}")
 def campaign_failed(ctx, at):
+    """Checks that the candidate did not become leader between the start of its campaign and the time `at`."""
     return not ctx.facts.find("became_leader", ctx.campaign["at_ns"], at.low - 1, node=ctx.node)
 
 
@@ -875,6 +934,7 @@ def vote_was_split(ctx):
 
 @checks_sentence("campaign failed at {t} because the candidate (?=went|was){w}[.]")
 def candidate_stopped(ctx, at, how):
+    """Checks that the candidate was down or blocked, as `how` says, at some time between its campaign and `at`."""
     stopped = {"went down": lambda state: ctx.node not in state.up,
                "was paused": lambda state: ctx.node in state.blocked,
                "was blocked": lambda state: ctx.node in state.blocked,
@@ -904,16 +964,21 @@ def campaigned_before_outage(ctx, node, count, since):
 
 @checks_sentence("each time in a higher term")
 def campaigns_raised_term(ctx):
+    """Checks that the current campaign asked for real votes, which raises the term, and not for pre-votes."""
     return not ctx.campaign["prevote"]
 
 
 @checks_sentence("^{n} (?:campaigned|asked for pre-votes) {x} without success, (?:at|from) {t}")
 def campaigned_without_success(ctx, node, count, since):
+    """Checks that the node campaigned at `since`, and at least `count` times from then on. Does not check that it
+    lost."""
     return ctx.facts.find("campaign", *since, node=node) and count <= len(ctx.facts.find("campaign", since.low, node=node))
 
 
 @checks_sentence("^{n} campaigned {x} without success and never got more than {i} of {i} votes")
 def never_got_majority(ctx, node, count, most, size):
+    """Checks that the stated best vote count `most` is no majority of `size`, and that the node campaigned at least
+    `count` times. Does not check the votes against the trace."""
     return most <= size // 2 and count <= len(ctx.facts.find("campaign", node=node))
 
 
@@ -925,6 +990,8 @@ def was_elected(ctx, node, term, at):
 
 
 def election_and_first_commit_times(ctx):
+    """Returns when the leader that ended the outage was elected, and when it first committed an entry of its own
+    term."""
     won = [one for one in ctx.facts.find("became_leader", 0, ctx.end)
            if ctx.facts.find("serving", ctx.end, ctx.end, node=one["node"], term=one["term"])][-1]
     return won["at_ns"], next(one["at_ns"] for one in ctx.facts.find("committed", won["at_ns"], node=won["node"])
@@ -938,6 +1005,8 @@ def first_commit_time_matches(ctx, at):
 
 @checks_sentence("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
 def commit_duration_matches(ctx, took):
+    """Checks that `took` is the time to the new leader's first commit, from its election or the outage's start if
+    later."""
     elected, committed = election_and_first_commit_times(ctx)
     return took.contains(committed - max(elected, ctx.begin))
 
@@ -950,17 +1019,20 @@ def lost_leader_resumed(ctx, node):
 
 @checks_sentence("^{n} (?:took over|became leader again) {d} later")
 def took_over(ctx, node, later):
+    """Checks that the outage lasted the duration `later`, and ended when the node began to serve as leader."""
     return later.contains(ctx.end - ctx.begin) and ctx.facts.find("serving", ctx.end, ctx.end, node=node)
 
 
 @checks_sentence("^{n} became leader {d} after the start and stayed leader (?:to the end|until the run was cut off)")
 def stayed_leader(ctx, node, _after):
+    """Checks that the node served as leader at some time, and that nobody was elected after the outage."""
     return {one["node"] for one in ctx.facts.find("became_leader", ctx.end + 1)} <= set() and \
         ctx.facts.find("serving", node=node)
 
 
 @checks_sentence("never had a working (?:leader|controller) again", "^The run ended at", "^The cluster never had a working leader")
 def no_leader_since(ctx):
+    """Checks that no leader began to serve after the outage was noticed, or else that the run ends without one."""
     return not [one for one in ctx.facts.find("serving", ctx.noticed + 1) if one["node"]] or \
         not ctx.facts.records["serving"][-1]["node"]
 
@@ -974,6 +1046,7 @@ def phase_durations_add_up(ctx, whole, parts):
 
 @checks_sentence(r"{d} for voting \(including {d}")
 def part_within_whole(_ctx, whole, part):
+    """Checks that the stated duration `part` is no longer than `whole`, allowing for rounding."""
     return part.low <= whole.high
 
 
@@ -994,6 +1067,8 @@ def no_quorum_time_matches(ctx, part):
 
 @checks_sentence("^Failure detection took {d} because of the (?:election|fetch) timeout[.]")
 def detection_fits_timeout(ctx, took):
+    """Checks that `took`, the time to detect the loss of the leader, is at most the longest election timeout plus a
+    tick."""
     return took.low <= ctx.facts.setting.longest + ctx.facts.setting.tick
 
 
@@ -1005,6 +1080,8 @@ def campaigned_within_one_timeout(ctx, node, at):
 
 @checks_sentence(r"^Total [\d.]+ m?s = {d} until the first campaign \+")
 def time_to_first_campaign_matches(ctx, took):
+    """Checks that the outage's first campaign began the duration `took` into it. A duration of zero is accepted
+    unchecked."""
     begun = [one["at_ns"] - ctx.begin for one in ctx.facts.find("campaign", ctx.begin + 1, ctx.end)]
     return took.low <= 0 or (begun and took.contains(begun[0]))
 
@@ -1094,6 +1171,8 @@ def is_working_leader(ctx, node):
 
 @checks_sentence("^Its election timer expires in {d}, at {t}")
 def timer_expiry_matches(ctx, left, at):
+    """Checks that the stated remaining time `left` agrees with the stated expiry time `at`. Does not check the real
+    timer."""
     return left.low <= at.high - ctx.end and at.low - ctx.end <= left.high
 
 
@@ -1113,12 +1192,16 @@ def has_no_leader(ctx):
 
 @checks_sentence("^{n} will ask for {w} at {t}, (?:in|for) term {i}")
 def next_campaign_matches(ctx, node, what, at, term):
+    """Checks that the next campaign after the instant is the node's, at the time `at`, in this term. `what` says
+    whether it asks for "pre-votes"."""
     return ctx.facts.find("campaign", *at, node=node, term=term, prevote=what == "pre-votes") and \
         not ctx.facts.find("campaign", ctx.end, at.low - 1)
 
 
 @checks_sentence(r"^It voted for {w}\.")
 def voted_in_this_term(ctx, whom):
+    """Checks that the node that the paragraph describes had voted for `whom`, a node or "itself", in its current
+    term."""
     return ctx.facts.find("voted", 0, ctx.end, node=ctx.label, term=ctx.facts.term(ctx.label, ctx.end),
                           **{"for": ctx.label if whom == "itself" else whom})
 

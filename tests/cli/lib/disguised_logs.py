@@ -23,6 +23,7 @@ def parse_timestamp(stamp):
 
 
 def change_timestamps(logs, change):
+    """Returns the logs with each timestamp replaced by change(its time), in the timestamp's original format."""
     return {name: STAMP.sub(lambda s: change(parse_timestamp(s)).strftime(f"%Y{s[2]}%m{s[2]}%d{s[5]}%H:%M:%S"), text)
             for name, text in logs.items()}
 
@@ -62,6 +63,7 @@ def replace_ips_with_host_names(logs, _):
 
 
 def terms_and_causes(answer):
+    """Returns (term, cause) for each leader loss and leadership handover in diagnose's JSON output."""
     return [(told.get("term"), told["cause"]) for told in answer["losses"] + answer.get("handovers", [])]
 
 
@@ -72,6 +74,8 @@ def score_diagnosis(answer, folder):
 
 
 def diagnosis_is_unchanged(folder):
+    """Returns whether a disguised copy of the folder's logs is diagnosed with the same terms and causes, and scores no
+    worse against the recorded truth. If not, prints the terms and causes of both."""
     paths = sorted(folder.glob("*.log"))
     before = diagnose(program, paths)
     with tempfile.TemporaryDirectory() as copy:

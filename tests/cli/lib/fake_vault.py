@@ -32,6 +32,8 @@ def was_initialised_here() -> bool:
 
 
 def unseal() -> None:
+    """Logs the lines that Vault prints when it is unsealed. The server that was initialised also logs an election
+    win."""
     log("using larger timeouts for raft at startup")
     log("initial configuration: index=1 servers=[]")
     log("reloaded raft config to set lower timeouts")
@@ -46,6 +48,8 @@ class Api(BaseHTTPRequestHandler):
         self.wfile.write(f"{version} {status} X\r\nConnection: close\r\n\r\n{text}".encode())
 
     def do_GET(self) -> None:
+        """Reports whether this server is initialised. A request for /challenge comes from a joining peer: it adds that
+        peer as a voter, or gets status 503 if the cluster was not initialised here."""
         if self.path.startswith("/challenge"):
             if not was_initialised_here():
                 self.send_json(503)
@@ -55,6 +59,8 @@ class Api(BaseHTTPRequestHandler):
         self.send_json(200, {"initialized": os.path.exists("data")})
 
     def do_PUT(self) -> None:
+        """Serves Vault's init, join and unseal requests. Any other request gets 204 with the root token, and 403
+        without."""
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if self.path == "/v1/sys/init":
             record_cluster_entry("initialised")

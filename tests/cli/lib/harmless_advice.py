@@ -46,6 +46,7 @@ def random_leader_fault(chance: random.Random) -> dict[str, Any]:
 
 
 def helpful_advice_for(preset: str, nodes: int, seed: int, timeline: list[dict[str, Any]]) -> list[Any]:
+    """Writes a scenario with these settings and faults, runs `explain` on it, and returns the fixes that help."""
     path = f"{sys.argv[2]}/drawn.json"
     with open(path, "w", encoding="utf-8") as file:
         json.dump({"seed": seed, "duration": "30s", "network": {"rtt": "2ms"},

@@ -77,10 +77,12 @@ def merged_file(wrap: Callable[[Line], str], step: int = 1) -> Callable[[Logs], 
 
 
 def single_json_file(make: Callable[[list[Line]], Any], indent: int | None = None) -> Callable[[Logs], Files]:
+    """Returns a function that merges all logs by time, and stores make(lines) as one JSON file."""
     return lambda logs: {"all.json": json.dumps(make(lines_by_time(logs)), indent=indent).encode()}
 
 
 def single_csv_file(header: list[str], row: Callable[[Line], list[Any]], step: int = 1) -> Callable[[Logs], Files]:
+    """Returns a function that merges all logs by time into one CSV file; step=-1 puts the newest line first."""
     def make(logs: Logs) -> Files:
         out = io.StringIO()
         csv.writer(out).writerows([header, *map(row, lines_by_time(logs)[::step])])
@@ -135,6 +137,7 @@ def shift_time_zone(line: Line) -> str:
 
 
 def pretty_json(line: Line) -> str:
+    """Returns the line as indented JSON. A line that is not JSON is first wrapped in an object with its time."""
     try:
         return json.dumps(json.loads(line.text), indent=2)
     except ValueError:
@@ -223,6 +226,8 @@ PARTIAL_LOGS: dict[str, Callable[[Logs, random.Random], Files]] = {
 
 
 def diagnose(program: str, folder: pathlib.Path, files: Files) -> Any:
+    """Replaces the folder's contents with `files`, runs `diagnose` on them and returns its JSON. Without JSON output,
+    the result has empty lists, and stderr as its answer."""
     shutil.rmtree(folder, ignore_errors=True)
     for name, content in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)

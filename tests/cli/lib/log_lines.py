@@ -22,6 +22,7 @@ def report_check(name: str, holds: object, shown: object = "") -> None:
 
 
 def run_diagnose(files: Files, *flags: str) -> "subprocess.CompletedProcess[str]":
+    """Replaces the contents of FOLDER with `files`, and runs `diagnose` on them."""
     shutil.rmtree(FOLDER, ignore_errors=True)
     FOLDER.mkdir()
     for name, lines in files.items():
@@ -41,6 +42,7 @@ def diagnose_text(files: Files, *flags: str) -> str:
 
 
 def format_clock_time(second: float) -> str:
+    """Returns the time of day that is `second` seconds after 02:10:00."""
     return f"02:{10 + int(second) // 60}:{second % 60:06.3f}"
 
 
@@ -66,6 +68,7 @@ UNREACHED = [line for second in range(1, 9) for line in (
 
 
 def check_line_grouping() -> None:
+    """Checks how diagnose groups and ranks unrecognised warnings and errors, and how it detects a line's level."""
     noise = [etcd_line(1 + i / 10, "W", f"store: shard {i} of 10.0.{i}.1:99 (id {i * 7919:x}f0) lags by {i}ms") for i in range(40)]
     routine = [etcd_line(6, "W", "auth: simple token is not cryptographically signed")] * 99
     files: Files = {"m1.log": LEADS + noise + routine + [etcd_line(7, "E", "store: odd"), etcd_line(8, "C", "store: gives up")]}
@@ -128,6 +131,7 @@ def check_errors_cast_doubt() -> None:
 
 
 def check_large_files() -> None:
+    """Checks that diagnose finds rare errors among thousands of warnings, and counts them all."""
     rng = random.Random(1)
     lines = [zap_line(0, "info", "a1 became leader at term 2")]
     for i in range(40000):
@@ -149,6 +153,8 @@ def tikv_line(region: int, words: str) -> str:
 
 
 def check_line_counts() -> None:
+    """Checks that diagnose counts each input line in the right category, such as "duplicate". Also checks that it keeps
+    a Raft group without an election, and reads JSON records that share a line."""
     ignored = "[logterm: 7, index: 9, vote: 4] ignored vote from 4 [logterm: 7, index: 9]: lease is not expired"
     cases: dict[str, tuple[Files, int]] = {
         "unknown": ({"a": LEADS + [etcd_line(1, "I", "x"), ""]}, 2),
@@ -175,6 +181,8 @@ def check_line_counts() -> None:
 
 
 def check_collector_formats() -> None:
+    """Checks that diagnose reads logs as collectors such as syslog and Docker write them, and warns of unknown
+    labels."""
     logs = {path.stem: path.read_text().splitlines() for path in sorted(NOMAD.glob("*.log"))}
     timed = sorted((json.loads(line)["@timestamp"], int(name[1:]), line) for name in logs for line in logs[name] if line.startswith("{"))
 
@@ -224,6 +232,8 @@ def check_collector_formats() -> None:
 
 
 def check_archives() -> None:
+    """Checks that paths in a zip keep non-ASCII letters, and the errors for encrypted zip and unsupported zstd
+    files."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as archive:
         archive.writestr("büro/m1.log", "\n".join(LEADS + [etcd_line(1, "E", "odd")]))
@@ -237,6 +247,8 @@ def check_archives() -> None:
 
 
 def check_known_warnings() -> None:
+    """Checks that diagnose summarises the warnings that it recognises, and accounts for each warning in recorded
+    logs."""
     late = [etcd_line(i, "W", f"etcdserver: failed to send out heartbeat on time (exceeded the 100ms timeout for {ms}ms)")
             for i, ms in [(1, 31), (1.1, 87), (1.2, 12), (5, 40)]]
     answer = diagnose_json({"m1.log": LEADS + late})["answer"]
@@ -281,6 +293,8 @@ def check_reasons_and_unicode_spaces() -> None:
 
 
 def check_kafka_ids() -> None:
+    """Checks that diagnose reads Kafka's older spellings of node ids, and that it names bootstrap servers, whose ids
+    are negative, by their hosts."""
     logs = {path.name: path.read_text() for path in sorted(NOMAD.with_name("kafka-controllers-6").glob("*.log"))}
     new = diagnose_json({name: text.encode() for name, text in logs.items()})
     old = diagnose_json({name: text.replace("RaftManager id=", "RaftManager nodeId=").replace("QuorumController id=", "Controller ").encode()

@@ -53,6 +53,8 @@ def main_curve_statistics():
 
 
 def check_curve(rows, times):
+    """Checks that a cumulative curve is sorted, ends at the share of cases that ended, and passes through the p50, p99
+    and longest time in `times`."""
     assert rows == sorted(rows)
     assert_close(rows[-1][1], 100 * (times["count"] - times["not_ended"]) / times["count"])
     for name, percent in ("p50", 50), ("p99", 99), ("longest", 100):
@@ -97,6 +99,8 @@ def check_failed_terms_chart():
 
 
 def check_runs_chart():
+    """Checks that the chart has one dot per seed, that the dots agree with the sweep's verdicts and times, and that it
+    marks the runs that have a timeline picture."""
     series = dict(read_chart("runs"))
     dots = series.get("passed", []) + series.get("did not pass", [])
     assert sorted(seed for seed, _ in dots) == list(range(1, sweep["runs"] + 1))
@@ -110,6 +114,7 @@ def check_runs_chart():
 
 
 def check_terms_chart():
+    """Checks that the chart has a line for each of up to 40 runs, and that their last terms agree with the metrics."""
     last = [rows[-1][1] for name, rows in read_chart("terms") if name in ("one run", "")]
     wanted = metrics["term.last"]
     assert len(last) == min(sweep["runs"], 40) and wanted["min"] <= min(last) <= max(last) <= wanted["max"], last

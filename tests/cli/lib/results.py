@@ -22,6 +22,7 @@ def run_raftsim(*words):
 
 
 def read_trace(seed):
+    """Runs the scenario with this seed, and returns the trace events whose kinds are listed in READ."""
     lines = run_raftsim("run", file, "--seed", str(seed), "--format", "trace").splitlines()
     return [json.loads(line) for line in lines if line.split('"', 6)[5] in READ]
 
@@ -113,6 +114,7 @@ def partition_elections(records):
 
 
 def longest_producer_wait(records):
+    """Returns the longest time, in nanoseconds, for which a partition had pending records before its next ack."""
     waiting: dict = collections.Counter()
     since, longest = {}, 0
     for r in records:
@@ -146,6 +148,7 @@ def longest_client_wait(records):
 
 
 def measure_run(seed):
+    """Runs one seed, and calculates its elections, term counts, longest client wait and length from the trace."""
     records = read_trace(seed)
     begun = {r["term"] for r in records if r["record"] == "campaign" and not r["prevote"]}
     return {"raft": raft_elections(records), "partitions": partition_elections(records) if topics else [],
@@ -166,6 +169,7 @@ def summarize_counts(each_run):
 
 
 def election_results(runs, which):
+    """Summarises convergence, term churn and failover for the elections of one kind: "raft" or "partitions"."""
     elections = [e for run in runs for e in run[which]]
     causes = {e.cause for e in elections} - {"start"}
     return {"convergence": {**summarize_durations(e.converged for e in elections if e.cause != "start" or not causes), "not_converged": 0},
@@ -175,6 +179,7 @@ def election_results(runs, which):
 
 
 def expected_results(runs):
+    """Returns the "results" object that raftsim must print, calculated from the values of measure_run()."""
     found = election_results(runs, "raft")
     all_ns, long_enough = sum(run["ns"] for run in runs), runs[0]["ns"] >= 60e9
     elections = [e for run in runs for e in run["raft"]]
@@ -192,6 +197,8 @@ def expected_results(runs):
 
 
 def differences(wanted, got, path="results"):
+    """Returns a sentence for each value in `wanted`, calculated from the traces, that differs in raftsim's output
+    `got`."""
     if path.endswith(".causes"):
         got = {one["cause"]: one for one in got}
         if set(got) != set(wanted):

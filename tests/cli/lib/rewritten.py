@@ -53,6 +53,8 @@ def json_with_comments(value: Any) -> str:
 
 
 def run_and_summarize(program: str, path: pathlib.Path, flags: list[str]) -> str:
+    """Runs the scenario and returns its summary in the format of the golden files, or the error if there is no
+    output."""
     done = subprocess.run([program, "run", str(path), "--format", "golden", *flags], capture_output=True,
                           text=True, check=False)
     return done.stdout or f"{path}: {done.stderr}"

@@ -24,6 +24,7 @@ def statistic_with_bounds(group, name):
 
 
 def round_to_3_places(numbers):
+    """Returns the numbers rounded, as a tuple. Missing and non-finite values become None."""
     return tuple(round(float(one), 3) if one not in (None, "") and math.isfinite(float(one)) else None for one in numbers)
 
 
@@ -38,6 +39,7 @@ def sweep_one_combination(row):
 
 
 def read_data_blocks(path):
+    """Yields (series name, column names, rows) for each block of a chart's data file."""
     for block in path.read_text().split("\n\n\n"):
         name, columns = re.findall(r'^# "(.*)": (.*)$', block, re.M)[-1]
         yield name, columns, [line.split() for line in block.splitlines() if line and line[0] != "#"]

@@ -17,6 +17,8 @@ def yaml_list_items(text, first_key):
 
 
 def run_action(given):
+    """Runs the shell steps of the GitHub action with the inputs `given`. Returns the first non-zero exit status, or
+    0."""
     action = pathlib.Path(os.environ["GITHUB_ACTION_PATH"], "action.yml").read_text()
     head, steps = action.split("\nruns:\n")
     inputs = {}
