@@ -389,7 +389,7 @@ def dropped_count_matches(ctx, count):
 
 @checks_sentence("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
 def stepped_down_without_quorum(ctx, waited):
-    """Checks that the lost leader stepped down when the outage was noticed. Fewer than a quorum must have answered it in
+    """Checks that the lost leader stepped down when the outage was noticed, and that fewer than a quorum answered it in
     the last 95 % of the time `waited` (by default, about an election timeout), unless the sentence cites its own
     clock."""
     waited = waited.low if waited else ctx.facts.setting.shortest - ctx.facts.setting.tick
