@@ -84,6 +84,7 @@ static const struct client_plan *sending_client_of(const struct world *world,
                                      : &world->state.scenario->clients[row - world->state.stride];
 }
 
+/* Returns random bits that are fixed by the run's seed, the route, the channel and `number`. */
 static uint64_t random_bits_for_channel(const struct world *world, const struct route *route,
                                         uint32_t channel, uint64_t number)
 {
@@ -91,6 +92,7 @@ static uint64_t random_bits_for_channel(const struct world *world, const struct 
     return chance_draw(rng_key(world->seed, RNG_CHANNEL, from << 8 | channel, to), number);
 }
 
+/* Schedules the route's timer for `at_ns`, unless it is already set for that time or earlier. */
 static void arm_timer(struct world *world, struct route *route, uint64_t at_ns)
 {
     if (at_ns >= route->packet_state->timer_ns)
@@ -113,6 +115,7 @@ static struct tcp *tcp_of(struct socket *socket, enum end_name name)
     return &socket->connection.ends[name].tcp;
 }
 
+/* Creates a closed socket for the channel, and puts it first in the route's list of sockets. */
 static struct socket *socket_new(struct world *world, struct route *route, uint32_t channel)
 {
     struct packet_state *packet_state = route->packet_state;
@@ -189,6 +192,7 @@ static void free_all_messages(struct world *world, struct message_list *list)
         packet_free(world, messages_pop(list));
 }
 
+/* Removes the socket from its route, frees its messages, and keeps its memory for reuse. */
 static void socket_free(struct world *world, struct packet_state *packet_state,
                         struct socket *socket)
 {
@@ -227,6 +231,8 @@ static bool is_queue_full(const struct channel_rule *rule, const struct message_
     return queue->count >= rule->queue || queue->body_bytes >= BODY_BYTES_MAX;
 }
 
+/* Writes the message at the socket's end `name`. It is lost if that end is closed, or if the queue
+ * is full and has unsent data. A write may restart the timeout, and a big snapshot extends it. */
 static void write_message(struct world *world, struct socket *socket, enum end_name name,
                           struct packet *message)
 {
@@ -283,6 +289,8 @@ static bool is_current_call(const struct packet_state *packet_state, const struc
     return socket->calling && socket->term == packet_state->channels[socket->channel].term;
 }
 
+/* Gives up the socket and reports the disconnection. If the channel is CHANNEL_PLAIN, or a call of
+ * the current term failed, also starts the channel's exponential back-off. */
 static void abandon_failed_socket(struct world *world, struct packet_state *packet_state,
                                   struct socket *socket)
 {
@@ -335,6 +343,8 @@ static bool is_socket_free_for(const struct world *world, const struct socket *s
              channel_rule_of(world, socket->channel)->pooled));
 }
 
+/* Returns a socket that the channel can use for its next message, or NULL. Prefers a leader's
+ * pipeline. */
 static struct socket *find_idle_socket(const struct world *world,
                                        const struct packet_state *packet_state, uint32_t channel)
 {
@@ -499,6 +509,8 @@ static bool is_below_rpc_limit(const struct world *world, const struct packet_st
     return limit == 0 || calls < limit;
 }
 
+/* Marks the socket as carrying a call of this channel and as the most recently used, and restarts
+ * its timeout. The caller writes the request. */
 static void begin_rpc_call(const struct world *world, struct packet_state *packet_state,
                            struct socket *socket, uint32_t channel)
 {
@@ -632,6 +644,8 @@ static bool is_rtt_near_timeout(const struct world *world, uint32_t from, uint32
     return false;
 }
 
+/* Returns true if both nodes run, their links are undisturbed, and the round trip is not near a
+ * timeout. A client's route needs just an undisturbed link to a machine that has power. */
 static bool is_route_healthy(const struct world *world, const struct route *route)
 {
     const struct client_plan *client = sending_client_of(world, route);
@@ -742,6 +756,8 @@ static struct packet_state *new_packet_level_state(const struct world *world,
     return packet_state;
 }
 
+/* Switches the route to simulating TCP packets, unless it already does. Brings its open connections
+ * up to date with the messages that were delivered without packets (the fast path). */
 void route_start_packet_simulation(struct world *world, struct route *route)
 {
     if (route->packet_state)
@@ -815,6 +831,7 @@ void route_choose_mode(struct world *world, struct route *route)
     }
 }
 
+/* Frees the route's connections and messages without emitting trace events. */
 void route_clear(struct world *world, struct route *route)
 {
     struct packet_state *packet_state =
@@ -871,6 +888,7 @@ static bool needs_heartbeats(const struct world *world, const struct packet_stat
            distribution_high(&world->state.scenario->step_time) > beat_ns / 100;
 }
 
+/* Returns true if both nodes run. A client's route counts as running, whatever its node does. */
 static bool are_both_ends_running(const struct world *world,
                                   const struct packet_state *packet_state)
 {
@@ -987,6 +1005,8 @@ void route_run_due_work_on_timer(struct world *world, struct route *route)
 
 /* ---- messages ---- */
 
+/* If the receiver owes an answer on this socket, records that the answer ends with the bytes
+ * written so far. */
 static void mark_call_answered(struct socket *socket)
 {
     if (socket->owes_answer)
@@ -1028,6 +1048,9 @@ static void drop_superseded_appends(struct world *world, struct message_list *wa
     }
 }
 
+/* Writes the request to its stream, or to the next channel if that stream is down. On a channel
+ * that is not a stream, queues the request for send_waiting_messages, or loses it if the queue is
+ * full. */
 static void send_request(struct world *world, struct packet_state *packet_state,
                          struct packet *message)
 {
@@ -1055,6 +1078,7 @@ static void send_request(struct world *world, struct packet_state *packet_state,
         messages_push(&channel->waiting, message);
 }
 
+/* Writes the reply to the socket on which the request came. The reply is lost if there is none. */
 static void send_reply(struct world *world, struct packet_state *packet_state,
                        struct packet *message)
 {
@@ -1126,6 +1150,8 @@ void route_answer_ignored_rpc(struct world *world, struct route *route,
 
 /* ---- faults ---- */
 
+/* Closes the route's connections at the end `name`, whose process has exited. A sender loses its
+ * waiting messages, and a dialer forgets its back-off. */
 void route_on_process_exit(struct world *world, struct route *route, enum end_name name)
 {
     struct packet_state *packet_state = route->packet_state;
@@ -1150,6 +1176,8 @@ void route_on_process_exit(struct world *world, struct route *route, enum end_na
     route_schedule_due_work(world, route);
 }
 
+/* Makes packets to the end `name` vanish on the existing connections, because its node has a new
+ * address. */
 void route_mark_address_changed(struct route *route, enum end_name name)
 {
     for (struct socket *socket = route->packet_state->sockets; socket; socket = socket->next)
@@ -1183,6 +1211,8 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
     route_schedule_due_work(world, route);
 }
 
+/* Returns the older of `oldest` and the list's first message of one of these kinds. Returns NULL if
+ * there is neither. */
 static const struct packet *oldest_matching_message(const struct packet *oldest,
                                                     const struct message_list *list, uint64_t kinds)
 {

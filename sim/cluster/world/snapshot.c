@@ -36,6 +36,8 @@ static bool postpones_compaction(const struct world *world, const struct node *n
            (node->snapshots.sending > 0 || world->state.now_ns < node->snapshots.held_ns);
 }
 
+/* Tracks a snapshot transfer when its message is sent, delivered or lost. Emits trace events for
+ * its start and its failure, and reports its outcome to the leader. */
 static void on_snapshot_message(void *state, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -121,6 +123,8 @@ uint64_t snapshots_extra_log_sync_ns(const struct world *world, const struct nod
                    max_u64(node->snapshots.loads_until_ns, now_ns) - now_ns);
 }
 
+/* Keeps the node's disk busy for `takes_ns`. If that is above 0, schedules EVENT_SNAPSHOT for the
+ * end. */
 static void begin_snapshot_io(struct world *world, struct node *node, uint64_t takes_ns)
 {
     mark_disk_busy(world, node, takes_ns);

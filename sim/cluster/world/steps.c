@@ -25,7 +25,8 @@ void steps_watch_elections(struct world *world)
 }
 
 /* Draws how long a node takes to process this event. If has_election_step is set, only election
- * messages take time. */
+ * messages take time. That mode also turns world->costly_steps off once costly_until_ns has
+ * passed. */
 uint64_t step_cost_ns(struct world *world, const struct event *event, uint64_t bits)
 {
     const struct scenario *scenario = world->state.scenario;

@@ -15,6 +15,8 @@ static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t p
     return from_ns + dials * DIAL_NS;
 }
 
+/* Returns true if the peer runs, the links in both directions are up, and node `id` has had time to
+ * dial it. A node is not connected to itself. */
 bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
 {
     return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
@@ -22,6 +24,8 @@ bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
            world->state.now_ns >= first_dial_ns(world, id, peer);
 }
 
+/* Returns true if the fault pauses the peer or keeps it down, or if it cuts any links. The caller
+ * checks which links. */
 static bool makes_peer_unreachable(const struct deed *fault, uint32_t peer)
 {
     if (fault->action->effects & (EFFECT(PAUSES) | EFFECT(KEEPS_DOWN)))

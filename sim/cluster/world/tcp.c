@@ -41,6 +41,7 @@ void tcp_listen(struct tcp *tcp)
     init_connection_end(tcp, TCP_LISTENING);
 }
 
+/* Opens this end without a handshake, with `rtt_ns` as its round-trip estimate. */
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
 {
     init_connection_end(tcp, TCP_OPEN);
@@ -246,6 +247,8 @@ static bool is_range_acknowledged(const struct tcp_packet *packet, struct tcp_ra
     return data.to <= packet->ack;
 }
 
+/* Marks the acknowledged segments, detects lost ones, and updates the round-trip estimate, the
+ * congestion window and the timers. */
 static void receive_ack(struct tcp *tcp, uint64_t now_ns, const struct tcp_packet *packet)
 {
     uint64_t highest = packet->ack, arrived = 0, oldest_ns = NS_MAX;
@@ -406,6 +409,8 @@ static struct tcp_segment *resend_lost_segment(struct tcp *tcp, uint64_t now_ns)
     return segment;
 }
 
+/* Records the next unsent bytes as a segment in flight, and sets the timers for it. The caller
+ * builds the packet. */
 static struct tcp_segment *send_new_segment(struct tcp *tcp, uint64_t now_ns)
 {
     size_t out = tcp->end - tcp->first;
@@ -448,7 +453,8 @@ static struct tcp_range send_next_segment(struct tcp *tcp, uint64_t now_ns)
     return segment->data;
 }
 
-/* Fills in the next packet to send now, or returns false if there is none. */
+/* Fills in the next packet to send now, or returns false if there is none. First handles any
+ * expired timer, which closes this end after too many retransmissions. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
 {
     if (tcp->state != TCP_OPEN)

@@ -28,6 +28,8 @@ static void simulate_packets_if_unhealthy(void *state, const struct cluster_stat
             route_choose_mode(world, &world->routes[i]);
 }
 
+/* Resets all routes for a new run. If the run simulates TCP, also subscribes to faults and link
+ * changes, which start packet simulation on the routes that they disturb. */
 void transport_open(struct world *world)
 {
     clear_routes(world);
@@ -95,6 +97,8 @@ bool transport_has_heartbeat(const struct world *world, const struct raft_messag
     return separate && route->packet_state && route_has_heartbeat(world, route);
 }
 
+/* Starts packet simulation on the route and queues the message. With `lost`, the message's first
+ * packet is lost. */
 static void send_as_packets(struct world *world, struct route *route, struct packet *message,
                             bool lost)
 {
@@ -106,11 +110,14 @@ static void send_as_packets(struct world *world, struct route *route, struct pac
     route_send(world, route, message);
 }
 
+/* Sends the message over simulated TCP. With `lost`, its first packet is lost. */
 void transport_send(struct world *world, struct packet *message, bool lost)
 {
     send_as_packets(world, route_of_message(world, &message->label), message, lost);
 }
 
+/* Sends a message from or to a client. If the route simulates no packets (the fast path), the
+ * message arrives in order, after at least `takes_ns`. Otherwise it is sent as TCP packets. */
 void transport_send_client(struct world *world, const struct client_message *message,
                            uint64_t takes_ns)
 {
@@ -185,6 +192,7 @@ const struct packet *transport_oldest_undelivered(const struct world *world, uin
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
+/* Returns true if any route still simulates packets although it is healthy again. */
 bool transport_is_recovering(const struct world *world)
 {
     bool any = false;
@@ -232,6 +240,8 @@ void transport_stop(struct world *world, uint32_t id)
     }
 }
 
+/* Makes packets to node `id` vanish on its existing connections, on the routes that simulate
+ * packets. */
 void transport_change_address(struct world *world, uint32_t id)
 {
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {

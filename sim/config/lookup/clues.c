@@ -66,6 +66,8 @@ struct shape_count parse_setting_as_count(const struct outline_walk *walk,
     return count_with_source(occurrence, (uint32_t)strtoul(value, NULL, 10));
 }
 
+/* Returns the Kafka roles that `text` names, as SERVER_* bits. Returns 0 if it is NULL or contains
+ * a variable. */
 static unsigned roles_named_in(const char *text)
 {
     if (!text || strchr(text, '$'))
@@ -107,6 +109,8 @@ static bool add_member_names(const char *list, struct map *members)
     return literal;
 }
 
+/* Returns true unless the listed member has "votes: 0" or may not become leader. A keyed value that
+ * is not a map is no member, so it gives false. */
 static bool is_voter(const struct entry *member)
 {
     return !is_one_of("0", entry_text(member, "votes")) &&
@@ -143,6 +147,7 @@ static struct shape_count count_listed_members(const struct outline_walk *walk,
 
 /* ---- combining several keys ---- */
 
+/* Returns `a` marked as unreadable, with a reason that cites the different value of `b`. */
 static struct shape_count contradiction_between(struct shape_count a, struct shape_count b)
 {
     a.hash += b.value;
@@ -285,6 +290,9 @@ static struct shape_count as_lower_bound(struct shape_count count)
     return count;
 }
 
+/* Reconciles the voters that the settings state with the servers that the file deploys. The result
+ * is unreadable if they contradict each other, and a lower bound if it comes from addresses to
+ * join. */
 static struct shape_count derive_voter_count(const struct evidence *evidence,
                                              const struct server_count *servers)
 {
@@ -306,6 +314,8 @@ static struct shape_count derive_voter_count(const struct evidence *evidence,
     return evidence->join.state ? as_lower_bound(evidence->join) : counted;
 }
 
+/* Sets the number of brokers in `facts`, and whether the controllers are also brokers
+ * (SHAPE_COMBINED). */
 static void derive_broker_count(const struct evidence *evidence, const struct server_count *servers,
                                 struct shape_count *facts)
 {
@@ -348,7 +358,8 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
 }
 
 /* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
- * found. */
+ * found. `is_whole` says that the file holds all of a server's settings, so that missing keys may
+ * get their defaults. */
 void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape)
 {

@@ -34,6 +34,7 @@ struct reason {
     char text[160];
 };
 
+/* Returns a reason for ignoring a setting. Its text is the three strings joined. */
 static struct reason make_reason(const char *before, const char *name, const char *after)
 {
     struct reason reason = {.given = true};
@@ -41,7 +42,8 @@ static struct reason make_reason(const char *before, const char *name, const cha
     return reason;
 }
 
-/* Adds a setting to the list of ignored settings, with its line and the reason `why`. */
+/* Adds a setting to the list of ignored settings, with its line and the reason `why`. After
+ * UNUSED_SHOWN settings, the list ends in "and more". */
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
 {
     struct text *text = &lookup->unused;
@@ -187,6 +189,8 @@ static struct reason why_setting_is_ignored(const struct resolver *resolver,
 
 /* ---- settings that take effect ---- */
 
+/* Returns false, with an error, if the setting's value cannot be read from this file, or if its
+ * flag is written in a way that the server would not accept as meant. */
 static bool check_setting_is_usable(const struct resolver *resolver,
                                     const struct occurrence *occurrence)
 {
@@ -314,8 +318,8 @@ static void record_role_or_config_flag(struct resolver *resolver,
     }
 }
 
-static struct reason node_name_and_line(const struct config_scopes *scopes,
-                                        const struct config_scope *node)
+static struct reason format_node_name_and_line(const struct config_scopes *scopes,
+                                               const struct config_scope *node)
 {
     const struct config_scope *container =
         scopes_find_enclosing(scopes, (uint32_t)(node - scopes->items), SCOPE_PROGRAM);
@@ -326,6 +330,8 @@ static struct reason node_name_and_line(const struct config_scopes *scopes,
     return shown;
 }
 
+/* Returns false, with an error, if one node has a setting that another node of the same role lacks.
+ * Values are not compared. */
 static bool check_nodes_agree(const struct resolver *resolver)
 {
     const struct lookup *lookup = resolver->lookup;
@@ -340,8 +346,8 @@ static bool check_nodes_agree(const struct resolver *resolver)
         lookup->file, difference.with->line,
         difference.setting == OCCURRENCE_CONFIG_FILE ? lookup->program->config_flag
                                                      : lookup->wanted[difference.setting].name,
-        node_name_and_line(scopes, difference.with).text,
-        node_name_and_line(scopes, difference.without).text);
+        format_node_name_and_line(scopes, difference.with).text,
+        format_node_name_and_line(scopes, difference.without).text);
 }
 
 /* Returns true if a key that gives the cluster's size, such as initial-cluster, has no effect where

@@ -21,6 +21,8 @@ static bool begins_camel_word(const char *name, size_t at)
     return at && isupper((unsigned char)name[at]) && islower((unsigned char)name[at - 1]);
 }
 
+/* Returns the index after the word that begins at `start`. A non-letter or a camelCase capital ends
+ * it. */
 static size_t word_end(const char *name, size_t start, size_t size)
 {
     size_t end = start + 1;
@@ -93,6 +95,8 @@ enum name_kind classify_program_path(struct program_table programs, const struct
     return classify_deployment_name(programs, program, name, strcspn(name, ":@"));
 }
 
+/* Returns true if a word of `name` is in the space-separated list `words`, ignoring case.
+ * Non-letters and camelCase separate the words of `name`, which may be NULL. */
 bool has_word(const char *name, const char *words)
 {
     size_t size = name ? strnlen(name, NAME_MAX_SIZE) : 0;

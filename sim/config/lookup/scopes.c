@@ -24,6 +24,7 @@ static bool is_program_or_command(const struct config_scope *scope)
     return scope->kind == SCOPE_PROGRAM || scope->kind == SCOPE_COMMAND;
 }
 
+/* Returns true if the scope is a container or command that runs the simulated system. */
 static bool is_our_program(const struct config_scope *scope)
 {
     return is_program_or_command(scope) && scope->name_kind == NAME_OF_SYSTEM;

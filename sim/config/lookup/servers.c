@@ -112,6 +112,8 @@ static bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_ki
     return false;
 }
 
+/* Adds `count` to the brokers, the voters or both, as `roles` says, and records whether controllers
+ * are also brokers. If `roles` is 0 (unknown), both sums become unreadable. */
 static void add_servers(const struct outline_walk *walk, struct server_count *servers,
                         struct shape_count count, unsigned roles)
 {
@@ -167,6 +169,8 @@ static void add_servers_from_replica_count(const struct outline_walk *walk, cons
     add_servers(walk, servers, count, roles);
 }
 
+/* Adds the servers that Helm values and operator resources ask for. A fallback key counts only if
+ * no earlier key gave that number. */
 static void sum_chart_and_operator_replicas(const struct outline_walk *walk,
                                             struct server_count *servers)
 {
@@ -214,6 +218,8 @@ struct container {
     unsigned roles;
 };
 
+/* Returns true if the container's command, entrypoint or args contain one of the space-separated
+ * `words`. */
 static bool command_has_word(const struct entry *container, const char *words)
 {
     for (const struct entry *member = container->first; member; member = member->next) {
@@ -312,6 +318,9 @@ static const struct config_scope *workload_of(const struct outline_walk *walk, u
                : NULL;
 }
 
+/* Returns the replicas of a Compose service or Kubernetes workload, by default 1. The count is
+ * unreadable if it depends on how the file is started, and not stated if the workload is a
+ * patch. */
 static struct shape_count replica_count_of(const struct outline_walk *walk,
                                            const struct config_scope *workload)
 {
@@ -335,6 +344,8 @@ static struct shape_count replica_count_of(const struct outline_walk *walk,
     return parse_setting_as_count(walk, &occurrence);
 }
 
+/* Adds the replicas of each Compose service or Kubernetes workload that runs a server. A doubtful
+ * server or a possible second cluster makes the count unreadable. Also sets `may_be_one_host`. */
 static void count_servers_from_containers(const struct outline_walk *walk,
                                           struct server_count *servers)
 {
@@ -369,6 +380,8 @@ static void count_servers_from_containers(const struct outline_walk *walk,
     free(all);
 }
 
+/* Counts voters and brokers from the replica keys of charts and operators, or else from the file's
+ * containers. */
 struct server_count count_deployed_servers(const struct outline_walk *walk)
 {
     struct server_count servers = {0};

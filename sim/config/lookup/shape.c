@@ -68,6 +68,8 @@ static const struct unsimulated_setting *find_unsimulated(const struct cluster_s
     return NULL;
 }
 
+/* Returns true if the key names a number of replicas, other than min.insync.replicas, and the value
+ * is a plain number. */
 static bool is_replica_count_setting(const char *key, const char *value)
 {
     enum { DIGITS_MAX = 5 };
@@ -118,7 +120,7 @@ struct shape_pair {
     uint32_t count;
 };
 
-static struct text *begin_next_difference(struct shape_pair *pair)
+static struct text *count_and_separate_difference(struct shape_pair *pair)
 {
     text_add(pair->text, "%s", pair->count++ ? ", " : "");
     return pair->text;
@@ -138,6 +140,8 @@ static bool stated_values_differ(const struct shape_count *a, const struct shape
     return a->value != b->value || !a->state != !b->state;
 }
 
+/* Appends the change of one count, such as the voters, if the simulation does not reflect it:
+ * either file's count is unused there, or the new file no longer states it. */
 static void report_size_difference(struct shape_pair *pair, size_t part)
 {
     const struct shape_count *old = &pair->a->facts[part];
@@ -152,7 +156,7 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
     if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
         !stated_values_differ(old, new) || (grows && pair->comparison == SHAPE_RISKS_ONLY))
         return;
-    struct text *text = begin_next_difference(pair);
+    struct text *text = count_and_separate_difference(pair);
     text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
     describe_stated_value(part, old, text);
     text_add(text, " to ");
@@ -207,6 +211,8 @@ static bool raises_min_isr_safely(const struct shape_pair *pair,
            b->hash == b->count * name_hash("2") && (!a || a->hash == a->count * name_hash("1"));
 }
 
+/* Appends the unsimulated setting `key` if it differs between the files. SHAPE_RISKS_ONLY leaves
+ * out safe changes of replica counts and min ISR. */
 static void report_setting_difference(struct shape_pair *pair, const char *key)
 {
     const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
@@ -215,7 +221,7 @@ static void report_setting_difference(struct shape_pair *pair, const char *key)
         (pair->comparison == SHAPE_RISKS_ONLY &&
          (keeps_or_raises_replica_count(a, b) || raises_min_isr_safely(pair, a, b))))
         return;
-    struct text *text = begin_next_difference(pair);
+    struct text *text = count_and_separate_difference(pair);
     text_add(text, "%s", key);
     if (!a || !b || strcmp(a->value, b->value) != 0)
         text_add(text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");

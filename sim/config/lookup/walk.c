@@ -462,6 +462,8 @@ static bool is_within_section(const char *section, const struct context *context
     return false;
 }
 
+/* Returns true if `key` is a wanted setting that is outside the section, or the top level, where
+ * the server reads it. A document without sections passes. */
 static bool is_in_wrong_section(const struct outline_walk *walk, const char *key,
                                 const struct context *map)
 {
@@ -538,6 +540,8 @@ static const char *outer_key(const struct context *context)
     return context->outer ? context->outer->key : NULL;
 }
 
+/* Returns the object's scope, classified by its kind or else by its name. A KafkaTopic gives a
+ * topic's scope. */
 static struct config_scope scope_of_kubernetes_object(const struct outline_walk *walk,
                                                       const struct entry *map)
 {
@@ -556,6 +560,8 @@ static struct config_scope scope_of_kubernetes_object(const struct outline_walk 
     return (struct config_scope){.kind = SCOPE_OBJECT, .name = name, .name_kind = name_kind};
 }
 
+/* Returns the container's scope. Its image decides which program it runs, unless it is named after
+ * the simulated system and the image is not another system's. */
 static struct config_scope scope_of_container(const struct outline_walk *walk,
                                               const struct entry *map, const char *key)
 {
@@ -682,6 +688,8 @@ static bool is_native_config_file(const struct outline_walk *walk, const struct 
     return flat || exact;
 }
 
+/* Finds the settings in each document. A server's own configuration file that has a telltale key
+ * (program->marks) becomes the scope of one node, and sets walk->any_own_file. */
 static void visit_documents(struct outline_walk *walk, const struct entry *documents,
                             enum syntax syntax, const struct context *outer)
 {

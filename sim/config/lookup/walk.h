@@ -16,6 +16,7 @@ struct wanted {
     const char *section, *key;
 };
 
+/* Returns the section of the program's own configuration file in which the setting belongs. */
 static inline const char *section_of(const struct program *program, const struct wanted *wanted)
 {
     return wanted->section ? wanted->section : program->section;

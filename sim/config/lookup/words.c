@@ -24,6 +24,8 @@ const char *base_name(const char *path)
     return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
 }
 
+/* Returns the value of the first word that is one of the space-separated `flags`: the text after
+ * '=', or else the next word, or else "". Returns NULL if there is no such flag. */
 const char *flag_value(const struct entry *words, const char *flags)
 {
     for (const struct entry *item = words->first; item; item = item->next) {

@@ -152,6 +152,8 @@ static struct excerpt scan_expression(struct scanner *scanner)
     return excerpt_trimmed(scanner->parse->outline, scanner->parse->source, begin, end);
 }
 
+/* Reads a list, a map, a here-document or an expression, and returns the entry that it added to
+ * `parent`. */
 static struct entry *scan_value(struct scanner *scanner, struct entry *parent, unsigned depth)
 {
     struct outline *outline = scanner->parse->outline;

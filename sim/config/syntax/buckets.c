@@ -36,6 +36,8 @@ void buckets_close(struct bucket_samples *samples)
     *samples = (struct bucket_samples){0};
 }
 
+/* Stores "le" as the sample's bound and "__name__" as its name. Any other label is hashed into
+ * `series`; etcd's "To" also sets `to_peer`. */
 static void set_label(struct bucket_sample *sample, const char *key, const char *value)
 {
     if (strcmp(key, "le") == 0) {
@@ -50,7 +52,8 @@ static void set_label(struct bucket_sample *sample, const char *key, const char 
     }
 }
 
-/* Adds the sample, and takes ownership of its strings. */
+/* Adds the sample, and takes ownership of its strings. A sample with a bound is a histogram bucket,
+ * whose name loses "_bucket". Any other goes to samples->plain. */
 static void add_sample(struct bucket_samples *samples, struct bucket_sample sample)
 {
     static const char ending[] = "_bucket";
@@ -91,7 +94,8 @@ static bool is_word_character(char character)
     return isalnum((unsigned char)character) || character == '_' || character == ':';
 }
 
-/* Reads a word, or a quoted string that ends on the same line. */
+/* Reads a word, or a quoted string that ends on the same line. Returns false if there is
+ * neither. */
 static bool read_token(const char **at, struct text *token)
 {
     const char *begin = skip_chars(*at, " \t"), *end = begin;
@@ -107,7 +111,8 @@ static bool read_token(const char **at, struct text *token)
     return quoted ? *end == '"' : end > begin;
 }
 
-/* Reads the labels after a '{'. Prometheus 3 may put the metric's name among them, in quotes. */
+/* Reads the labels after a '{'. Prometheus 3 may put the metric's name among them, in quotes.
+ * Returns false if they do not end at a '}'. */
 static bool read_labels(const char **at, struct bucket_sample *sample)
 {
     struct text key = {0}, value = {0};
@@ -142,7 +147,8 @@ static uint64_t parse_timestamp_ns(const char *at)
     return seconds < (uint64_t)SECONDS_MAX ? seconds * NS_PER_S : 0;
 }
 
-/* Reads a header such as `Date: Sat, 26 Dec 2026 12:50:13 GMT`, which `curl -i` saves. */
+/* Reads a header such as `Date: Sat, 26 Dec 2026 12:50:13 GMT`, which `curl -i` saves. Adds the
+ * date as a sample named SAMPLE_DATE, and ignores any other line. */
 static void read_date_header(const struct source *source, const char *line)
 {
     if (strncmp(line, "Date:", strlen("Date:")) != 0 &&

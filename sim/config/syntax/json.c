@@ -12,6 +12,7 @@ struct converter {
     const uint32_t *lines; /* maps a line of the JSON text to its line in the file */
 };
 
+/* Returns a copy of `text` in which every character has the line number `line`. */
 static struct excerpt excerpt_at_line(struct outline *outline, const char *text, uint32_t line)
 {
     struct excerpt_builder draft = {0};
@@ -20,8 +21,8 @@ static struct excerpt excerpt_at_line(struct outline *outline, const char *text,
     return excerpt_finish(&draft, outline, line);
 }
 
-static void convert_value(const struct converter *converter, const cJSON *value,
-                          struct entry *parent)
+static void add_json_to_outline(const struct converter *converter, const cJSON *value,
+                                struct entry *parent)
 {
     struct outline *outline = converter->outline;
     const struct json_mark *mark = &converter->json->marks[value->valueint];
@@ -39,7 +40,7 @@ static void convert_value(const struct converter *converter, const cJSON *value,
         entry->key = excerpt_at_line(outline, value->string, entry->line).text;
     }
     for (const cJSON *child = value->child; child; child = child->next)
-        convert_value(converter, child, entry);
+        add_json_to_outline(converter, child, entry);
 }
 
 bool parse_json(const struct parse *parse)
@@ -54,8 +55,8 @@ bool parse_json(const struct parse *parse)
                 line++;
             else
                 lines[line] = source.lines[at];
-        convert_value(&(struct converter){parse->outline, &json, lines}, json.root,
-                      parse->documents);
+        add_json_to_outline(&(struct converter){parse->outline, &json, lines}, json.root,
+                            parse->documents);
         free(lines);
     }
     json_close(&json);

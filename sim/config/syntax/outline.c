@@ -105,6 +105,7 @@ struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *out
     return (struct excerpt){text, lines, size};
 }
 
+/* Returns the whole text, without copying it, together with the line number of each character. */
 struct excerpt excerpt_of_file(struct outline *outline, const char *text)
 {
     size_t size = strlen(text);
@@ -167,6 +168,7 @@ size_t name_size(const char *text)
     return size;
 }
 
+/* Returns true if the word has an upper-case letter and no lower-case one. */
 bool is_upper_case(const char *word, size_t size)
 {
     bool any = false;

@@ -11,7 +11,8 @@ static bool is_gzip(const void *bytes, size_t size)
     return size >= 2 && memcmp(bytes, "\x1f\x8b", 2) == 0;
 }
 
-/* Replaces the bytes of one or more gzip files with their contents. Stops after `limit` bytes. */
+/* Replaces the bytes of one or more gzip files with their contents. Stops after `limit` bytes.
+ * Returns false if the data is damaged or truncated. */
 static bool gunzip(struct text *bytes, size_t limit)
 {
     enum { GZIP_WINDOW = MAX_WBITS + 16 };
@@ -33,6 +34,8 @@ static bool gunzip(struct text *bytes, size_t limit)
     return state == Z_OK || state == Z_STREAM_END;
 }
 
+/* Reads the file, and decompresses it if it is gzipped. Refuses contents of more than `limit`
+ * bytes. */
 static bool read_and_decompress(const char *path, size_t limit, struct text *bytes,
                                 struct error *error)
 {
@@ -57,6 +60,7 @@ static void append_utf8(struct text *text, unsigned code)
     text_bytes(text, (const char *)bytes, size);
 }
 
+/* Appends `bytes` as UTF-8. Input that is neither UTF-16 nor UTF-8 is read as Latin-1. */
 static void decode_to_utf8(const struct text *bytes, struct text *text)
 {
     const unsigned char *at = (const unsigned char *)text_of(bytes);

@@ -46,6 +46,7 @@ static struct excerpt read_word(struct outline *outline, struct excerpt source, 
     return excerpt_finish(&word, outline, source.lines[i]);
 }
 
+/* Appends the line's words to `list`, removing quotes and escapes as a shell does. */
 void split_words(struct outline *outline, struct excerpt line, struct entry *list)
 {
     for (size_t at = 0; line.text[at += strspn(line.text + at, BLANKS)];)
@@ -78,6 +79,7 @@ struct shell {
     bool in_array;                  /* inside NAME=( .. ), whose lines are one command */
 };
 
+/* Appends the word to the current command, and begins a command if there is none. */
 static struct entry *add_word(struct shell *shell, struct excerpt word)
 {
     struct outline *outline = shell->parse->outline;
@@ -116,6 +118,8 @@ static void read_exec_form(struct shell *shell)
     }
 }
 
+/* Reads a shell operator. "<<" announces a here-document, and '>' or a pipe adds the word ">".
+ * Operators other than redirections and an array's '(' end the command. */
 static void read_operator(struct shell *shell)
 {
     const char *text = shell->parse->source.text + shell->at;

@@ -73,6 +73,8 @@ static enum syntax syntax_of_assignment(const char *line, enum syntax *likely)
     return SYNTAX_UNKNOWN;
 }
 
+/* Guesses the syntax from one line, or returns SYNTAX_UNKNOWN. An ambiguous line may set
+ * `likely`. */
 static enum syntax syntax_of_line(const char *line, enum syntax *likely)
 {
     if (starts_with(line, "#!/"))
@@ -168,6 +170,8 @@ static void explain_unsupported_language(const struct parse *parse)
             parse->outline->file, name);
 }
 
+/* Strips template actions from the file, detects its syntax and parses it into parse->documents.
+ * Returns the syntax that worked, or SYNTAX_UNKNOWN with an error. */
 enum syntax syntax_parse_file(struct parse *parse)
 {
     struct entry *actions = outline_add(parse->outline, NULL, ENTRY_LIST, 1);

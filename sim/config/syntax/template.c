@@ -59,6 +59,8 @@ static void replace_template_expression(struct stripper *stripper, size_t begin,
     stripper->line_has_text = true;
 }
 
+/* Drops a template comment or a control action such as "if", and tracks the open branches. Any
+ * other action is an expression, which replace_template_expression handles. */
 static void strip_template_action(struct stripper *stripper, size_t begin, size_t end)
 {
     const char *action = stripper->parse->source.text + begin;
@@ -81,6 +83,8 @@ static void strip_template_action(struct stripper *stripper, size_t begin, size_
     }
 }
 
+/* Replaces parse->source with its text without Go or Jinja template actions, and marks the lines
+ * inside branches as conditional. Returns true if there was any action. */
 bool strip_template(struct parse *parse)
 {
     struct excerpt source = parse->source;

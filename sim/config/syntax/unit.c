@@ -26,6 +26,8 @@ static struct excerpt read_logical_line(const struct parse *parse, size_t *at)
     return excerpt_finish(&line, parse->outline, source.lines[*at]);
 }
 
+/* Adds a "Key=value" line to `unit`, split into words for Exec* and Environment. Skips a section
+ * header, and keeps any other line as unparsed text. */
 static void parse_unit_line(struct outline *outline, struct entry *unit, struct excerpt line)
 {
     size_t size = strcspn(line.text, "=");

@@ -47,6 +47,7 @@ static bool refuse_at_current_event(struct loader *loader, const char *why)
     return refuse_syntax(loader->parse, byte_offset_of(loader, loader->event.start_mark), why);
 }
 
+/* Advances to libyaml's next event. Returns false, with an error, if the YAML is invalid. */
 static bool next_event(struct loader *loader)
 {
     const yaml_parser_t *parser = &loader->parser;
@@ -126,6 +127,8 @@ static void append_entry_copy(struct outline *outline, struct entry *parent,
     copy->next = NULL;
 }
 
+/* Copies to `map` the members of `from` whose keys are not in `keys` yet, and adds those keys to
+ * `keys`. */
 static void merge_members(struct outline *outline, struct entry *map, const struct entry *from,
                           struct map *keys)
 {
@@ -159,6 +162,7 @@ static void apply_merge_keys(struct outline *outline, struct entry *map, const s
 
 static bool load_entry(struct loader *loader, struct entry *parent, unsigned depth);
 
+/* Loads a YAML mapping's members up to its end, and then applies its "<<" merge keys. */
 static bool load_members(struct loader *loader, struct entry *map, unsigned depth)
 {
     struct outline *outline = loader->parse->outline;

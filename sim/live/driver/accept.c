@@ -261,6 +261,7 @@ static struct short_text timeline_entry_path(const struct check *check, const st
     return path;
 }
 
+/* Returns true if the scenario has partitions and the action's "node" may select a Kafka broker. */
 static bool may_target_broker(const struct scenario *scenario, const struct item *entry)
 {
     const struct field *node = field_find(entry->action->fields, "node");
@@ -353,6 +354,8 @@ static const cJSON *timeline_entry_json(const struct check *check, uint32_t inde
                : cJSON_GetArrayItem(json_member(check->tree->root, "chaos"), (int)index - before);
 }
 
+/* Returns true if the scenario can run live. Otherwise sets the error for its first problem, and
+ * appends to `fit` any overrides that may fix it. */
 static bool accepts_scenario(const struct live_plan *plan, const struct scenario *scenario,
                              const struct json *tree, struct text *fit, struct error *error)
 {

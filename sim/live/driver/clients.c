@@ -20,6 +20,9 @@ static uint32_t latest_leader(const struct live *live)
     return leader;
 }
 
+/* Has the client's process send a write to node `id`. Remembers the write with the latest leader's
+ * term and estimated index, to infer a commit from its answer. Returns false if it could not be
+ * sent. */
 static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uint64_t command)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -42,6 +45,9 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     return live_send_write(live, client, live->write_count, id);
 }
 
+/* Sends a client's command to node `id`: through the client's process for a server such as etcd, or
+ * directly to a built-in node. If that is impossible, the call is refused, except that a built-in
+ * node without power gives no answer. */
 void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
 {
     struct live *live = self;

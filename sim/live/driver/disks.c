@@ -25,6 +25,8 @@ bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *s
             distribution_high(&scenario->fsync) > 0);
 }
 
+/* Draws the duration of the node's next fsync, including the effect of disk faults, and counts that
+ * fsync. */
 static uint64_t draw_sync_ns(struct live *live, uint32_t id)
 {
     struct world *world = live->world;

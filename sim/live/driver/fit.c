@@ -9,6 +9,7 @@ struct fitting {
     struct text *changes;
 };
 
+/* Appends "PATH.KEY=VALUE" and a zero byte to `changes`. An empty `key` gives "PATH=VALUE". */
 void add_setting_override(struct text *changes, const char *path, const char *key,
                           const char *value)
 {
@@ -55,6 +56,8 @@ static void suggest_option_reset(const struct fitting *fitting, const cJSON *opt
     }
 }
 
+/* If `options` names a preset other than the server's, appends an override that selects the
+ * server's. */
 static void suggest_server_preset(const struct fitting *fitting, const cJSON *options,
                                   const char *path)
 {

@@ -8,7 +8,7 @@ static uint64_t combined_loss(uint64_t a, uint64_t b)
 }
 
 /* Returns false if the link already has LINK_DELAYS_MAX delays. */
-static bool add_delay(struct lab_link *link, const struct distribution *delay)
+static bool try_add_delay(struct lab_link *link, const struct distribution *delay)
 {
     size_t count = 0;
     while (count < LINK_DELAYS_MAX && link->delays[count])
@@ -34,7 +34,7 @@ static uint8_t apply_link_faults(struct live *live, struct lab_link *link, uint3
             continue;
         struct link_effect effect = fault->action->link_effect(fault->params);
         link->loss = combined_loss(link->loss, effect.loss);
-        if (effect.delay && !add_delay(link, effect.delay)) {
+        if (effect.delay && !try_add_delay(link, effect.delay)) {
             refuse(&live->facts.failure,
                    "more than %d delays overlap on the link from %s to %s at %s", LINK_DELAYS_MAX,
                    node_name(cluster, from), node_name(cluster, to),
@@ -51,6 +51,8 @@ static uint8_t apply_link_faults(struct live *live, struct lab_link *link, uint3
     return dial_error;
 }
 
+/* Fills in the link's latency, loss, bandwidth and faults. If the error that node `from` must fake
+ * when it dials `to` has changed, also tells that node's process. */
 static void configure_node_link(struct live *live, struct lab_link *link, uint32_t from,
                                 uint32_t to)
 {
@@ -58,7 +60,7 @@ static void configure_node_link(struct live *live, struct lab_link *link, uint32
     const struct scenario *scenario = world->state.scenario;
     size_t at = (size_t)from * world->state.stride + to;
     const struct link_class *class = &scenario->classes[scenario->link_classes[at]];
-    add_delay(link, &class->latency);
+    try_add_delay(link, &class->latency);
     link->loss = class->loss;
     link->bandwidth = class->bandwidth;
     if (world->state.cuts[at] > 0)
@@ -94,7 +96,7 @@ void links_update(struct live *live)
         if (last <= scenario->node_count)
             configure_node_link(live, &links[i], from, to);
         else if (last <= scenario->node_count + scenario->client_count)
-            add_delay(&links[i], &scenario->classes[0].latency);
+            try_add_delay(&links[i], &scenario->classes[0].latency);
         if (is_unpowered(live->world, from) || is_unpowered(live->world, to))
             links[i].packets = LINK_DROPS;
     }

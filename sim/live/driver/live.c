@@ -34,6 +34,9 @@ static uint32_t observable_flags(const struct server *server)
     return knows | (server_reports_steps(server) ? KNOWS_MESSAGES | KNOWS_LOGS | KNOWS_DISKS : 0);
 }
 
+/* Counts the nodes' and clients' processes. Built-in nodes need no client process, and Kafka's
+ * clients share one. Any other server that does not log its commits needs one more client, to probe
+ * new leaders. */
 static uint32_t count_processes_needed(const struct server *server, const struct scenario *scenario)
 {
     if (server_reports_steps(server))
@@ -43,6 +46,7 @@ static uint32_t count_processes_needed(const struct server *server, const struct
     return scenario->node_count + scenario->client_count + !server->system->shows_commits;
 }
 
+/* Returns true if the scenario has any latency, bandwidth limit, or action that delays packets. */
 static bool has_network_delays(const struct scenario *scenario)
 {
     bool any = scenario->any_bandwidth;
@@ -233,7 +237,8 @@ struct driver live_driver(struct live *live)
 
 /* ---- the end ---- */
 
-/* Kills all processes and returns the run's results. */
+/* Kills all processes and returns the run's results. The results are marked as spoiled if the
+ * machine's scheduling delays were too long. */
 const struct live_facts *live_finish(struct live *live)
 {
     struct live_facts *facts = &live->facts;

@@ -12,6 +12,7 @@
 
 /* ---- steps ---- */
 
+/* Returns true if the link is undisturbed and its latency varies by at most JITTER_MAX_NS. */
 static bool has_steady_latency(const struct world *world, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = world->state.scenario;
@@ -66,6 +67,8 @@ static void sample_step_time(struct live *live, uint32_t id, uint64_t from_ns)
 
 /* ---- starts and stops ---- */
 
+/* Records how long the node took to start: since its launch the first time, and since it was let up
+ * after a restart. */
 static void sample_start_time(struct live *live, uint32_t id)
 {
     const struct node *node = &live->world->nodes[id];

@@ -115,6 +115,8 @@ static bool is_same_entry(struct raft_entry a, struct raft_entry b)
     return a.term == b.term && a.id == b.id;
 }
 
+/* Copies reported entries into raftsim's copy of the node's log, and notes in `rewritten_from` the
+ * first index whose entry changed. */
 static void store_entries(struct mirror *mirror, const struct member_entries *entries)
 {
     mirror->log = make_room(mirror->log, &mirror->log_room, (size_t)entries->from + entries->count,
@@ -128,7 +130,8 @@ static void store_entries(struct mirror *mirror, const struct member_entries *en
     }
 }
 
-/* Forgets the unsynced disk writes of a process that has ended. */
+/* Forgets the unsynced disk writes of a process that has ended. Also sets `must_survive_index` to
+ * the last durable entry that none of them could have overwritten. */
 void mirror_drop_pending_writes(struct mirror *mirror)
 {
     struct disk *disk = &node_of(mirror)->state.disk;
@@ -160,6 +163,8 @@ static void check_durability(const struct mirror *mirror, const struct raft_view
                       forgot_vote ? "a different" : "the same", found);
 }
 
+/* Takes over the Raft state that the node reported, except for the members, and resets
+ * `rewritten_from`. */
 static void copy_reported_view(struct mirror *mirror, const struct raft_view *view)
 {
     const struct raft_members *members = mirror->view.members;
@@ -218,6 +223,9 @@ static void handle_step_report(struct mirror *mirror, const struct member_step *
     }
 }
 
+/* Emits a built-in node's event, or completes a disk write for RECORD_DURABLE. Also answers the
+ * clients whose commands were applied or dropped, and counts connections refused with an error such
+ * as a bad certificate. */
 static void apply_reported_trace_event(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;

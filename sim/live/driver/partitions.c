@@ -8,6 +8,8 @@
 #include "sim/cluster/brokers/broker.h"
 #include "sim/live/driver/parts.h"
 
+/* Records that a broker began or ceased to lead a partition, and emits `record`. Does nothing if
+ * the replica is already in that state. */
 static void update_partition_leadership(struct world *world, struct record record)
 {
     struct replica *replica = broker_replica(&world->state, record.node, (uint32_t)record.index);
@@ -130,13 +132,13 @@ static void produce_next_record(struct world *world, struct event *event)
         partitions_set_produce_outcome(live, number, CALL_REFUSED);
 }
 
-static void start_broker(struct world *world, struct node *node)
+static void open_broker_metadata(struct world *world, struct node *node)
 {
     struct brokers *brokers = world->state.brokers;
     metadata_open(&brokers->items[node->state.id].metadata, brokers->layout);
 }
 
-static void stop_broker(struct world *world, struct node *node)
+static void end_partition_leaderships(struct world *world, struct node *node)
 {
     const struct replica_list *held = &world->state.brokers->items[node->state.id].held;
     for (size_t i = 0; i < held->count; i++)
@@ -162,8 +164,8 @@ struct broker_hooks partitions_hooks(void)
     return (struct broker_hooks){.open = broker_hooks.open,
                                  .close = broker_hooks.close,
                                  .partition_leader = broker_hooks.partition_leader,
-                                 .start = start_broker,
-                                 .stop = stop_broker,
+                                 .start = open_broker_metadata,
+                                 .stop = end_partition_leaderships,
                                  .event = produce_next_record,
                                  .role = ignore_node_event,
                                  .stays = ignore_node_event,

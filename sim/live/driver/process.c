@@ -56,6 +56,8 @@ uint32_t processes_next_to_start(const struct live *live)
     return first;
 }
 
+/* Starts the node's process, after emptying its folder if its disk was wiped. Returns false on
+ * failure. */
 static bool launch_node(struct live *live, const struct node *node)
 {
     struct node_options options = {
@@ -66,6 +68,7 @@ static bool launch_node(struct live *live, const struct node *node)
                                                    error);
 }
 
+/* Starts a node's or client's process and updates the links. Aborts the run if the start fails. */
 static void launch_process(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -138,6 +141,8 @@ uint64_t processes_update(struct live *live)
 
 /* ---- output and exits ---- */
 
+/* Passes the host's buffered line to the client handler, or to the caller's callback and the
+ * server's log parser. Keeps a copy for error reports, and clears the buffer. */
 static void dispatch_output_line(struct live *live, uint32_t host)
 {
     struct node_process *process = &live->processes[host];
@@ -154,6 +159,8 @@ static void dispatch_output_line(struct live *live, uint32_t host)
     text_clear(&process->line);
 }
 
+/* Splits the output into lines and handles each complete one. Output that begins with a zero byte
+ * is a built-in node's report instead; if it reports a panic, the node is killed. */
 static void handle_process_output(struct live *live, const struct lab_event *event)
 {
     const char *at = event->bytes, *end = at + event->size;
@@ -223,6 +230,9 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
     node_panic(live->world, event->host, CRASH_EXITED);
 }
 
+/* Handles the process's last line and, unless raftsim killed it, its exit. The exit of a client, or
+ * any exit before time 0, aborts the run. Otherwise the node's open requests end and the node goes
+ * down. */
 static void handle_process_exit(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
@@ -276,6 +286,8 @@ static void drain_output(struct live *live)
     } while (event.kind != LAB_TIME && !live->facts.failed);
 }
 
+/* Sends SIGKILL to the node, and handles all output printed so far. Then forgets the node's
+ * unsynced writes and ends the open requests to it. */
 void process_kill(void *self, uint32_t id)
 {
     struct live *live = self;

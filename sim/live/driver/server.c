@@ -2,6 +2,8 @@
  * log. */
 #include "sim/live/driver/parts.h"
 
+/* Makes the view a follower in `term`, with no vote and no leader. Does nothing if `term` is 0
+ * (unknown) or the current one. */
 static void enter_term(struct raft_view *view, uint64_t term)
 {
     if (term == 0 || term == view->term)
@@ -13,7 +15,8 @@ static void enter_term(struct raft_view *view, uint64_t term)
 }
 
 /* Resets raftsim's copy of a server's Raft state when the server has started. If the server does
- * not log its term, the copy keeps the term from before the restart, unless the disk was wiped. */
+ * not log its term, the copy keeps the term from before the restart, unless the disk was wiped.
+ * Also marks the node as started. */
 static void reset_mirror_after_start(struct mirror *mirror, uint64_t term)
 {
     struct live *live = mirror->live;
@@ -30,6 +33,8 @@ static void reset_mirror_after_start(struct mirror *mirror, uint64_t term)
     live_mark_host_started(live, mirror->id);
 }
 
+/* Makes raftsim's copy of the node a candidate or pre-candidate, and emits the campaign with its
+ * inferred cause. Ignores a repeated candidacy in the same term. */
 static void apply_logged_campaign(struct mirror *mirror, const struct record *record)
 {
     struct raft_view *view = &mirror->view;
@@ -50,6 +55,8 @@ static void apply_logged_campaign(struct mirror *mirror, const struct record *re
     mirror_emit_trace_events(mirror, &note, 1);
 }
 
+/* Makes raftsim's copy of the node the leader of `term`. If the server does not log its commits,
+ * also schedules a test write. */
 static void apply_logged_election_win(struct mirror *mirror, uint64_t term)
 {
     const struct live *live = mirror->live;

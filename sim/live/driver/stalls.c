@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+/* Inserts the stall in order of time, merged with the stalls that it overlaps or touches. */
 void stalls_add(struct machine_stalls *stalls, struct interval stall)
 {
     must(stall.from_ns <= stall.to_ns);

@@ -60,6 +60,8 @@ void live_mark_host_started(struct live *live, uint32_t id)
                      &(struct event){.node = id, .number = live->world->nodes[id].processes});
 }
 
+/* Tells the client's process to send write number `id` to node `target`. Returns false if that
+ * order could not be sent. */
 bool live_send_write(struct live *live, uint32_t client, uint64_t id, uint32_t target)
 {
     const struct scenario *scenario = live->world->state.scenario;

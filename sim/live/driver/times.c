@@ -1,5 +1,6 @@
 #include "sim/live/driver/times.h"
 
+/* Adds a sample, unless this kind already has TIME_SAMPLES_MAX samples. */
 void times_add(struct process_times *times, enum process_time kind, uint64_t ns)
 {
     struct time_samples *samples = &times->of[kind];
