@@ -13,6 +13,8 @@ struct address {
     const char *port; /* with its colon, or "" */
 };
 
+/* Splits an address into host and port. The host is put in lower case and loses a trailing dot;
+ * "localhost" and "[::1]" become 127.0.0.1. */
 static struct address parse_address(const char *text)
 {
     const char *colon = strrchr(text, ':');
@@ -26,6 +28,7 @@ static struct address parse_address(const char *text)
     return address;
 }
 
+/* Hashes a member's name or address. A host that has a port is normalised first. */
 uint64_t address_hash(const char *address)
 {
     struct address parts = parse_address(address);
@@ -71,8 +74,8 @@ static bool encodes_any_ip(const char *host)
  *    the other a name that spells no IP address. Otherwise return 0.
  * 3. The member's host name spells the IP address of another member, as "ip-10-0-0-7" does: return
  *    that member, even if it is not a voter. */
-static uint64_t find_matching_voter(const struct logs *logs, struct map *listed,
-                                    const struct member *member)
+static uint64_t find_id_under_other_address(const struct logs *logs, struct map *listed,
+                                            const struct member *member)
 {
     const struct address own = parse_address(member->endpoint);
     uint64_t by_host = 0, by_port = 0, unlisted = 0;
@@ -113,8 +116,9 @@ void aliases_merge(struct logs *logs)
             map_put(&listed, logs->facts[i].peer, 0, 0);
     for (size_t i = 0; i < logs->member_count; i++) {
         uint64_t alias = logs->members[i].id;
-        uint64_t id =
-            map_find(&listed, alias, 0) ? 0 : find_matching_voter(logs, &listed, &logs->members[i]);
+        uint64_t id = map_find(&listed, alias, 0)
+                          ? 0
+                          : find_id_under_other_address(logs, &listed, &logs->members[i]);
         for (size_t j = 0; id && j < logs->count; j++) {
             struct fact *fact = &logs->facts[j];
             fact->node = fact->node == alias ? id : fact->node;

@@ -63,6 +63,7 @@ void logs_reorder_lines(struct logs *logs, size_t *from)
 
 /* ---- memory ---- */
 
+/* Returns true for a line about a campaign, a new leader, following a leader or a lost quorum. */
 static bool is_leadership_event(const struct fact *fact)
 {
     return is_election(fact) || fact->kind == FACT_FOLLOWS || fact->kind == FACT_QUORUM_LOST;
@@ -126,6 +127,8 @@ static void drop_earlier_half(struct logs *logs)
     logs_remove_dropped_lines(logs);
 }
 
+/* Grows the array of parsed lines. At FACTS_MAX lines, first drops repetitive lines, and the older
+ * half too if that frees too little. */
 static void make_room_for_parsed_line(struct logs *logs)
 {
     if (logs->count == FACTS_MAX) {
@@ -215,7 +218,8 @@ static size_t intern_voter_list(struct logs *logs, const struct match *match)
     return logs->list_count;
 }
 
-/* Stores a parsed log line, unless it is too old or repeats another. Takes over its text. */
+/* Stores a parsed log line, unless it is too old or repeats another. Takes over its text. Also
+ * records the member addresses, voter list and hints about settings that the line gives. */
 void collect_parsed_line(struct logs *logs, struct match *match, bool newest_first)
 {
     const struct log_format *format = logs->format;
@@ -334,7 +338,7 @@ struct timed {
     const struct fact *fact;
 };
 
-static int by_time(const void *a, const void *b)
+static int compare_by_time(const void *a, const void *b)
 {
     const struct timed *one = a, *other = b;
     int order = compare_numbers(&one->at_ns, &other->at_ns);
@@ -351,7 +355,7 @@ static void find_voters(struct logs *logs)
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++)
         if (fact->kind == FACT_START || fact->kind == FACT_VOTER || fact->point_ns)
             timed[count++] = (struct timed){fact->at_ns, fact};
-    stable_sort(timed, count, sizeof *timed, by_time);
+    stable_sort(timed, count, sizeof *timed, compare_by_time);
     for (size_t i = 0; i < count; i++) {
         const struct fact *fact = timed[i].fact;
         struct member *voter = fact->kind == FACT_VOTER ? logs_member(logs, fact->peer) : NULL;

@@ -28,6 +28,8 @@ struct walk {
     struct layer layers[CONTAINER_DEPTH + 1];
 };
 
+/* Adds unpacked bytes to a layer's total. Returns false, with the error set, once the file has
+ * expanded too much or the walk was refused earlier. */
 static bool count_bytes_against_limit(void *meter, size_t count)
 {
     struct layer *layer = meter;
@@ -188,6 +190,8 @@ bool container_walk(const char *path, const struct container_visitor *visitor, s
     return !walk.refused;
 }
 
+/* Calls the visitor for each plain file in an open stream, unpacking archives and compressed data.
+ * Returns false if a size, count or nesting limit is exceeded. */
 bool container_walk_stream(struct log_stream *stream, const struct container_visitor *visitor,
                            struct error *error)
 {

@@ -37,6 +37,7 @@ struct document {
     struct record_fields row;
 };
 
+/* Empties the entry for a record that begins at line `number`. */
 static void clear_entry(struct log_entry *entry, uint64_t number)
 {
     entry->origin.label[0] = entry->origin.unit[0] = entry->line[0] = '\0';
@@ -44,6 +45,7 @@ static void clear_entry(struct log_entry *entry, uint64_t number)
     entry->number = number;
 }
 
+/* Appends a byte to the buffered text, unless that is full. A zero byte becomes a space. */
 static void add_byte(struct document *document, char c)
 {
     if (document->size + 1 < TEXT_SIZE)
@@ -122,6 +124,8 @@ static void parse_json_byte(struct document *document, char c)
 
 /* ---- CSV, by RFC 4180 ---- */
 
+/* Handles a finished CSV cell: in the header it sets the column's meaning, and later it adds a
+ * field to the current row. */
 static void end_cell(struct document *document)
 {
     size_t column = document->column++;
@@ -140,6 +144,8 @@ static void end_cell(struct document *document)
     }
 }
 
+/* Handles a finished CSV row: delivers it if it holds a log line, notes whether it was the header,
+ * and starts the next row. */
 static void end_row(struct document *document)
 {
     end_cell(document);
@@ -228,6 +234,7 @@ enum document_kind document_kind(const char *bytes, size_t size)
                                                                                     : DOCUMENT_NONE;
 }
 
+/* Creates a streaming parser for logs exported as JSON or CSV. It calls `take` for each record. */
 struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context)
 {

@@ -33,6 +33,7 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
+/* Returns the length of the run of letters, digits and "-_./@" at `at`. */
 static size_t name_length(const char *at)
 {
     size_t size = 0;
@@ -57,6 +58,7 @@ static void copy_origin_name(char name[ORIGIN_SIZE], const char *word, size_t si
     name[size] = '\0';
 }
 
+/* Returns true for a log level's name in any case, or for any single capital letter. */
 static bool is_level_word(const char *word, size_t size)
 {
     static const char *const levels[] = {"trace",   "debug", "info",  "notice", "warn",
@@ -90,7 +92,8 @@ static bool skip_pattern(const char **at, const char *shape)
 
 /* Each strip_* function returns the text inside its envelope, or NULL if the line is not in one. */
 
-/* Strips Docker Compose's prefix, such as "etcd1 | ". */
+/* Strips Docker Compose's prefix, such as "etcd1 | ". Stores the service in `entry`. Returns the
+ * rest of the line, or NULL without such a prefix. */
 static const char *strip_compose_prefix(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
@@ -121,8 +124,8 @@ static const char *strip_kubectl_prefix(const char *at, struct log_entry *entry)
     return end + 1;
 }
 
-/* Strips stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, or grep's
- * "FILE:". */
+/* Strips stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, or grep's "FILE:".
+ * Stores the names in `entry`. Returns the rest of the line, or NULL without such a prefix. */
 static const char *strip_name_prefix(const char *at, struct log_entry *entry,
                                      const struct date *today)
 {
@@ -147,7 +150,8 @@ static const char *strip_name_prefix(const char *at, struct log_entry *entry,
 }
 
 /* Strips syslog's "HOST PROGRAM[PID]: " after the time. Either the host or the PID may be missing,
- * and BusyBox has "FACILITY.LEVEL " before the program. */
+ * and BusyBox has "FACILITY.LEVEL " before the program. Stores the host and program in `entry`.
+ * Returns the rest of the line, or NULL without such a header. */
 static const char *strip_syslog_header(const char *at, struct log_entry *entry)
 {
     size_t host = name_length(at), address = strspn(at, "0123456789abcdefABCDEF:.");
@@ -173,7 +177,8 @@ static const char *strip_syslog_header(const char *at, struct log_entry *entry)
     return colon + 1;
 }
 
-/* Strips RFC 5424's "HOST PROGRAM PID ID DATA " after the time. DATA is "-" or in brackets. */
+/* Strips RFC 5424's "HOST PROGRAM PID ID DATA " after the time. DATA is "-" or in brackets. Stores
+ * the host and program in `entry`, and returns the rest of the line. */
 static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
 {
     for (int i = 0; i < 4; i++) {
@@ -192,7 +197,8 @@ static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
     return at;
 }
 
-/* Strips a container runtime's "stdout F " after the time. P instead of F marks a partial line. */
+/* Strips a container runtime's "stdout F " after the time. P instead of F marks a partial line.
+ * Returns the rest of the line, or NULL without these tags. */
 static const char *strip_cri_tags(const char *at)
 {
     bool is_one = (strncmp(at, "stdout ", 7) == 0 || strncmp(at, "stderr ", 7) == 0) &&
@@ -200,7 +206,8 @@ static const char *strip_cri_tags(const char *at)
     return is_one ? at + 8 : NULL;
 }
 
-/* Strips logcli's labels after the time, such as {pod="etcd-0", container="etcd"}. */
+/* Strips logcli's labels after the time, such as {pod="etcd-0", container="etcd"}. Stores the known
+ * ones in `entry`. Returns the rest of the line, or NULL without well-formed labels. */
 static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
@@ -235,7 +242,8 @@ static void store_collector_time(struct log_entry *entry, const struct stamp *st
         entry->received = *stamp;
 }
 
-/* Strips a collector's prefix that begins with a timestamp, and stores that time. */
+/* Strips a collector's prefix that begins with a timestamp, and stores that time. Also stores the
+ * origin that it names. Returns the rest of the line, or NULL without such a prefix. */
 static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
@@ -259,7 +267,8 @@ static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
 }
 
 /* Strips the prefix of journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST
- * PROGRAM[PID]: ". */
+ * PROGRAM[PID]: ". Stores the time, host and program in `entry`. Returns the rest of the line, or
+ * NULL without such a prefix. */
 static const char *strip_journal_full_prefix(const char *at, struct log_entry *entry,
                                              const struct date *today)
 {
@@ -283,7 +292,8 @@ static const char *strip_journal_full_prefix(const char *at, struct log_entry *e
     return inner;
 }
 
-/* Strips the journalctl formats that have no usable date. */
+/* Strips the journalctl formats that have no usable date. Stores any host and program in `entry`.
+ * Returns the rest of the line, or NULL for another format. */
 static const char *strip_undated_journal_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
@@ -303,7 +313,8 @@ static const char *strip_undated_journal_prefix(const char *at, struct log_entry
     return strip_syslog_header(skip_blanks(at), entry);
 }
 
-/* Removes ANSI colour codes. rsyslog writes the escape character as #033 and a tab as #011. */
+/* Removes ANSI colour codes. rsyslog writes the escape character as #033 and a tab as #011. Each
+ * #011 is turned back into a tab. */
 static void remove_colours(char *line)
 {
     char *to = strpbrk(line, "\033#");

@@ -25,6 +25,8 @@ bool kafka_number_after(const char *text, const char *label, uint64_t *number)
 
 /* ---- values ---- */
 
+/* Parses a non-negative number. Returns KAFKA_NOBODY for "-1", and KAFKA_NOT_LOGGED if `at` is NULL
+ * or holds no such number. */
 static int32_t parse_int_at(const char *at)
 {
     uint64_t number;
@@ -69,7 +71,8 @@ static size_t topic_name_length(const char *at)
     return strspn(at, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
 }
 
-static uint64_t topic_id_in(const char *text)
+/* Returns 0 if the text gives no topic id. */
+static uint64_t hash_of_topic_id_in(const char *text)
 {
     enum { ID_SIZE = 22 };
     char id[ID_SIZE + 1] = "";
@@ -141,7 +144,7 @@ static bool read_subject(enum subject subject, const char *at, struct kafka_line
         return (line->broker = parse_int_at(at)) >= 0;
     line->name = at;
     line->topic_size = line->name_size = topic_name_length(at);
-    line->topic_id = topic_id_in(at);
+    line->topic_id = hash_of_topic_id_in(at);
     if (subject == OF_TOPIC)
         return line->name_size > 0;
     size_t dash = line->name_size;
@@ -216,6 +219,8 @@ static const struct kafka_line empty_line = {.broker = KAFKA_NOT_LOGGED,
                                              .isr.count = KAFKA_NOT_LOGGED,
                                              .replicas.count = KAFKA_NOT_LOGGED};
 
+/* Parses a Kafka log message about a broker, topic or partition into its event and values. Returns
+ * `empty_line` for an unknown or NULL message. */
 struct kafka_line kafka_line_read(const char *message)
 {
     for (const struct form *form = forms; message && form < forms + countof(forms); form++) {

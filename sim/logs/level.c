@@ -140,6 +140,7 @@ struct level_mark level_find_in_line(const char *line, size_t size)
     return (struct level_mark){LEVEL_NONE, 0, 0};
 }
 
+/* Returns "fatal" or "error" for those levels, and "warning" for all others. */
 const char *level_name(enum log_level level)
 {
     return level == LEVEL_FATAL ? "fatal" : level == LEVEL_ERROR ? "error" : "warning";

@@ -11,14 +11,16 @@ enum { VALUE_SIZE = 4096, WORD_ROOM = 160 };
 /* The keys that hclog's text format prints first after a message, in order of preference, as in
  * "failed to heartbeat to: peer=..". The patterns expect that order, but hclog's JSON sorts keys
  * alphabetically, so this list is needed to restore it. */
-static const char *const subjects[] = {"peer",      "target",  "from",   "server-id",
-                                       "candidate", "node",    "leader", "follower",
-                                       "index",     "command", "address"};
+static const char *const leading_keys[] = {"peer",      "target",  "from",   "server-id",
+                                           "candidate", "node",    "leader", "follower",
+                                           "index",     "command", "address"};
 
-static size_t subject_rank(const char *key)
+/* Returns the key's index in `leading_keys`, where lower is preferred, or the list's length if the
+ * key is not in it. */
+static size_t leading_key_rank(const char *key)
 {
     size_t rank = 0;
-    while (rank < countof(subjects) && strcmp(subjects[rank], key) != 0)
+    while (rank < countof(leading_keys) && strcmp(leading_keys[rank], key) != 0)
         rank++;
     return rank;
 }
@@ -84,13 +86,13 @@ static void convert_hclog_json_to_text(char *line, size_t room, const struct jso
     json_copy_unescaped(message, words, sizeof words);
     text_add(&text, "%s [%s] %s%s%s", json_field_text(line, "@timestamp").text, level.text,
              module.text, *module.text ? ": " : "", words);
-    size_t bare = text.count, first = countof(subjects);
+    size_t bare = text.count, first = countof(leading_keys);
     struct json_item item;
     for (const char *at = line; json_next(&at, &item);)
-        first = min_u64(first, subject_rank(item.key));
+        first = min_u64(first, leading_key_rank(item.key));
     for (int pass = 0; pass < 2; pass++)
         for (const char *at = line; json_next(&at, &item);) {
-            bool is_first = first < countof(subjects) && subject_rank(item.key) == first;
+            bool is_first = first < countof(leading_keys) && leading_key_rank(item.key) == first;
             /* The first pass prints the leading key, and the second pass the others. Skip "@" keys
              * such as "@level", and "{}" values: hashicorp/raft logs its Raft struct, which is
              * empty in JSON. */

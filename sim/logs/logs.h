@@ -124,6 +124,8 @@ void logs_order(struct logs *logs);
 /* Infers the term of each parsed line that does not state one (terms.c). */
 void logs_find_terms(struct logs *logs);
 
+/* Returns true if the parsed line says that a node began a campaign or a pre-vote, or became
+ * leader. */
 static inline bool is_election(const struct fact *fact)
 {
     return fact->kind == FACT_CANDIDATE || fact->kind == FACT_PRECANDIDATE ||

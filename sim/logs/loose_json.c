@@ -31,6 +31,8 @@ static const char *skip_value(const char *at)
     return at;
 }
 
+/* Reads the next member or element of a JSON object or array, and advances `*at` past it. `*at`
+ * must be at the opening bracket or a comma. Returns false at the end. */
 bool json_next(const char **at, struct json_item *item)
 {
     const char *next = skip_blanks(*at);

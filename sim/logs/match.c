@@ -56,6 +56,7 @@ static bool starts_field(const char *at)
     return at[0] == '{' && (at[1] == '}' || (at[1] >= 'a' && at[1] <= 'z'));
 }
 
+/* Returns the length of a pattern's literal text up to its next {field} or its end. */
 static size_t literal_size(const char *at)
 {
     size_t size = 0;
@@ -150,6 +151,7 @@ static struct matcher *empty_matcher(void)
     return matcher;
 }
 
+/* Creates a matcher with the patterns of all log formats. */
 struct matcher *matcher_new(void)
 {
     struct matcher *matcher = empty_matcher();
@@ -239,6 +241,8 @@ static bool read_name(const char **at, const char *prefix, uint64_t *id, char la
     return true;
 }
 
+/* Reads a member's id or name, as the format writes it, into `*id`. `label` gets its name for
+ * display, except for a hexadecimal id. */
 static bool read_member(const char **at, const struct log_format *format, uint64_t *id,
                         char label[LABEL_SIZE])
 {
@@ -300,6 +304,7 @@ static size_t error_size(const char *at)
     return size;
 }
 
+/* Reads an error message, and stores its classified reason and the peer's port in the match. */
 static void read_error_reason(const char **at, struct match *match)
 {
     char error[1024];
@@ -472,6 +477,7 @@ static bool match_pattern_at(const struct log_format *format, const char *text, 
     return true;
 }
 
+/* Returns true if `key` is at `at`. An underscore in the key also matches a space. */
 static bool is_key_at(const char *at, const char *key, size_t size)
 {
     for (size_t i = 0; i < size; i++)
@@ -503,6 +509,8 @@ static const char *find_value_of_key(const char *line, const char *key, size_t s
     return NULL;
 }
 
+/* Parses the voters' ids from a stored line's text. Returns their number, or 0 if the list is
+ * missing, cut off or not as long as `fact->count`. */
 uint32_t log_parse_voters(const struct log_format *format, const struct fact *fact,
                           uint64_t voters[VOTERS_MAX])
 {

@@ -221,7 +221,7 @@ bool firewall_set(struct firewall *firewall, const struct lab_link *links, struc
     return true;
 }
 
-static bool add_chain(int kernel, uint32_t hook)
+static bool create_table_and_chain(int kernel, uint32_t hook)
 {
     struct netlink batch = {0};
     add_batch_delimiter(&batch, NFNL_MSG_BATCH_BEGIN);
@@ -255,7 +255,7 @@ struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
     *firewall = (struct firewall){.kernel = kernel, .host_count = plan->host_count};
     /* If links have delays, a process (relay.h) holds and resends every packet. Then hook the chain
      * into the router's output path instead of its forwarding path. */
-    if (add_chain(kernel, plan->delays ? NF_INET_LOCAL_OUT : NF_INET_FORWARD))
+    if (create_table_and_chain(kernel, plan->delays ? NF_INET_LOCAL_OUT : NF_INET_FORWARD))
         return firewall;
     set_firewall_error(error);
     firewall_close(firewall);

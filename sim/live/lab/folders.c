@@ -51,6 +51,7 @@ char *folders_create_root(const char *data, struct error *error)
     return root.data;
 }
 
+/* Unmounts the ramfs or deletes the folder that folders_create_root made, and frees `root`. */
 void folders_remove_root(char *root)
 {
     if (root && !strcmp(root, MOUNT_POINT))

@@ -144,6 +144,8 @@ bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
     return folder_recreate(lab_folder(lab, host), error);
 }
 
+/* Applies each link's cuts, loss, delays and bandwidth. Stores the time by which they were all in
+ * force in `*since_ns`. */
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
                    struct error *error)
 {

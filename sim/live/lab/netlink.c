@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+/* Appends the bytes, padded to netlink's alignment, and updates the current message's length. */
 void netlink_put_raw(struct netlink *request, const void *bytes, size_t size)
 {
     text_bytes(&request->bytes, bytes, size);
@@ -26,6 +27,7 @@ void netlink_begin_message(struct netlink *request, int type, int flags, const v
     netlink_put_raw(request, header, size);
 }
 
+/* Appends one attribute to the current message. */
 void netlink_put(struct netlink *request, int type, const void *value, size_t size)
 {
     struct nlattr head = {.nla_len = (uint16_t)(sizeof head + size), .nla_type = (uint16_t)type};
@@ -57,6 +59,7 @@ void netlink_end_nested(struct netlink *request)
     memcpy(request->bytes.data + start, &length, sizeof length);
 }
 
+/* Sends the request and reads the kernel's replies. Returns false, with errno set, on an error. */
 bool netlink_send(const struct netlink *request, int descriptor)
 {
     if (send(descriptor, request->bytes.data, request->bytes.count, 0) < 0)

@@ -35,6 +35,8 @@ static bool write_proc_file(const char *path, const char *value)
     return written;
 }
 
+/* Sets `error` to advice on how to allow namespaces, chosen by the sysctls and errno. Returns
+ * false. */
 static bool explain_namespace_error(struct error *error)
 {
     static const struct {
@@ -84,7 +86,7 @@ static int enter_new_network(void)
     return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
 }
 
-static void bring_device_up(struct netlink *request, int device)
+static void add_device_up_message(struct netlink *request, int device)
 {
     struct ifinfomsg link = {.ifi_index = device, .ifi_flags = IFF_UP, .ifi_change = IFF_UP};
     netlink_begin_message(request, RTM_NEWLINK, 0, &link, sizeof link);
@@ -167,8 +169,8 @@ static bool configure_host(uint32_t host, int router)
 {
     struct netlink request = {0};
     add_veth(&request, host, router);
-    bring_device_up(&request, LOOPBACK);
-    bring_device_up(&request, HOST_PORT);
+    add_device_up_message(&request, LOOPBACK);
+    add_device_up_message(&request, HOST_PORT);
     add_address(&request, LAB_SUBNET + host);
     add_neighbour(&request, HOST_PORT, GATEWAY);
     add_route(&request, HOST_PORT, LAB_SUBNET);
@@ -178,10 +180,10 @@ static bool configure_host(uint32_t host, int router)
 static bool configure_router(const struct lab_plan *plan)
 {
     struct netlink request = {0};
-    bring_device_up(&request, LOOPBACK);
+    add_device_up_message(&request, LOOPBACK);
     for (uint32_t host = 1; host <= plan->host_count; host++) {
         int port = ROUTER_PORTS + (int)host;
-        bring_device_up(&request, port);
+        add_device_up_message(&request, port);
         add_neighbour(&request, port, LAB_SUBNET + host);
         /* If links have delays, route the packets that the router itself creates (the firewall's
          * TCP resets) to the loopback device. The process that delays packets (relay.h) picks them
@@ -191,6 +193,8 @@ static bool configure_router(const struct lab_plan *plan)
     return send_request(&request);
 }
 
+/* Creates each host's network namespace, stores its descriptor in `namespaces`, and links it to the
+ * router's. On success, the caller ends up in the router's namespace. */
 static bool connect_hosts(const struct lab_plan *plan, int router, int *namespaces,
                           struct error *error)
 {

@@ -47,7 +47,8 @@ static void send_supervisor_report(int number, int descriptor)
 }
 
 /* Waits until the supervisor, the parent of the new process, reports whether the process started.
- * Returns 0 on success, otherwise an errno value. */
+ * Returns 0 on success, otherwise an errno value. Also stores the descriptor for intercepted fsync
+ * calls in `process->syncs`, if the report carries one. */
 static int await_start(struct child_process *process)
 {
     int failure = ECHILD;
@@ -70,6 +71,7 @@ static _Noreturn void report_errno_and_exit(void)
     _exit(127);
 }
 
+/* Replaces the environment by the inherited PATH, HOME=`folder`, and the NAME=VALUE `settings`. */
 static void set_environment(char *const *settings, const char *folder)
 {
     const char *inherited = getenv("PATH");
@@ -186,6 +188,7 @@ void process_signal(struct child_process *process, int signal)
         shutdown(process->socket, SHUT_RD);
 }
 
+/* Reads the ended process's exit status into a LAB_EXIT event, and kills its supervisor. */
 static struct lab_event make_exit_event(const struct child_process *process)
 {
     struct lab_event event = {.kind = LAB_EXIT, .at_ns = wall_ns()};
@@ -206,6 +209,8 @@ static void read_intercepted_sync(struct child_process *process)
         process->next = (struct lab_event){.kind = LAB_SYNC, .at_ns = wall_ns(), .sync = sync};
 }
 
+/* Stores the process's next output, intercepted fsync or exit in `process->next`, without waiting.
+ * `offset_ns` is the cache for realtime_to_monotonic_ns. */
 void process_read(struct child_process *process, uint64_t *offset_ns)
 {
     while (!process->has_next) {
@@ -245,6 +250,8 @@ static void close_descriptors(struct child_process *process)
     process->open = false;
 }
 
+/* Returns the pending event. Long output comes in pieces of at most LAB_MESSAGE_MAX bytes. Popping
+ * the exit event closes the process's descriptors. */
 struct lab_event process_pop_event(struct child_process *process)
 {
     struct lab_event event = process->next;
@@ -260,6 +267,7 @@ struct lab_event process_pop_event(struct child_process *process)
     return event;
 }
 
+/* Kills the process with its descendants, waits until they are gone, and releases its resources. */
 void process_close(struct child_process *process)
 {
     isolate_kill(process->supervisor);

@@ -91,6 +91,8 @@ static bool reserve_bandwidth(const struct relay *relay, struct queue *queue, ui
     return true;
 }
 
+/* Queues a copy of the packet on its link, due after the link's transmission time and random
+ * delays. Drops it if the link's buffer is full or it is not between two hosts. */
 static void enqueue_packet(struct relay *relay, struct queue *queues,
                            const struct tpacket2_hdr *frame, uint64_t sent_ns)
 {

@@ -19,6 +19,8 @@ uint64_t ticker_update_and_read(struct ticker *ticker, uint64_t machine_ns)
     return ticker->now_ns;
 }
 
+/* Returns the machine's time of the next tick or of `deadline_ns`, whichever is earlier, or
+ * UINT64_MAX if there is neither. `deadline_ns` is a time on the Raft clock. */
 uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns)
 {
     if (ticker->tick_ns) {

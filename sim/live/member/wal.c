@@ -14,6 +14,7 @@ void wal_encode_header(struct bytes *out)
     bytes_add(out, header, HEADER);
 }
 
+/* Appends one write-ahead log record: the write's term, vote, commit index and entries. */
 void wal_encode(struct bytes *out, const struct raft_write *write)
 {
     size_t start = out->size;
@@ -82,6 +83,8 @@ static enum wal_status decode_record(const uint8_t *record, size_t size, struct 
     return WAL_WHOLE;
 }
 
+/* Rebuilds the durable Raft state in `wal` by replaying a write-ahead log, up to the first torn or
+ * damaged record. `wal->valid_size` gets the size of the valid part. */
 enum wal_status wal_decode(const uint8_t *bytes, size_t size, struct wal *wal)
 {
     *wal = (struct wal){.durable = {.first = 1}};

@@ -20,6 +20,7 @@ struct cluster {
     uint32_t starts[LAB_HOSTS_MAX + 1];
 };
 
+/* Fills in raftsim's own version. Fails if a path is given or this build has no live nodes. */
 static bool find_builtin(struct server *server, const char *path, struct error *error)
 {
     if (path)
@@ -70,7 +71,7 @@ static bool builtin_supports_options(const struct server *server, const struct s
     return true;
 }
 
-static int run_member(void *context, uint32_t id)
+static int bind_port_and_run_member(void *context, uint32_t id)
 {
     struct member_plan *plan = context;
     const struct sockaddr_in *own = &plan->addresses[id];
@@ -114,7 +115,8 @@ static bool start_member(struct deployment *deployment, uint32_t id,
                                .syncs_are_held = deployment->holds_syncs,
                                .start = cluster->starts[id]++};
     return lab_start(deployment->lab, id,
-                     &(struct lab_process){.function = run_member, .context = &plan}, error);
+                     &(struct lab_process){.function = bind_port_and_run_member, .context = &plan},
+                     error);
 }
 
 static void close_cluster(struct deployment *deployment)

@@ -239,6 +239,7 @@ static const struct {
      "\"incoming-leader-snapshot-index\":", RECORD_SNAPSHOT_RESTORED},
 };
 
+/* Emits a trace event if the log line says that a snapshot was sent, failed or was applied. */
 static void read_snapshot_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     for (size_t i = 0; i < countof(snapshot_lines); i++) {
@@ -257,6 +258,7 @@ static void read_snapshot_line(struct deployment *deployment, uint32_t id, const
     }
 }
 
+/* Turns one log line of node `id` into trace events about snapshots, membership and elections. */
 static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     read_snapshot_line(deployment, id, line);

@@ -56,6 +56,7 @@ static const struct etcd_member_entry *latest_member_of(const struct etcd_cluste
     return NULL;
 }
 
+/* Returns true if the node's latest member joined by a membership change, not as a founder. */
 bool etcd_was_added_later(const struct deployment *deployment, uint32_t id)
 {
     const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
@@ -93,7 +94,7 @@ static void emit_membership_change(struct deployment *deployment, uint32_t id, s
 
 /* ---- log lines ---- */
 
-static struct short_text peer_url(uint32_t id)
+static struct short_text quoted_peer_url(uint32_t id)
 {
     struct short_text url;
     snprintf(url.text, sizeof url.text, "\"http://%.15s:%d\"", lab_address(id).text,
@@ -109,7 +110,7 @@ static size_t record_member_addition(struct deployment *deployment, const char *
 {
     struct etcd_member_entry *member = find_or_add_member(deployment->state, member_id);
     for (uint32_t id = 1; !member->node && id <= deployment->scenario->node_count; id++) {
-        if (!strstr(line, peer_url(id).text))
+        if (!strstr(line, quoted_peer_url(id).text))
             continue;
         member->node = id;
         if (!members_have(etcd_members(deployment), id))
@@ -208,6 +209,8 @@ static const struct raft_step *next_membership_step(const struct raft_members *m
     return addition;
 }
 
+/* Asks node `id` to carry out the next single step of the change: to add, promote or remove one
+ * member. */
 static void request_membership_change(struct deployment *deployment, uint32_t id,
                                       uint64_t change_id)
 {
@@ -224,13 +227,15 @@ static void request_membership_change(struct deployment *deployment, uint32_t id
         path = "/v3/cluster/member/promote";
     if (strstr(path, "/add"))
         snprintf(body, sizeof body, "{\"peerURLs\":[%s],\"isLearner\":%s}",
-                 peer_url(step->node).text, step->kind == RAFT_ADD_LEARNER ? "true" : "false");
+                 quoted_peer_url(step->node).text,
+                 step->kind == RAFT_ADD_LEARNER ? "true" : "false");
     else
         snprintf(body, sizeof body, "{\"ID\":\"%" PRIu64 "\"}",
                  member_id_of(deployment, step->node));
     http_client_post(deployment, id, path, body);
 }
 
+/* Sends a membership change or a leadership transfer to node `id` by HTTP. Ignores other inputs. */
 void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
                                 const struct raft_input *input)
 {

@@ -13,6 +13,7 @@ enum { MULTIPLIER_MAX = 10 };
 
 /* ---- settings ---- */
 
+/* Returns the minimum election timeout as a multiple of hashicorp/raft's 1 s, from 1 to 10. */
 uint64_t hashicorp_timeout_multiplier(const struct node_options *options)
 {
     return min_u64(max_u64(options->raft.election_min / LIBRARY_TIMEOUT_NS, 1), MULTIPLIER_MAX);
@@ -180,6 +181,8 @@ static bool is_stale_campaign_line(struct deployment *deployment, uint32_t id,
     return overtaken;
 }
 
+/* Emits the trace events that one matched log line of node `id` implies, and updates what is known
+ * about that node. */
 static void emit_events_for_line(struct deployment *deployment, uint32_t id,
                                  const struct match *match)
 {

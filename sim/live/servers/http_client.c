@@ -70,6 +70,7 @@ static void close_connection(struct connection *connection)
     *connection = (struct connection){.phase = CLOSED};
 }
 
+/* Closes the connection. Prints `outcome` first if its request has not had an outcome yet. */
 static void abandon_request(const struct pool *pool, struct connection *connection,
                             const char *outcome)
 {
@@ -116,6 +117,8 @@ static void format_request(const struct http_client *client, const struct http_w
     text_close(&body);
 }
 
+/* Writes as much of the request as the socket takes. On an error, abandons it as "refused" if
+ * nothing was sent, otherwise as "unknown". */
 static void send_request(const struct pool *pool, struct connection *connection)
 {
     ssize_t count = write(connection->socket, connection->request.data + connection->sent,
@@ -166,6 +169,8 @@ static struct connection *get_or_open_connection(struct pool *pool, uint32_t nod
     return spare && dial(pool->client, spare, node) ? spare : NULL;
 }
 
+/* Prepares an HTTP request to `node` with a value of `bytes` bytes, for the event loop to send.
+ * Prints "refused" if the node or size is invalid or no connection is available. */
 static void begin_write(struct pool *pool, const struct http_write *write, uint64_t id,
                         uint64_t node, uint64_t bytes)
 {
@@ -305,6 +310,8 @@ static bool run_post_command(struct pool *pool, char *line)
     return true;
 }
 
+/* Executes one command from raftsim: "write ID NODE BYTES", "linger on|off" or "post NODE PATH
+ * BODY". */
 static void handle_command_line(struct pool *pool, char *line)
 {
     uint64_t id, node, bytes;
@@ -384,6 +391,8 @@ static bool poll_once(struct pool *pool)
     return !polled[count].revents || read_commands(pool);
 }
 
+/* Prints "ready", then turns the commands on `input` into HTTP requests and prints their outcomes
+ * to `output`, until the input ends. Returns the exit status 0. */
 int http_client_run(const struct http_client *client, int input, int output)
 {
     struct pool *pool = allocate(1, sizeof *pool);

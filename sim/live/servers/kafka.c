@@ -82,6 +82,8 @@ static char *find_kafka_home_in_path(void)
     return home;
 }
 
+/* Finds the folder with Kafka's jars under `home`, and stores it and Kafka's version in `server`.
+ * Refuses versions before 3.9. */
 static bool find_jars(struct server *server, const char *home, struct error *error)
 {
     static const char *const places[] = {"/libs", "/libexec/libs" /* Homebrew */, ""};
@@ -107,6 +109,8 @@ static bool find_jars(struct server *server, const char *home, struct error *err
         home);
 }
 
+/* Locates Kafka by `path`, KAFKA_HOME or PATH, and fills in its path, version and preset. Also
+ * checks that its logging jar and Java are present. */
 static bool find_kafka(struct server *server, const char *path, struct error *error)
 {
     const char *home = path ? path : getenv("KAFKA_HOME");
@@ -267,6 +271,7 @@ static bool start_java(const struct deployment *deployment, uint32_t host,
     return started;
 }
 
+/* Writes the node's configuration files, formats its storage if that is new, and starts Kafka. */
 static bool start_member(struct deployment *deployment, uint32_t id,
                          const struct node_options *options, struct error *error)
 {

@@ -154,6 +154,7 @@ static void commit_up_to(struct kafka_partitions *partitions, const struct deplo
 
 /* ---- controllers ---- */
 
+/* Adds a logged partition creation or change to the controller's current operation. */
 static void read_partition_change(struct kafka_controller *controller,
                                   const struct deployment *deployment,
                                   const struct kafka_line *line)
@@ -170,6 +171,7 @@ static void read_partition_change(struct kafka_controller *controller,
     add_change(&controller->operation, &change);
 }
 
+/* Adds a logged fencing or unfencing of a broker to the controller's current operation. */
 static void read_fencing(struct kafka_controller *controller, const struct deployment *deployment,
                          const struct kafka_line *line)
 {
@@ -218,6 +220,8 @@ static void queue_operation_changes(struct kafka_partitions *partitions,
     }
 }
 
+/* Collects the metadata changes and the cause of the controller's current operation from a log
+ * line. At the operation's last line, queues the changes to wait for their commit. */
 static void read_active_controller_line(struct kafka_partitions *partitions,
                                         const struct deployment *deployment, uint32_t id,
                                         const char *text)
@@ -243,6 +247,8 @@ static void set_active_epoch(struct kafka_controller *controller, uint64_t epoch
     controller->cause = NULL;
 }
 
+/* Follows a controller's log: tracks whether it is active, collects its metadata changes while it
+ * is, and emits queued changes when the line shows their commit. */
 static void read_controller_line(struct kafka_partitions *partitions,
                                  const struct deployment *deployment, uint32_t id, const char *text)
 {

@@ -60,6 +60,8 @@ static void emit_event(const struct deployment *deployment, struct record record
     deployment->emit(deployment->context, record);
 }
 
+/* Emits the trace events for a KRaft "Completed transition to" line, such as the new role, leader
+ * and vote, and stores the new state in `voter`. */
 static void read_state_transition(struct kafka_voter *voter, const struct deployment *deployment,
                                   uint32_t id, const char *text)
 {
@@ -104,6 +106,8 @@ static enum raft_note_kind infer_refusal_reason(const struct kafka_voter *voter,
     return voter->knows_leader ? RAFT_NOTE_REFUSED_LEADER : RAFT_NOTE_REFUSED_LOG;
 }
 
+/* Emits RECORD_REFUSED for a logged rejection of a vote or pre-vote in the voter's current
+ * epoch. */
 static void read_vote_refusal(struct kafka_voter *voter, const struct deployment *deployment,
                               uint32_t id, const char *request)
 {

@@ -88,7 +88,8 @@ static void update_member_from_event(struct logged_member *member, const struct 
     }
 }
 
-/* Passes an event parsed from a log to deployment->emit, unless its node has not started yet. */
+/* Passes an event parsed from a log to deployment->emit, unless its node has not started yet. Also
+ * updates the node's remembered role, term and vote from the event. */
 void emit_logged_event(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);

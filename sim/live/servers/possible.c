@@ -101,6 +101,7 @@ struct node_options requested_options(const struct server *server, const struct 
     return options;
 }
 
+/* Returns the scenario key of the first option or host fault in which the two differ, or NULL. */
 const char *first_differing_option(const struct node_options *a, const struct node_options *b)
 {
 #define DIFFERS(member) (a->member != b->member)

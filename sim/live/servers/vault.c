@@ -165,6 +165,8 @@ static uint32_t count_voters(const char *line)
     return count;
 }
 
+/* Tracks Vault's start-up and its number of voters from a log line, and emits the line's Raft
+ * events once the real Raft instance runs. */
 static void read_log_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     struct vault *vault = deployment->state;

@@ -65,6 +65,7 @@ static void copy_secret(const struct session *session, const char *before, char 
     snprintf(secret, VAULT_SECRET_SIZE, "%.*s", (int)strcspn(at, "\""), at);
 }
 
+/* Initialises Vault, retrying until it succeeds, and stores the unseal key and the root token. */
 static void initialise_cluster(struct session *session)
 {
     while (!send_or_back_off(session, "PUT /v1/sys/init",
@@ -108,6 +109,8 @@ static void speed_up_autopilot(struct session *session)
         ;
 }
 
+/* Initialises the cluster if there is no unseal key yet, or joins it if this server is new. Then
+ * unseals the server, retrying until that works. The first server also speeds up autopilot. */
 void vault_set_up_and_unseal(struct vault_secrets *secrets, uint32_t id, uint32_t node_count)
 {
     struct session session = {.secrets = secrets, .id = id};

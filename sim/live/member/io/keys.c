@@ -12,6 +12,8 @@ struct member_keys {
     } nodes[];                              /* indexed by node id, 1 .. node_count */
 };
 
+/* Generates a random cluster id, and two TLS credentials per node: one that its peers trust, and
+ * one that they reject, for injecting faults. */
 struct member_keys *member_keys_new(uint32_t node_count)
 {
     struct member_keys *keys = allocate(1, sizeof *keys + (node_count + 1) * sizeof *keys->nodes);

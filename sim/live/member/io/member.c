@@ -164,6 +164,8 @@ static void send_unblocked_messages(struct member *member)
     member->held_end = at;
 }
 
+/* Sends Raft's outgoing messages, and defers those that must wait for the disk. Under a host fault
+ * that disables the loop or the transport, reports them as lost instead. */
 static void send_output(struct member *member)
 {
     const struct raft_output *output = &member->output;
@@ -270,6 +272,8 @@ static void finish_event(struct member *member)
 
 /* ---- events ---- */
 
+/* Tells Raft of each write up to `ticket`, which is now on disk. Sends the messages that waited for
+ * those writes, and applies committed entries. Exits if the sync failed. */
 static void on_synced(void *context, uint64_t ticket, const struct error *error)
 {
     struct member *member = context;
@@ -293,6 +297,8 @@ static void on_synced(void *context, uint64_t ticket, const struct error *error)
     finish_event(member);
 }
 
+/* Decodes a peer's message, reports its delivery and passes it to Raft. Returns false if the
+ * message is malformed. */
 static bool on_message_received(void *context, const struct mesh_message *received)
 {
     struct member *member = context;
@@ -343,6 +349,8 @@ static void on_alarm(uv_poll_t *poll, int status, int events)
     finish_event(member);
 }
 
+/* Reports the proposal and passes it to Raft. If a client awaits it and this node is a non-leader
+ * that is set to refuse clients, reports it as dropped instead. */
 static void propose_command(struct member *member, const struct member_order *order)
 {
     const struct raft_view *view = member->view;
@@ -488,6 +496,8 @@ static void on_sigterm(uv_poll_t *poll, int status, int events)
 
 /* ---- starting ---- */
 
+/* Opens the node's log file and loads it into `wal`, or exits. A new file gets the scenario's
+ * initial term and log at the first start, and an empty state at later starts. */
 static void open_storage(struct member *member, struct wal *wal)
 {
     const struct member_plan *plan = member->plan;
@@ -594,7 +604,7 @@ static bool watch_readable(uv_loop_t *loop, uv_poll_t *poll, int descriptor, uv_
 
 /* Returns a signalfd for SIGTERM. uv_signal_t is unsuitable: it relies on a process-wide pipe,
  * which may have been closed after the fork that created this process. */
-static int open_sigterm(void)
+static int block_sigterm_and_open_fd(void)
 {
     sigset_t set;
     sigemptyset(&set);
@@ -603,6 +613,8 @@ static int open_sigterm(void)
     return signalfd(-1, &set, SFD_CLOEXEC);
 }
 
+/* Creates the event loop and its timers, and watches the Raft alarm, standard input and SIGTERM.
+ * Exits on failure. */
 static void open_loop(struct member *member)
 {
     uv_loop_t *loop = &member->loop;
@@ -611,7 +623,7 @@ static void open_loop(struct member *member)
     if (uv_loop_init(loop) != 0 ||
         !watch_readable(loop, &member->alarm_poll, member->alarm, on_alarm) ||
         !watch_readable(loop, &member->order_poll, STDIN_FILENO, on_raftsim_command) ||
-        !watch_readable(loop, &member->sigterm_poll, open_sigterm(), on_sigterm))
+        !watch_readable(loop, &member->sigterm_poll, block_sigterm_and_open_fd(), on_sigterm))
         exit_with_error("cannot open an event loop: raise the limit of open files (ulimit -n)");
     uv_timer_init(loop, &member->dial_timer);
     uv_timer_init(loop, &member->start_timer);
@@ -623,6 +635,8 @@ static void open_loop(struct member *member)
     fcntl(STDIN_FILENO, F_SETFL, flags);
 }
 
+/* Runs one built-in live node: recovers its log, listens for peers and runs the event loop. Does
+ * not return. */
 void member_run(const struct member_plan *plan)
 {
     struct member *member = allocate(1, sizeof *member);

@@ -89,6 +89,7 @@ static void update_connection_state(struct peer *peer, enum disconnect failure)
     plan->changed(plan->context, peer->id, failure);
 }
 
+/* Marks the outgoing connection as working, and resets its back-off. */
 static void on_greeting_received(void *owner, struct stream *stream)
 {
     struct peer *peer = owner;
@@ -127,6 +128,7 @@ static void on_outgoing_stream_failed(void *owner, struct stream *stream, enum d
     uv_timer_start(&peer->backoff, on_backoff_over, peer->backoff_ns / NS_PER_MS, 0);
 }
 
+/* Connects to peer `id`, unless an outgoing connection exists or the back-off is still running. */
 void mesh_dial(struct mesh *mesh, uint32_t id)
 {
     static const struct stream_handlers handlers = {.opened = on_greeting_received,
@@ -139,6 +141,8 @@ void mesh_dial(struct mesh *mesh, uint32_t id)
     peer->out = stream_dial(mesh->listener.loop, &plan, id, &mesh->plan.addresses[id]);
 }
 
+/* Queues a copy of the message, and sends it or dials the peer. Reports the message as lost if the
+ * peer's queue is full. */
 void mesh_send(struct mesh *mesh, const struct mesh_message *message)
 {
     const struct mesh_plan *plan = &mesh->plan;
@@ -167,6 +171,7 @@ bool mesh_is_connected(const struct mesh *mesh, uint32_t peer)
     return mesh->peers[peer].connected;
 }
 
+/* Sets the identity that later dials to `peer` present. It does not dial. */
 void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *identity)
 {
     mesh->peers[peer].shown = *identity;
@@ -212,6 +217,8 @@ static void on_incoming_stream_failed(void *owner, struct stream *stream, enum d
     forget_incoming_stream(owner, stream);
 }
 
+/* Accepts a connection. Closes the one from UNVERIFIED_MAX accepts ago if that has still not
+ * authenticated itself. */
 static void on_connection(uv_stream_t *listener, int status)
 {
     static const struct stream_handlers handlers = {.opened = on_peer_authenticated,
@@ -251,6 +258,7 @@ struct mesh *mesh_open(uv_loop_t *loop, const struct mesh_plan *plan, struct err
     return NULL;
 }
 
+/* Frees the mesh once its last libuv handle has closed. */
 static void on_handle_closed(uv_handle_t *handle)
 {
     struct mesh *mesh = handle->data;

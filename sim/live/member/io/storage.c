@@ -74,6 +74,8 @@ static bool recover_log_file(struct storage *storage, struct bytes *contents,
            set_file_error(error, "write", storage->path, errno);
 }
 
+/* Opens or creates the log file, cuts off a torn tail, and loads the state into `wal`. A new file
+ * gets `first` as its first record. */
 bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
                   struct error *error)
 {
@@ -86,17 +88,21 @@ bool storage_open(struct storage *storage, const struct raft_write *first, struc
     return opened;
 }
 
+/* Buffers the write in memory. It reaches the file at the next storage_sync. */
 void storage_append(struct storage *storage, const struct raft_write *write)
 {
     wal_encode(&storage->collected, write);
     storage->collected_ticket = write->ticket;
 }
 
+/* Returns true if writes are buffered and no sync is running. */
 bool storage_can_sync(const struct storage *storage)
 {
     return storage->collected.size > 0 && !storage->syncing;
 }
 
+/* Appends the batch to the file and syncs it, then sleeps until `storage->until_ns`. Stores any
+ * errno value in `storage->failure`. */
 static void sync_batch(uv_work_t *work)
 {
     struct storage *storage = work->data;
@@ -118,6 +124,8 @@ static void on_batch_synced(uv_work_t *work, int status)
     storage->synced(storage->context, storage->batch_ticket, storage->failure ? &error : NULL);
 }
 
+/* Writes and syncs the buffered writes, taking at least `least_ns`, then calls `storage->synced`.
+ * Works in the thread pool of `loop`, or blocks the caller if `loop` is NULL. */
 void storage_sync(struct storage *storage, uv_loop_t *loop, uint64_t least_ns)
 {
     struct bytes spare = {.data = storage->batch.data, .room = storage->batch.room};

@@ -43,6 +43,7 @@ static uv_stream_t *socket_of(struct stream *stream)
 
 /* ---- closing ---- */
 
+/* Frees the stream: its timer is the last of its handles to close. */
 static void on_timer_closed(uv_handle_t *timer)
 {
     struct stream *stream = timer->data;
@@ -52,6 +53,7 @@ static void on_timer_closed(uv_handle_t *timer)
     free(stream);
 }
 
+/* Continues closing the stream by closing its timer. */
 static void on_socket_closed(uv_handle_t *tcp)
 {
     struct stream *stream = tcp->data;
@@ -73,7 +75,7 @@ static void fail_stream(struct stream *stream, enum disconnect why)
     stream->plan.handlers->failed(stream->plan.owner, stream, why);
 }
 
-static void on_timer(uv_timer_t *timer)
+static void on_failure_timer(uv_timer_t *timer)
 {
     struct stream *stream = timer->data;
     fail_stream(stream, stream->why);
@@ -83,7 +85,7 @@ static void schedule_failure(struct stream *stream, uint64_t ns, enum disconnect
 {
     stream->why = why;
     uv_update_time(stream->timer.loop);
-    uv_timer_start(&stream->timer, on_timer, (ns + NS_PER_MS - 1) / NS_PER_MS, 0);
+    uv_timer_start(&stream->timer, on_failure_timer, (ns + NS_PER_MS - 1) / NS_PER_MS, 0);
 }
 
 /* Fails the stream from the event loop. Use this for errors within a call from the owner, which
@@ -94,6 +96,8 @@ static void fail_asynchronously(struct stream *stream, enum disconnect why)
     schedule_failure(stream, 0, why);
 }
 
+/* Fails a dialed stream at once. An accepted stream ignores further input, and fails when the peer
+ * closes it or after the dial timeout. */
 static void refuse_peer(struct stream *stream, enum disconnect why)
 {
     if (stream->dialed) {
@@ -158,6 +162,7 @@ void stream_send(struct stream *stream, const uint8_t *bytes, size_t size)
 
 /* ---- reading ---- */
 
+/* Cancels the dial timeout, and tells the owner that the stream is open. */
 static void notify_opened(struct stream *stream)
 {
     uv_timer_stop(&stream->timer);
@@ -185,6 +190,8 @@ static void end_handshake(struct stream *stream)
         notify_opened(stream);
 }
 
+/* Refuses a frame with the wrong cluster, sender or receiver. On a dialed stream, a valid frame is
+ * the peer's greeting; on an accepted one, its payload goes to the owner. */
 static void handle_frame(struct stream *stream, const struct frame *frame)
 {
     const struct stream_plan *plan = &stream->plan;
@@ -249,6 +256,7 @@ static void on_read(uv_stream_t *tcp, ssize_t size, const uv_buf_t *buffer)
 
 /* ---- connecting ---- */
 
+/* Creates an unconnected stream with its TLS state, and starts its dial timeout. */
 static struct stream *stream_new(uv_loop_t *loop, const struct stream_plan *plan, bool dialed)
 {
     struct stream *stream = allocate(1, sizeof *stream);
