@@ -19,6 +19,8 @@ static void count_in_bucket(struct latency_bucket *buckets, uint64_t ns)
     bucket->longest_ns = max_u64(bucket->longest_ns, ns);
 }
 
+/* Adds one latency. The first LATENCIES_EXACT are stored exactly; after that, all of them move into
+ * a histogram. */
 void latencies_add(struct latencies *latencies, uint64_t ns)
 {
     if (latencies->count < LATENCIES_EXACT) {
@@ -39,7 +41,8 @@ void latencies_add(struct latencies *latencies, uint64_t ns)
     latencies->count++;
 }
 
-/* Returns the latency with this rank, where rank 1 is the shortest. */
+/* Returns the latency with this rank, where rank 1 is the shortest. Once the latencies are in a
+ * histogram, returns the longest latency in that rank's bucket. */
 uint64_t latencies_at(const struct latencies *latencies, uint64_t rank)
 {
     must(rank >= 1 && rank <= latencies->count);

@@ -38,6 +38,8 @@ struct column {
     size_t chained;                             /* positions before this one are in the chains */
 };
 
+/* Returns the hash table slot for the difference at `place`. The slot holds 1 + the latest chained
+ * position with the same hash, or 0. */
 static uint16_t *hash_chain_head(struct column *column, size_t place)
 {
     return &column->latest[(uint32_t)(column->steps[place] * UINT32_C(2654435761)) >> 24];
@@ -204,7 +206,7 @@ void *packed_access_compressed_row(const struct packed *array, const struct row_
 }
 
 /* Compresses the older half of the plain rows in array->recent into pages, and moves the newer half
- * to the front. */
+ * to the front. Also halves an enlarged page cache if no page was opened recently. */
 static void pack_older_half(struct packed *array, const struct row_type *type)
 {
     const size_t half = array->room / 2;

@@ -66,7 +66,7 @@ static inline void *packed_at(const struct packed *array, const struct row_type 
     return array->recent + (size_t)(index - array->first) * type->size;
 }
 
-/* Appends a row of zeros. */
+/* Appends a row of zeros, and returns it. */
 static inline void *packed_add(struct packed *array, const struct row_type *type)
 {
     if (__builtin_expect(array->count - array->first == array->room, 0))

@@ -32,6 +32,7 @@ bool paths_contain(const struct paths *paths, const char *path)
     return false;
 }
 
+/* Returns true if both paths exist and lead to the same file or folder. */
 bool path_is_same(const char *one, const char *other)
 {
     struct stat first, second;
@@ -45,6 +46,7 @@ bool path_is_regular(const char *path)
     return stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
+/* Returns "folder/name", or an empty path if that is too long. */
 struct joined_path path_join(const char *folder, const char *name)
 {
     struct joined_path path;
@@ -82,6 +84,7 @@ static int compare_paths(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
+/* Returns true for a folder on disk, or a "built-in:" folder that is compiled into raftsim. */
 bool path_is_folder(const char *path)
 {
     struct stat status;
@@ -115,6 +118,7 @@ bool paths_add_entries(struct paths *paths, const char *folder, struct error *er
     return true;
 }
 
+/* Returns true if `text` ends with `ending` and is longer than it. */
 bool ends_with(const char *text, const char *ending)
 {
     size_t length = strlen(text), rest = strlen(ending);

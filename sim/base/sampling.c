@@ -132,7 +132,9 @@ uint64_t effective_size_finish(struct size_estimator *size_estimator)
     return max_u64((uint64_t)effective, 1);
 }
 
-/* Finds the two ranks that bound a quantile's 95 % confidence interval. */
+/* Finds the two ranks among `all` values that bound the 95 % confidence interval of the quantile
+ * numerator/denominator. `independent` is the effective sample size. Returns false if it is too
+ * small. */
 bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t numerator,
                              uint64_t denominator, struct ranks *ranks)
 {

@@ -25,6 +25,8 @@ static bool is_within_file_size_limit(uint64_t size)
     return getrlimit(RLIMIT_FSIZE, &limit) == 0 && size <= limit.rlim_cur;
 }
 
+/* Writes a block at the end of the temporary file, which it creates on first use. Returns false if
+ * this or an earlier write failed. The caller advances file->size. */
 static bool write_block(struct spool_file *file, const double *items)
 {
     if (!file->stream && !file->failed)

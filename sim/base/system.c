@@ -65,7 +65,8 @@ static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
     return smallest;
 }
 
-/* Returns the CPU quota of this process's cgroups in whole CPUs, or UINT32_MAX if there is none. */
+/* Returns the CPU quota of this process's cgroups in whole CPUs, or UINT32_MAX if there is none.
+ * `root` is prepended to the /proc and /sys paths. */
 uint32_t system_cpu_limit(const char *root)
 {
     struct text path = {0};
@@ -158,6 +159,8 @@ static bool resolve_path(char *path, size_t size)
     return fits;
 }
 
+/* Stores the path of the running executable in `path`, or else that of the first raftsim in $PATH.
+ * Returns false on failure. */
 bool system_program_path(char *path, size_t size)
 {
 #ifdef LINUX
@@ -217,6 +220,7 @@ void system_close_fds_from(int first)
         close(descriptor);
 }
 
+/* Asks Linux to kill this process when its parent exits. Does nothing on other systems. */
 void system_die_with_parent(void)
 {
 #ifdef LINUX
@@ -233,6 +237,7 @@ void system_start_session_as_reaper(void)
 #endif
 }
 
+/* Kills this process's descendants on Linux, or else its process group. Does not return. */
 void system_kill_session_and_exit(void)
 {
 #ifdef LINUX

@@ -9,12 +9,15 @@
 #include "sim/base/stopwatch.h"
 #include "sim/base/text.h"
 
-static bool is_terminal(int descriptor)
+/* Returns true if the descriptor is a terminal, and TERM is not "dumb". */
+static bool is_smart_terminal(int descriptor)
 {
     const char *name = getenv("TERM");
     return isatty(descriptor) == 1 && !(name && strcmp(name, "dumb") == 0);
 }
 
+/* Returns the width of stdout's terminal, clamped to COLUMNS_LEAST..COLUMNS_MOST, or COLUMNS_USUAL
+ * if the width is unknown. */
 size_t terminal_columns(void)
 {
     struct winsize size = {0};
@@ -29,12 +32,12 @@ size_t terminal_columns(void)
 bool terminal_has_colours(void)
 {
     const char *no = getenv("NO_COLOR");
-    return is_terminal(STDOUT_FILENO) && !(no && *no);
+    return is_smart_terminal(STDOUT_FILENO) && !(no && *no);
 }
 
 bool terminal_can_rewrite_line(void)
 {
-    return is_terminal(STDERR_FILENO);
+    return is_smart_terminal(STDERR_FILENO);
 }
 
 /* ---- progress ---- */
@@ -87,6 +90,7 @@ void progress_show(struct progress *progress, uint64_t done, uint64_t all)
     text_close(&rest);
 }
 
+/* Erases the progress line from the terminal, if one is shown. */
 void progress_end(struct progress *progress)
 {
     if (!progress->rewrites || progress->shown_s <= 0)

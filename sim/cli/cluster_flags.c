@@ -193,6 +193,7 @@ static bool check_count_in_range(const struct spec_origin *origin, uint64_t coun
     return false;
 }
 
+/* Takes the number of voters from --nodes, the settings file or a default, and checks its range. */
 static bool choose_voter_count(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                                struct error *error)
 {
@@ -208,6 +209,8 @@ static bool choose_voter_count(struct resolved_cluster *cluster, const struct cl
                                 flags->nodes ? "" : " voters", error);
 }
 
+/* Sets the replication factors of the topic and of the offsets topic, and min.insync.replicas.
+ * Fails if a factor is 0 or exceeds the number of brokers. */
 static bool choose_replication_factors(struct resolved_cluster *cluster,
                                        const struct cluster_flags *flags, struct error *error)
 {
@@ -235,6 +238,8 @@ static bool choose_replication_factors(struct resolved_cluster *cluster,
                brokers, " (the number of brokers) as offsets.topic.replication.factor", error);
 }
 
+/* Sets Kafka's broker count, combined mode and replication factors from the flags, the settings
+ * file or defaults. For other systems, fails if --brokers or --replicas was given. */
 static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
                                              const struct cluster_flags *flags, struct error *error)
 {
@@ -265,6 +270,8 @@ static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
            choose_replication_factors(cluster, flags, error);
 }
 
+/* Takes the availability zones from --zones, or else their number from the settings file or a
+ * default. Fails if --zones is invalid or has too many zones. */
 static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                           struct error *error)
 {
@@ -343,7 +350,7 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
 }
 
 /* Copies the --objective flags among the scenario overrides, `changes`, into the cluster's
- * description. */
+ * description. Also appends them to the flags that reproduce the cluster. */
 static bool resolve_objectives(struct resolved_cluster *cluster, const struct settings *changes,
                                struct error *error)
 {

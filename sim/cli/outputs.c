@@ -127,8 +127,8 @@ bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenari
                   path, kind);
 }
 
-/* Checks that writing to the folder overwrites none of the command's inputs. Returns an exit
- * status. */
+/* Adds the command's input files to folder->reserved, and checks that the folder can be written
+ * without overwriting them. Prints any error, and returns an exit status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag)
 {
     struct error error;

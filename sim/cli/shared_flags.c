@@ -19,6 +19,7 @@
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 
+/* Prints to stderr why the scenario failed to load. */
 void print_errors(const struct scenario *scenario, const struct error *error)
 {
     struct text lines = {0};
@@ -280,7 +281,8 @@ bool take_objective(void *field, const char *argument, struct error *error)
     return add_scenario_override(flag, override, error);
 }
 
-/* Collects all --accept flags into one list, which replaces the scenario's list. */
+/* Parses --accept RULE, a safety rule that may break without failing the run. All such flags form
+ * one scenario override, which replaces the scenario's `accept` list. */
 bool take_accepted_rule(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;

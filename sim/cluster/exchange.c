@@ -18,6 +18,8 @@ static void add_change_json(const struct metadata_layout *layout,
     text_add(text, "],\"new_leader_epoch\":%s}", change->sets_leader ? "true" : "false");
 }
 
+/* Appends the command's "changes" list for display: at most two changes, limited to
+ * source->partition unless that is ELECTOR_ALL, and then a count of those left out. */
 static void add_changes_json(const struct metadata_layout *layout,
                              const struct exchange_source *source, struct text *text)
 {
@@ -37,6 +39,7 @@ static void add_changes_json(const struct metadata_layout *layout,
     text_add(text, "]");
 }
 
+/* Appends the elector's metadata command in a shortened JSON form, for a failure report. */
 static void add_command_json(const struct metadata_layout *layout,
                              const struct exchange_source *source, struct text *text)
 {

@@ -107,6 +107,8 @@ static bool matches_action_filters(const struct deed *fault, const struct fault_
            (!query->item || query->item == fault->item + 1) && (!query->lasting || action->ends_by);
 }
 
+/* Returns true if the fault passes all of the query's filters: its kind of action, the node or link
+ * that it hit, and when it was active there. */
 bool fault_matches(const struct cluster_state *cluster, const struct deed *fault,
                    const struct fault_query *query)
 {
@@ -134,6 +136,8 @@ bool fault_may_affect_link(const struct cluster_state *cluster, const struct dee
            fault_matches(cluster, fault, &query);
 }
 
+/* Returns the first matching fault that began after the fault `after`, or NULL. If `after` is NULL,
+ * the search starts at the run's first fault. */
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after)
 {
@@ -143,6 +147,8 @@ const struct deed *fault_next(const struct cluster_state *cluster, const struct 
     return NULL;
 }
 
+/* Returns the last matching fault that began before the fault `before`, or NULL. If `before` is
+ * NULL, the search starts at the latest fault. */
 const struct deed *fault_previous(const struct cluster_state *cluster,
                                   const struct fault_query *query, const struct deed *before)
 {
@@ -158,6 +164,7 @@ const struct deed *fault_find(const struct cluster_state *cluster, struct fault_
     return fault_previous(cluster, &query, NULL);
 }
 
+/* Returns when the fault ended. For an active fault, returns its planned end, or NS_MAX. */
 uint64_t fault_end_ns(const struct deed *fault)
 {
     return fault->running ? min_u64(fault->planned_end_ns, NS_MAX) : fault->ended_ns;

@@ -7,6 +7,7 @@ const char *node_name(const struct cluster_state *cluster, uint32_t id)
     return id ? cluster->scenario->nodes[id].name : "nobody";
 }
 
+/* Returns true unless a fault cuts the link. Over TCP, the reverse link must be up too. */
 bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to)
 {
     return from == to ||
@@ -21,6 +22,8 @@ bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, ui
            scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]].bandwidth;
 }
 
+/* Returns the Raft leader with the highest term among the nodes that are up and not blocked, or
+ * 0. */
 uint32_t cluster_leader(const struct cluster_state *cluster)
 {
     uint32_t leader = RAFT_NONE;
@@ -87,6 +90,7 @@ bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to)
            fault_targeted_link(fault, from, to);
 }
 
+/* Returns true if the fault affected this link when it began, even if it was healed since. */
 bool fault_targeted_link(const struct deed *fault, uint32_t from, uint32_t to)
 {
     if (from == to)

@@ -15,6 +15,8 @@ static void clear_group(struct subscription_group *group)
     memset(group->audience, 0, sizeof group->audience);
 }
 
+/* Resets the stream of trace events for a new run: clears its violations, counters and
+ * subscriptions. */
 void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
@@ -39,6 +41,8 @@ void stream_free(struct stream *stream)
     free(stream->accepted);
 }
 
+/* Passes the trace event to those observers in one subscription group that subscribed to its
+ * kind. */
 static inline void notify_group(void *subscribers, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -91,6 +95,8 @@ find_or_add_group_with_room(struct subscription_group *group, const uint8_t *kin
     return group;
 }
 
+/* Subscribes an observer to the kinds of trace event in `kinds`, a list that ends with
+ * RECORD_KINDS. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription)
 {
@@ -104,7 +110,7 @@ void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds
     subscribe_slot_to_kinds(group, position, kinds, messages);
 }
 
-static bool shows_data_loss(const char *rule)
+static bool is_data_loss_rule(const char *rule)
 {
     static const char *const rules[] = {"leader-completeness", "state-machine-safety",
                                         "write-never-lost", "acked-never-lost", "read-never-lost"};
@@ -114,9 +120,11 @@ static bool shows_data_loss(const char *rule)
     return false;
 }
 
+/* Returns true if the scenario's `continue_after` covers the rule. "until-loss" covers every rule
+ * except those about data loss or a failure of the user's code. */
 static bool continues_after_violation(const struct scenario *scenario, const char *rule)
 {
-    bool ends_all = shows_data_loss(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
+    bool ends_all = is_data_loss_rule(rule) || strcmp(rule, LIBRARY_FAILED) == 0;
     for (uint32_t i = 0; i < scenario->continue_after.count; i++) {
         const char *name = scenario->continue_after.items[i].name;
         if (strcmp(name, rule) == 0 || (strcmp(name, UNTIL_LOSS) == 0 && !ends_all))
@@ -137,10 +145,10 @@ const struct judge *stream_find_violation(const struct stream *stream, const cha
 /* Returns the first violation that shows a loss of data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream)
 {
-    if (stream->judge.broken && shows_data_loss(stream->judge.rule))
+    if (stream->judge.broken && is_data_loss_rule(stream->judge.rule))
         return &stream->judge;
     for (uint32_t i = 0; i < stream->damage_count; i++)
-        if (shows_data_loss(stream->damage[i].rule))
+        if (is_data_loss_rule(stream->damage[i].rule))
             return &stream->damage[i];
     return NULL;
 }

@@ -54,6 +54,8 @@ enum {
     MESSAGE_RECORDS = RECORD_DUPLICATED + 1,
     AUDIENCES = MESSAGE_RECORDS * (RAFT_MSG_KINDS - 1) + RECORD_KINDS
 };
+/* Returns the index in subscription_group.audience, the subscriber masks, for this kind of trace
+ * event. `message` is the message kind, and matters only for events about messages. */
 static inline size_t audience_of(uint8_t kind, uint8_t message)
 {
     return kind < MESSAGE_RECORDS ? (size_t)kind * RAFT_MSG_KINDS + message

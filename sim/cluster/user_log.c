@@ -7,7 +7,8 @@
 
 enum { KEPT = 1 << 14 };
 
-/* Stores a line that a user's code logged on this node, and emits a trace event for it. */
+/* Stores a line that a user's code logged on this node, and emits a trace event for it. Drops the
+ * line if KEPT / 2 lines were already stored after the first violation. */
 void cluster_log(const struct cluster_state *cluster, uint32_t node, const char *text)
 {
     struct stream *stream = cluster->stream;
@@ -32,12 +33,16 @@ void cluster_log(const struct cluster_state *cluster, uint32_t node, const char 
                                 .value = number});
 }
 
+/* Returns the user code's log line with this sequence number, or NULL if it has been
+ * overwritten. */
 const struct user_line *user_log_line(const struct cluster_state *cluster, uint64_t number)
 {
     const struct stream *stream = cluster->stream;
     return stream->user_line_count - number <= KEPT ? &stream->user_lines[number % KEPT] : NULL;
 }
 
+/* Fills `found` with the last lines that `nodes` (NULL means all) logged up to the time of the
+ * first violation, if any. Stores the oldest first, and returns the count. */
 static size_t collect_last_lines(const struct cluster_state *cluster, const struct raft_set *nodes,
                                  const struct user_line *found[USER_LINES_SHOWN])
 {
@@ -57,7 +62,7 @@ static size_t collect_last_lines(const struct cluster_state *cluster, const stru
 }
 
 /* Fills `found` with the user code's last log lines before the first violation or the end of the
- * run. Returns their count. */
+ * run. Returns their count. Prefers lines from the nodes involved in the violation. */
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN])
 {

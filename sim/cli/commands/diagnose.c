@@ -130,7 +130,7 @@ static void print_skipped(const struct logs *logs, const char *folder, FILE *out
     doc_write(&doc, out);
 }
 
-static void print_page_path(const char *path)
+static void print_html_timeline_path(const char *path)
 {
     struct text text = {0};
     text_escape(&text, path);
@@ -214,7 +214,7 @@ static int explain_logs(const struct diagnose_flags *given, char **argv, struct 
         if (given->scenario && !given->json)
             print_scenario_summary(argv[0], given->scenario, text_of(&summary));
         if (given->page && !given->json)
-            print_page_path(given->page);
+            print_html_timeline_path(given->page);
     }
     text_close(&scenario);
     text_close(&summary);

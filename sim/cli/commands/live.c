@@ -96,6 +96,7 @@ struct prepared {
     struct scenario scenario;
 };
 
+/* Prints the error message to stderr, and returns `status` unchanged. */
 static int print_failure(const char *lines, int status)
 {
     fprintf(stderr, "raftsim live: %s%s", lines, strchr(lines, '\n') ? "" : "\n");
@@ -193,6 +194,8 @@ static int run_once(const struct prepared *prepared)
     return status;
 }
 
+/* Draws the chart of real against simulated runs, and adds its path to `doc` unless the output is
+ * JSON. Returns false if drawing failed. */
 static bool draw_comparison_chart(const struct drawing_wanted *chart,
                                   const struct live_flags *given, struct doc *doc)
 {
@@ -242,6 +245,8 @@ static int run_seeds_and_report(struct live_study *study, const struct live_flag
     return status;
 }
 
+/* Handles --runs: checks the output folders, runs the seeds on real processes, and reports how they
+ * compare with the simulation. Returns the exit status. */
 static int run_repeatedly_and_compare(const struct prepared *prepared)
 {
     const struct live_flags *given = prepared->given;
@@ -299,6 +304,8 @@ static bool prepare_scenario(struct prepared *prepared, const struct scenario *s
     return variant_read(&prepared->scenario, scenario->file, NULL, &prepared->settings, error);
 }
 
+/* Finds the server, adapts the scenario to it, and runs the scenario on real processes, once or
+ * --runs times. `context` is the struct live_flags. Returns the exit status. */
 static int run_live(const char *program, const struct scenario *scenario, const void *context)
 {
     const struct live_flags *given = context;

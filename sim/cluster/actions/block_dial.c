@@ -29,6 +29,8 @@ static bool begin_blocking_dials(struct world *world, struct deed *fault)
     return deed_aim_links(world, fault, &block->link) && deed_begin(world, fault, HARMS_NOBODY);
 }
 
+/* Drops the packet if it is a connection attempt, and sets the error that the dialer gets, if
+ * any. */
 static void fail_dial(const struct deed *fault, const struct raft_message *message,
                       struct fate *fate)
 {

@@ -9,7 +9,8 @@ static const struct field fields[] = {
     {0},
 };
 
-/* The machine loses power first, because a destroyed machine sends no TCP resets. */
+/* Powers the node off, takes it down and wipes its disk. The power goes first, because a destroyed
+ * machine sends no TCP resets. */
 static void destroy_machine(struct world *world, uint32_t id)
 {
     world->nodes[id].unpowered++;
@@ -17,6 +18,7 @@ static void destroy_machine(struct world *world, uint32_t id)
     node_wipe(world, id);
 }
 
+/* Restores the destroyed node's power, and lets it start with its empty disk. */
 static void replace_machine(struct world *world, uint32_t id)
 {
     world->nodes[id].unpowered--;

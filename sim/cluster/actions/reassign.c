@@ -19,6 +19,7 @@ static bool check_reassignment(const struct reader *reader, const cJSON *item, c
            bind_has_epochs(reader, json_member(item, "do"));
 }
 
+/* Returns the partition's metadata on the current Raft leader, or NULL if there is no leader. */
 static const struct metadata_partition *partition_seen_by_controller(const struct world *world,
                                                                      uint32_t partition)
 {
@@ -46,6 +47,8 @@ static void request_reassignments(struct world *world, struct deed *operation, u
                                                     .reassignment = number});
 }
 
+/* Returns true until the controller has accepted reassignment `number` for all of the operation's
+ * partitions, and shows the target replicas for each. */
 static bool is_reassignment_in_progress(const struct world *world, const struct deed *operation,
                                         uint8_t number)
 {
@@ -61,6 +64,8 @@ static bool is_reassignment_in_progress(const struct world *world, const struct 
     return false;
 }
 
+/* Repeats the requests that the controller has not accepted. Then ends the operation if it is
+ * complete, or polls again in 100 ms. */
 static void poll_reassignment(struct world *world, struct deed *operation)
 {
     uint8_t number = ((const struct reassignment *)operation->params)->number;
@@ -97,6 +102,8 @@ static void cancel_earlier_moves(const struct world *world, struct deed *before,
     before->turns = turns;
 }
 
+/* Starts the operation, takes its partitions away from earlier running reassignments, and schedules
+ * its first poll. Returns false if it cannot begin. */
 static bool begin_reassignment(struct world *world, struct deed *operation)
 {
     const struct reassignment *reassignment = operation->params;

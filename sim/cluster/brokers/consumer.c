@@ -80,6 +80,8 @@ static uint64_t request_deadline_ns(const struct consumer *consumer,
            (request->api == API_JOIN ? JOIN_TIMEOUT_NS : consumer->client.plan->timeout_ns);
 }
 
+/* Closes the connection that carries this request, and fails the request. Group requests use a
+ * separate connection, whose loss makes the consumer forget its coordinator. */
 static void close_connection(struct world *world, struct consumer *consumer,
                              struct consumer_request *request)
 {
@@ -96,6 +98,8 @@ static void poll_soon(struct world *world, struct consumer *consumer)
     consumer_due_or_schedule(world, consumer, world->state.now_ns + 1);
 }
 
+/* Closes the request's connection if the request has timed out. If it is still in flight, schedules
+ * a poll for its deadline. */
 static void disconnect_if_timed_out(struct world *world, struct consumer *consumer,
                                     struct consumer_request *request)
 {
@@ -131,8 +135,8 @@ static void poll_once(struct world *world, struct consumer *consumer)
 
 /* ---- answers ---- */
 
-/* Handles a NOT_LEADER reply, and returns true if the known leader changed. Only a fetch reply
- * names the new leader (KIP-951). */
+/* Handles a NOT_LEADER reply by requesting fresh metadata. Adopts the new leader and returns true
+ * if a fetch reply names one (KIP-951). Otherwise backs off and returns false. */
 static bool on_not_leader(struct world *world, struct consumer *consumer,
                           struct consumer_request *request, struct assigned_partition *assigned)
 {
@@ -174,8 +178,10 @@ static void apply_partition_replies(struct world *world, struct consumer *consum
         send_leader_request(world, consumer, broker, API_FETCH);
 }
 
-static void on_answer(struct world *world, struct consumer *consumer,
-                      struct consumer_request *request)
+/* Traces the reply's delivery, ends the request, and passes the reply to the handler for its
+ * API. */
+static void dispatch_broker_reply(struct world *world, struct consumer *consumer,
+                                  struct consumer_request *request)
 {
     uint32_t broker = request->to;
     world_emit(world,
@@ -189,6 +195,8 @@ static void on_answer(struct world *world, struct consumer *consumer,
         apply_partition_replies(world, consumer, request, broker);
 }
 
+/* Handles an event of one request: serves it at the broker, retransmits a lost message, or lets the
+ * consumer handle a reset or reply and poll again. */
 static void on_request_event(struct world *world, struct consumer *consumer,
                              struct consumer_request *request, struct event *event)
 {
@@ -202,7 +210,7 @@ static void on_request_event(struct world *world, struct consumer *consumer,
         close_connection(world, consumer, request);
         poll_once(world, consumer);
     } else {
-        on_answer(world, consumer, request);
+        dispatch_broker_reply(world, consumer, request);
         poll_once(world, consumer);
     }
 }
@@ -227,6 +235,8 @@ void consumer_handle_event(struct world *world, struct event *event)
 
 /* ---- hooks of the network client ---- */
 
+/* Ends consumer `number`'s requests on its closed connection to the broker, and schedules a poll.
+ * Requests other than fetches back off. Group requests have their own connection, and continue. */
 static void on_disconnected(struct world *world, uint32_t number, uint32_t broker)
 {
     struct consumer *consumer = consumer_of(world, number);
@@ -258,6 +268,7 @@ static bool apply_new_metadata(struct world *world, uint32_t number)
 
 /* ---- setup for a run ---- */
 
+/* Resets consumer `number` for a new run, and schedules its first poll. */
 static void consumer_open(struct world *world, uint32_t number)
 {
     static const struct client_hooks hooks = {on_disconnected, apply_new_metadata};
@@ -285,6 +296,7 @@ static void consumer_open(struct world *world, uint32_t number)
     consumer_due_or_schedule(world, consumer, consumer->client.plan->from_ns + 1);
 }
 
+/* Prepares the simulated consumers for a new run. Does nothing in a run on real processes. */
 void consumers_open(struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;

@@ -114,6 +114,8 @@ struct consumer_requests {
     struct consumer_request *items[4];
 };
 
+/* Returns the four request slots that may hold a request to this broker. Callers must check each
+ * slot's `to`, because it may be idle or addressed to another broker. */
 static inline struct consumer_requests requests_to_broker(struct consumer *consumer,
                                                           uint32_t broker)
 {

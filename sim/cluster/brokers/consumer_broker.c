@@ -93,6 +93,8 @@ static bool read_partition(const struct world *world, struct consumer_request *r
     return to != from;
 }
 
+/* Answers a fetch or offset validation, or parks a fetch that has nothing to return yet. Answering
+ * a fetch wakes the requests that are queued behind it. */
 static void serve_fetch_or_validation(struct world *world, struct consumer *consumer,
                                       struct consumer_request *request)
 {

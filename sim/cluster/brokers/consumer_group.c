@@ -16,7 +16,9 @@ static void emit_coordinator_change(struct world *world, const struct consumer *
                                .index = consumer->client.number});
 }
 
-static void find_coordinator(struct world *world, struct consumer *consumer)
+/* Sends FindCoordinator to the least loaded broker, unless one is in flight. During a back-off, or
+ * if no broker can be asked, schedules a later poll instead. */
+static void send_find_coordinator_if_due(struct world *world, struct consumer *consumer)
 {
     struct consumer_request *find = &consumer->member.find;
     if (find->to || !consumer_due_or_schedule(world, consumer, find->retry_ns))
@@ -52,7 +54,7 @@ void member_poll(struct world *world, struct consumer *consumer)
 {
     const struct group_member *member = &consumer->member;
     if (!member->coordinator)
-        find_coordinator(world, consumer);
+        send_find_coordinator_if_due(world, consumer);
     else if (!member->request.to)
         send_group_request(world, consumer);
     bool blocked = !member_has_joined(member) || (!member->coordinator && consumer->invalid > 0);

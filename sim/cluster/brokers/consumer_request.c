@@ -59,6 +59,7 @@ void request_transmit(struct world *world, struct consumer *consumer,
     link_send(world, &message, client_draw(&consumer->client), request->losses);
 }
 
+/* Starts a new consumer request of kind `api` in the slot `request`, and sends it to the broker. */
 void request_send(struct world *world, struct consumer *consumer, struct consumer_request *request,
                   enum consumer_api api, uint32_t broker)
 {

@@ -69,6 +69,8 @@ static bool has_reason_to_fence(const struct controller_view *view, uint32_t bro
            view->brokers[broker].newest > view->intended.brokers[broker].incarnation;
 }
 
+/* Returns true if the registered broker's heartbeats are recent, show that it has applied its own
+ * registration, and do not now ask for a shutdown. */
 static bool has_reason_to_unfence(const struct controller_view *view, uint32_t broker)
 {
     const struct metadata_broker *registered = &view->applied->brokers[broker];
@@ -132,6 +134,7 @@ static void receive_heartbeat(struct controller_view *view, const struct elector
 
 /* ---- partitions ---- */
 
+/* Returns a mask of the partition's replica positions whose brokers are registered and unfenced. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;
@@ -202,6 +205,8 @@ static void advance_clock(struct controller_view *view, uint64_t now_ns)
     view->now_ns = now_ns;
 }
 
+/* Updates the view from the metadata that the node has applied: activates a leader that has caught
+ * up, resets view->intended if no command is in flight, and notes when brokers were unfenced. */
 static void sync_with_applied_metadata(struct controller_view *view)
 {
     if (view->leads && !view->active && view->applied->applied >= view->index) {
@@ -256,6 +261,8 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
     }
 }
 
+/* Applies the command to view->intended, the metadata that includes commands in flight. Returns how
+ * many of its partition changes took effect. */
 static uint32_t apply_to_intended_metadata(struct controller_view *view,
                                            const struct metadata_command *command)
 {

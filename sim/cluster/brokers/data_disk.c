@@ -22,6 +22,8 @@
  * 0. */
 #define DATA_DRAWS (UINT64_C(1) << 41)
 
+/* Draws how long the data disk's write with this sequence number takes: an fsync if some topic
+ * flushes every write, adjusted by active disk faults. */
 static uint64_t write_duration_ns(struct world *world, const struct node *node, uint64_t number)
 {
     uint64_t fsync_ns = 0;
@@ -71,7 +73,8 @@ static bool is_disk_idle_and_healthy(const struct world *world, const struct nod
 }
 
 /* Queues the write and returns true if it must wait for the disk. This is the slow path of
- * data_disk_try_defer_write, and is not inlined so that the fast path stays short. */
+ * data_disk_try_defer_write, and is not inlined so that the fast path stays short. If the disk is
+ * full, reports a disk failure instead, and also returns true. */
 __attribute__((noinline)) static bool queue_write(struct world *world, struct node *node,
                                                   uint32_t record, const struct packet *packet)
 {
@@ -178,6 +181,8 @@ void page_cache_flush(struct world *world, struct replica *replica, uint32_t par
         replica->cache.synced = replica->cache.aged = replica->end;
 }
 
+/* Returns the log end offset that survives: the synced offset with CACHE_LOST, or else a random
+ * offset that loses at least one of the unsynced records, if there are any. */
 static uint64_t log_end_after_power_loss(const struct world *world, const struct node *node,
                                          uint32_t partition, enum cache_loss loss)
 {

@@ -220,6 +220,8 @@ void fetch_resend_lost(struct world *world, struct node *node)
                  node->state.incarnation);
 }
 
+/* Appends the fetched records to the follower's log, syncs it if the topic flushes every write, and
+ * advances the follower's high watermark. */
 static void append_fetched_records(struct world *world, struct replica *replica,
                                    const struct fetched *fetched)
 {
@@ -313,6 +315,8 @@ static void update_fetch_state(struct follower *follower, uint64_t end, uint64_t
     follower->fetched_end = leader_end;
 }
 
+/* Lists the partition, once, for the next reply to the follower. If it has new `records`, marks
+ * that reply as due. */
 static inline void queue_partition_for_reply(struct fetch_session *session, struct news news,
                                              bool records)
 {
@@ -325,6 +329,9 @@ static inline void queue_partition_for_reply(struct fetch_session *session, stru
     session->news[session->news_count++] = news;
 }
 
+/* Adds a queued partition's new records and high watermark to the reply, and updates the follower's
+ * fetch state if this fetch omitted the partition. Skips a partition that is no longer led or
+ * queued. */
 static void add_partition_to_reply(struct world *world, struct draft *draft,
                                    const struct fetch_session *session, struct news news)
 {
@@ -382,6 +389,8 @@ static inline struct parked_fetch *parked_fetch_at(const struct parked_fetches *
     return &all->items[number & (all->room - 1)];
 }
 
+/* Drops the fetches that no longer wait from the front of the ring, and schedules the timeout of
+ * the first one that still does. */
 static void schedule_next_fetch_expiry(struct world *world)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
@@ -419,7 +428,8 @@ static void park_fetch(struct world *world, struct node *node, uint32_t follower
         schedule_next_fetch_expiry(world);
 }
 
-/* Dequeues the oldest waiting fetch, and puts its leader and follower into `event`. */
+/* Dequeues the oldest waiting fetch, and puts its leader and follower into `event`. Then schedules
+ * the next fetch's timeout. */
 void fetch_take_parked(struct world *world, struct event *event)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
@@ -516,6 +526,8 @@ __attribute__((noinline)) static bool reject_if_invalid(struct world *world,
     return true;
 }
 
+/* Rejects an invalid fetch offset. Otherwise records the follower's progress, queues the records
+ * that it lacks, advances the high watermark, and checks whether the follower may join the ISR. */
 static void serve_one_partition_of_fetch(struct world *world, struct node *node,
                                          struct fetch_session *session,
                                          const struct fetch_offset *asked, struct draft *rejections)

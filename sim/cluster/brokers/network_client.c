@@ -45,12 +45,16 @@ uint64_t client_draw(struct network_client *client)
     return chance_draw(~client->key, client->draws++);
 }
 
+/* Draws a back-off that starts at `first_ns` and doubles with each further failure. It has 20 %
+ * jitter, and is at most 1 s. */
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
 {
     uint64_t ns = exponential_backoff_ns(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
     return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
 }
 
+/* Schedules `event` for `at_ns` and stores the time in `*timer_ns`, unless the timer already fires
+ * by then. */
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
 {
     if (at_ns >= *timer_ns)
@@ -92,6 +96,7 @@ void link_mark_connected(struct network_client *client, uint32_t broker)
     client->links[broker].failures = 0;
 }
 
+/* Marks the connection as established and past Kafka's ApiVersions handshake. */
 void link_mark_ready(struct network_client *client, uint32_t broker)
 {
     link_mark_connected(client, broker);
@@ -99,7 +104,7 @@ void link_mark_ready(struct network_client *client, uint32_t broker)
 }
 
 /* Closes the client's connection to the broker, fails that connection's requests, and starts the
- * back-off. */
+ * back-off. Also requests a metadata refresh. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -122,6 +127,8 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
 
 /* ---- metadata: at the broker ---- */
 
+/* Returns the partition's leader and epoch as this broker tells them to clients. Under the rule
+ * `local_fallback`, a broker that knows no leader names itself. */
 struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t broker,
                                            uint32_t partition)
 {
@@ -200,7 +207,8 @@ static void copy_leaders_to_client(const struct world *world, struct network_cli
         client->listed[i] = leader_reported_by(world, broker, client->topic->first + i);
 }
 
-/* Answers a metadata request from the metadata that the broker has applied, even if it is stale. */
+/* Answers a metadata request from the metadata that the broker has applied, even if it is stale. A
+ * broker that is down or starting resets the connection, and a busy one answers later. */
 static void serve_metadata(struct world *world, struct network_client *client, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -303,6 +311,8 @@ void request_metadata_refresh(struct world *world, struct network_client *client
     arm_refresh_timer(world, client);
 }
 
+/* Sends a metadata request to the least loaded broker. If none can be asked, sets a retry time
+ * instead. */
 static void send_metadata_request(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;
@@ -334,6 +344,8 @@ void send_waiting_metadata_request(struct world *world, struct network_client *c
     arm_refresh_timer(world, client);
 }
 
+/* Closes the connection of a metadata request that has timed out, or sends one that is due. Then
+ * rearms the timer. Ignores outdated timer events. */
 static void on_refresh_timer(struct world *world, struct network_client *client)
 {
     struct refresh *refresh = &client->refresh;

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/brokers/parts.h"
 
+/* Allocates the state that tracks a user-supplied elector, with one view for each node. */
 struct own_elector *own_elector_new(uint32_t node_count)
 {
     struct own_elector *own = allocate(1, sizeof *own);
@@ -158,6 +159,9 @@ static void record_and_check_change(struct world *world, const struct metadata_c
                                           .detail = (uint8_t)reason});
 }
 
+/* Stores a command's origin and inferred reason, passes the command and its changes to the safety
+ * rules, and applies them to an active controller's view. `call` is the call's offset in
+ * own->calls. */
 static void record_and_check_command(struct world *world, struct metadata_command *command,
                                      size_t call)
 {

@@ -108,6 +108,7 @@ static struct event timer_event(const struct producer *producer, uint32_t broker
 
 /* ---- the backlog of a partition ---- */
 
+/* Stores the record's outcome, and emits a trace event for it unless the record has acks=0. */
 static void set_and_trace_record_outcome(struct world *world, uint32_t record,
                                          enum produce_outcome outcome, uint32_t broker)
 {
@@ -290,7 +291,8 @@ static void append_blocked_records(struct world *world, struct producer *produce
 
 /* ---- requests ---- */
 
-/* Adds the backlog's next batch to the request that ends with *last. Returns the batch's size. */
+/* Adds the backlog's next batch to the request that ends with *last. Returns the batch's size. With
+ * acks=0, the batch's records count as acknowledged at once. */
 static uint64_t add_batch_to_request(struct world *world, struct producer *producer,
                                      struct record_queue *backlog, uint32_t *last)
 {
@@ -361,6 +363,8 @@ static uint64_t oldest_request_deadline_ns(const struct producer *producer, uint
                : NS_MAX;
 }
 
+/* Sends produce requests to the broker while batches are ready and the connection allows it. Then
+ * arms the timer for the request timeout or the end of the reconnect back-off. */
 static void send_ready_batches(struct world *world, struct producer *producer, uint32_t broker)
 {
     struct pipeline *pipeline = &producer->pipelines[broker];
@@ -485,6 +489,8 @@ static void fail_all_requests(struct world *world, struct producer *producer, ui
         link_count_answer(world, &producer->client, broker);
 }
 
+/* Fails producer `number`'s requests to the broker, and sends what can now be sent. If the oldest
+ * request timed out, the broker may first handle the one queued behind it. */
 static void on_broker_disconnected(struct world *world, uint32_t number, uint32_t broker)
 {
     struct producer *producer = producer_of(world, number);
@@ -568,8 +574,11 @@ static bool clear_timer_if_due(const struct world *world, uint64_t *timer_ns)
     return true;
 }
 
-static void on_timer(struct world *world, struct producer *producer, uint32_t broker,
-                     uint64_t index)
+/* Handles a timer, and then runs the sender. A `broker`'s timer closes the connection if a request
+ * timed out. Otherwise `index` is BLOCKED_TIMER, or the partition whose expired records are given
+ * up. */
+static void on_producer_timer(struct world *world, struct producer *producer, uint32_t broker,
+                              uint64_t index)
 {
     if (broker) {
         clear_timer_if_due(world, &producer->pipelines[broker].timer_ns);
@@ -587,7 +596,10 @@ static void on_timer(struct world *world, struct producer *producer, uint32_t br
     run_sender(world, producer);
 }
 
-static void on_answer(struct world *world, struct producer *producer, const struct event *event)
+/* Handles a produce reply, a lost message or a connection reset, and then runs the sender. Requests
+ * complete in order; over TCP, a reply out of order closes the connection. */
+static void on_reply_or_connection_failure(struct world *world, struct producer *producer,
+                                           const struct event *event)
 {
     uint32_t broker = event->node;
     const struct broker_link *link = &producer->client.links[broker];
@@ -619,7 +631,7 @@ void producer_event(struct world *world, struct event *event)
     if (event->input == ANSWER_REQUEST)
         pipeline_on_request_arrival(world, producer, event);
     else if (event->input == ANSWER_DUE)
-        on_timer(world, producer, event->node, event->number >> 32);
+        on_producer_timer(world, producer, event->node, event->number >> 32);
     else
-        on_answer(world, producer, event);
+        on_reply_or_connection_failure(world, producer, event);
 }

@@ -81,6 +81,7 @@ static inline struct produced *record_of(const struct world *world, uint32_t rec
     return produced_at(world->state.brokers, record);
 }
 
+/* Returns the producer's queue of unacknowledged records for the partition. */
 static inline struct record_queue *backlog_of(const struct producer *producer, uint32_t partition)
 {
     return &producer->backlogs[partition - producer->client.topic->first];

@@ -36,6 +36,8 @@ struct request *pipeline_find_request(const struct producer *producer, const str
     return NULL;
 }
 
+/* Emits the trace event `message` once for each record of the produce request that begins with
+ * record `first`. */
 static void emit_for_each_record(struct world *world, uint32_t first, struct record message)
 {
     message.message = RAFT_MSG_PRODUCE;
@@ -108,6 +110,8 @@ static void set_request_stage(struct world *world, const struct producer *produc
                    event_for_produce_request(next, broker, ANSWER_REQUEST));
 }
 
+/* Hands each record of the request, from record `first` on, to its replica or queues it for the
+ * disk. Then answers the followers' fetches that waited for records. */
 static void handle_produce_request(struct world *world, struct node *node, uint32_t first)
 {
     for (uint32_t record = first; record && node->state.running;
@@ -176,6 +180,7 @@ void pipeline_serve_next_on_timeout(struct world *world, const struct producer *
         handle_produce_request(world, node, next->first);
 }
 
+/* Sends the broker's replies in request order, up to the first request with an undecided record. */
 static void answer_finished_requests(struct world *world, struct producer *producer,
                                      uint32_t broker)
 {

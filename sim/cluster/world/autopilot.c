@@ -8,6 +8,7 @@
 #define RECONCILE_NS (10 * NS_PER_S)
 #define STABILIZATION_NS (10 * NS_PER_S)
 
+/* Returns true if both nodes are up and not blocked, and their link is up in both directions. */
 static bool are_connected(const struct cluster_state *cluster, uint32_t a, uint32_t b)
 {
     return node_runs(cluster, a) && node_runs(cluster, b) && link_up(cluster, a, b) &&
@@ -37,6 +38,8 @@ static bool supports_membership_changes(const struct node *node)
     return !(node->state.backend.lacks >> RAFT_CONFIGURE & 1);
 }
 
+/* Makes autopilot remove the node from the cluster. Remembers why, and whether it was a voter, so
+ * that it can be promoted again if it returns. */
 static void mark_for_removal(struct world *world, uint32_t id, enum departure why)
 {
     struct seat *seat = &world->nodes[id].seat;
@@ -116,6 +119,9 @@ static struct raft_step next_membership_step(const struct world *world, uint32_t
     return (struct raft_step){(uint8_t)needed_membership_change(world, leader), leader};
 }
 
+/* Runs one round of the leader's autopilot: updates the members' health, periodically marks dead
+ * ones, and proposes the next membership change unless one is pending or leadership is being
+ * transferred. */
 static void run_autopilot(struct world *world, const struct node *leader)
 {
     struct autopilot *autopilot = &world->autopilot;

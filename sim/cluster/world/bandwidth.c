@@ -24,6 +24,7 @@ void bandwidth_free(struct world *world)
     packed_close(&world->bandwidth.command_bytes);
 }
 
+/* Stores the size of the most recently numbered client command, for message_bytes. */
 void set_command_size(struct world *world, uint64_t bytes)
 {
     struct bandwidth *bandwidth = &world->bandwidth;
@@ -55,7 +56,8 @@ uint64_t message_bytes(const struct world *world, const struct raft_message *lab
     return bytes;
 }
 
-static uint64_t link_rate(const struct world *world, size_t link)
+/* Returns the link's bandwidth, or 0 if it is unlimited. */
+static uint64_t link_bits_per_second(const struct world *world, size_t link)
 {
     return world->state.scenario->classes[world->state.scenario->link_classes[link]].bandwidth;
 }
@@ -80,7 +82,7 @@ bool bandwidth_enqueue(struct world *world, const struct raft_message *label, ui
         uint64_t rate, *idle_ns;
     } queues[] = {
         {scenario->nodes[label->from].bandwidth, &world->bandwidth.idle_ns[row]},
-        {link_rate(world, row + label->to), &world->bandwidth.idle_ns[row + label->to]},
+        {link_bits_per_second(world, row + label->to), &world->bandwidth.idle_ns[row + label->to]},
         {scenario->nodes[label->to].bandwidth, &world->bandwidth.idle_ns[label->to]},
     };
     for (size_t i = 0; i < countof(queues); i++) {

@@ -49,7 +49,8 @@ static bool read_client_message(const struct packet *message, struct client_mess
     return true;
 }
 
-/* Reports the message as lost, and takes ownership of it. */
+/* Reports the message as lost, and takes ownership of it. If it is a client's request, also
+ * schedules the client's failure event. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason)
 {
     const struct raft_message *label = &message->label;
@@ -70,6 +71,8 @@ void message_lose(struct world *world, struct packet *message, enum loss_reason 
     net_lose(world, message, reason);
 }
 
+/* Schedules the message's immediate arrival at its node or client, and takes ownership of it. For a
+ * message between nodes, also traces a long delay. */
 static void deliver_message(struct world *world, struct packet *message)
 {
     struct client_message client;
@@ -92,6 +95,8 @@ static void keep_worst_stall(struct packet *message, struct holdup stall)
         message->stall = stall;
 }
 
+/* Queues the message on the TCP stream of the end `name`, and takes ownership of it. Nothing is
+ * sent until connection_flush. */
 void connection_write(struct connection *connection, enum end_name name, struct packet *message)
 {
     struct connection_end *end = &connection->ends[name];
@@ -158,6 +163,8 @@ static uint8_t first_message_kind(const struct connection_end *end, struct tcp_r
                                                                      : RAFT_MSG_KINDS;
 }
 
+/* Wraps the TCP segment in a network packet. Sets fate->bare if the packet is not labelled with a
+ * message's kind, which is looked up only while a fault interferes with messages. */
 static struct packet *build_packet(struct world *world, const struct connection *connection,
                                    const struct wire *wire, struct fate *fate)
 {
@@ -180,6 +187,8 @@ static struct packet *build_packet(struct world *world, const struct connection 
     return packet;
 }
 
+/* Sends one TCP packet. If it is lost or waits for bandwidth, notes that on the messages that it
+ * delays. If a fault refuses it, the sender gets a reset one round trip later. */
 static void transmit_packet(struct world *world, struct connection *connection,
                             const struct wire *wire)
 {
@@ -242,6 +251,7 @@ uint64_t connection_flush(struct world *world, struct connection *connection)
     return next_ns;
 }
 
+/* Returns true if this end's node has changed its address or has no power. */
 static bool is_unreachable(const struct world *world, const struct connection_end *end)
 {
     return end->moved || (end->node && world->nodes[end->node].unpowered > 0);
@@ -254,6 +264,8 @@ static void send_reset(struct world *world, struct connection *connection, enum 
                     &(struct wire){.to = !from, .failure = failure, .tcp.kind = TCP_RESET});
 }
 
+/* Handles an arriving TCP packet, and delivers the messages that it completes. An unreachable end
+ * loses the packet, and a closed end answers with a reset. */
 void connection_receive(struct world *world, struct connection *connection, const struct wire *wire)
 {
     struct connection_end *end = &connection->ends[wire->to], *peer = &connection->ends[!wire->to];
@@ -281,6 +293,8 @@ void connection_receive(struct world *world, struct connection *connection, cons
         peer->stall = (struct holdup){0};
 }
 
+/* Closes the end `name`, and records `failure` unless there was an earlier one. With
+ * DISCONNECT_RESET, an open and reachable end also sends a reset to its peer. */
 void connection_close(struct world *world, struct connection *connection, enum end_name name,
                       enum disconnect failure)
 {

@@ -58,6 +58,8 @@ static uint64_t draw_sync_ns(struct world *world, const struct node *node, uint3
     return plan_write_ns(world, node->state.id, number, usual_ns);
 }
 
+/* Starts a commit of two disk syncs, and schedules the end of the first. The commit completes at
+ * once if it is fast enough, or if the disk only pretends to sync. */
 static void begin_database_commit(struct world *world, struct node *node)
 {
     struct database *database = &node->database;
@@ -128,7 +130,8 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
     return index;
 }
 
-/* Starts a database commit, or ends one of its syncs. */
+/* Starts a database commit, or ends one of its syncs. After the last sync, the node continues to
+ * apply entries. A blocked node or stalled disk postpones the event. */
 void database_handle_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
