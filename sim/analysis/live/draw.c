@@ -27,7 +27,7 @@ size_t live_study_pick_chart_metric(const struct live_study *study)
     return best;
 }
 
-static struct drawn_samples finite_samples(const struct metric_sample_list *samples)
+static struct drawn_samples finite_prefix_of_sorted(const struct metric_sample_list *samples)
 {
     struct drawn_samples drawn = {.items = samples->items, .all = samples->count};
     while (drawn.count < drawn.all && isfinite(drawn.items[drawn.count]))
@@ -42,8 +42,8 @@ enum drawn live_study_draw(const void *of, const char *folder, const char *name,
     const struct live_study *study = of;
     size_t at = live_study_pick_chart_metric(study);
     const struct live_metric *metric = live_metric_at(at);
-    struct drawn_samples real = finite_samples(&study->real[at]),
-                         simulated = finite_samples(&study->simulated[at]);
+    struct drawn_samples real = finite_prefix_of_sorted(&study->real[at]),
+                         simulated = finite_prefix_of_sorted(&study->simulated[at]);
     struct diagram diagram = {
         .x = {.label = metric->words, .time = metric->kind != LIVE_METRIC_COUNTER},
         .y = {.label = "fraction at or below this value", .from = 0, .to = 1}};

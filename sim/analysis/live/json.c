@@ -14,6 +14,7 @@ static void add_value_with_interval(cJSON *object, const char *name, struct metr
     tree_add_number(member, "high", value.interval.high);
 }
 
+/* Adds the samples' count, mean, p50 and p90 as the member `name`, and returns that member. */
 static cJSON *add_sample_summary(cJSON *object, const char *name,
                                  const struct metric_sample_list *samples)
 {
@@ -31,6 +32,8 @@ static const char *difference_size_name(bool differs, bool large)
     return !differs ? NULL : large ? "large" : "slight";
 }
 
+/* Adds the members "size", "difference" and "tail", which say how the real samples differ from the
+ * simulated ones. */
 static void add_difference_json(cJSON *object, const struct distance *distance)
 {
     char statistic[24] = "mean";

@@ -75,8 +75,10 @@ static void write_fault_tsv_line(FILE *out, const struct cluster_state *cluster,
     fputc('\n', out);
 }
 
-static void write_trace_event(void *state, const struct cluster_state *cluster,
-                              const struct record *record)
+/* Writes an event to the trace, and to faults.tsv if an action begins or ends. If `narrates` is
+ * set, an event such as a vote also goes into its node's log, as a sentence. */
+static void write_event_to_kept_files(void *state, const struct cluster_state *cluster,
+                                      const struct record *record)
 {
     const uint8_t *logged =
         KINDS(RECORD_STARTED, RECORD_CRASHED, RECORD_TERM, RECORD_BECAME_FOLLOWER,
@@ -101,8 +103,9 @@ void kept_files_subscribe(struct kept_files *kept_files, const struct cluster_st
 {
     kept_files->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
     if (kept_files->scenario)
-        cluster_subscribe(cluster, record_all_kinds,
-                          (struct subscription){.observe = write_trace_event, .state = kept_files});
+        cluster_subscribe(
+            cluster, record_all_kinds,
+            (struct subscription){.observe = write_event_to_kept_files, .state = kept_files});
 }
 
 /* Saves the file if `ok`, and discards it after an earlier failure. Returns the new `ok`. */

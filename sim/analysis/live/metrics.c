@@ -90,6 +90,7 @@ static void add_term_count_sample(const struct sample_source *source)
                sum_machine_stalls_in_outages_ns(source));
 }
 
+/* Returns true if the scenario has clients, and the run measured any commands (writes). */
 static bool has_requests(const struct run *run)
 {
     return run->scenario->client_count > 0 && measures_service(run->measures)->any[FLOW_COMMANDS];
@@ -98,7 +99,7 @@ static bool has_requests(const struct run *run)
 /* Returns the longest wait of any client after the first election. The wait for the first leader is
  * excluded: it always differs from the simulation, and could hide a real difference in a shorter
  * wait. */
-static struct interval longest_wait(const struct run *run)
+static struct interval longest_wait_after_startup(const struct run *run)
 {
     const struct episode *start;
     measures_episodes(run->measures, &start);
@@ -108,7 +109,7 @@ static struct interval longest_wait(const struct run *run)
 static void add_longest_wait_sample(const struct sample_source *source)
 {
     if (has_requests(source->run))
-        add_duration_sample(source, longest_wait(source->run));
+        add_duration_sample(source, longest_wait_after_startup(source->run));
 }
 
 /* Adds a sample: the longest wait of any client before the first fault. If the run's longest wait
@@ -119,7 +120,7 @@ static void add_wait_before_faults_sample(const struct sample_source *source)
     const struct run *run = source->run;
     if (!has_requests(run))
         return;
-    struct interval judged = longest_wait(run);
+    struct interval judged = longest_wait_after_startup(run);
     bool calm =
         !fault_find(run->cluster, (struct fault_query){.during = timespan_until(judged.to_ns)});
     uint64_t wait_ns = calm ? judged.to_ns - judged.from_ns
@@ -244,6 +245,7 @@ const struct live_metric *live_metric_at(size_t index)
     return &compared_metrics[index];
 }
 
+/* Returns the index in compared_metrics of the metric `name`, which must exist. */
 size_t live_metric_index_by_name(const char *name)
 {
     size_t at = 0;
@@ -263,6 +265,7 @@ static struct value infinite_if_unfinished(const struct sample_source *source, s
     return endless ? (struct value){.known = true, .number = INFINITY} : value;
 }
 
+/* Adds the value of the metric `ref` in each outage that the metric covers. */
 static void add_sample_per_outage(const struct sample_source *source, const struct metric_ref *ref)
 {
     const struct episode *outages;

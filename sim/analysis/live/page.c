@@ -17,9 +17,9 @@ static struct short_text format_metric_value(const struct live_metric *metric, d
     return result_time_text((struct result_time){.known = true, .ms = number});
 }
 
-static struct metric_estimate quantile_or_mean(const struct live_metric *metric,
-                                               const struct metric_sample_list *samples,
-                                               uint64_t percent)
+static struct metric_estimate
+mean_if_counter_else_quantile(const struct live_metric *metric,
+                              const struct metric_sample_list *samples, uint64_t percent)
 {
     return metric->kind == LIVE_METRIC_COUNTER ? mean_with_confidence(samples)
                                                : quantile_with_confidence(samples, percent);
@@ -71,6 +71,7 @@ static void describe_tail_difference(const struct live_study *study, size_t at, 
              short_count(study->simulated[at].count).text);
 }
 
+/* Appends how the metric behind the verdict differs, and which failover phase differs most. */
 static void describe_main_difference(const struct live_study *study, struct text *text)
 {
     const struct live_metric *metric = live_metric_at(study->culprit);
@@ -170,11 +171,12 @@ static void add_metric_row(const struct live_study *study, size_t at, struct doc
     text_add(doc_row(doc, ""), "%s%s", metric->kind == LIVE_METRIC_PHASE ? "  " : "",
              metric->words);
     doc_cell(doc, short_count(study->real[at].count).text);
-    doc_cell(
-        doc,
-        format_metric_value(metric, quantile_or_mean(metric, &study->real[at], 50).value).text);
+    doc_cell(doc, format_metric_value(
+                      metric, mean_if_counter_else_quantile(metric, &study->real[at], 50).value)
+                      .text);
     doc_cell(doc,
-             format_metric_value(metric, quantile_or_mean(metric, &study->simulated[at], 50).value)
+             format_metric_value(
+                 metric, mean_if_counter_else_quantile(metric, &study->simulated[at], 50).value)
                  .text);
     if (!metric->criterion)
         return;
@@ -185,6 +187,8 @@ static void add_metric_row(const struct live_study *study, size_t at, struct doc
     doc_paint(doc, distance->differs ? PAINT_BAD : distance->noisy ? PAINT_WARN : PAINT_NONE);
 }
 
+/* Adds a table of the real and simulated value of each judged metric. A failover's phases are
+ * listed only if the failover differs. Adds nothing if scheduling delays spoiled every real run. */
 static void add_comparison_table(const struct live_study *study, struct doc *doc)
 {
     static const struct doc_column columns[] = {
@@ -212,6 +216,8 @@ static void add_comparison_table(const struct live_study *study, struct doc *doc
     doc_print(doc, "\n");
 }
 
+/* Appends sentences on the real runs: their verdicts, concurrency and scheduling delays, the harms
+ * that could not be checked, and the settings that were overridden. */
 static void add_run_summary(const struct live_study *study, struct text *text)
 {
     static const char *const words[VERDICT_COUNT] = {

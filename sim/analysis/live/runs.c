@@ -151,6 +151,8 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
 
 /* ---- in the parent ---- */
 
+/* Records `end` as the reason for stopping, and sends SIGTERM to each child. Does nothing if the
+ * runs are already being stopped. */
 static void stop_all_runs(struct pool *pool, enum live_end end)
 {
     if (pool->end != LIVE_RAN)
@@ -160,6 +162,7 @@ static void stop_all_runs(struct pool *pool, enum live_end end)
         kill(pool->children[i].pid, SIGTERM);
 }
 
+/* Forks a child that runs the next seed. If that fails, stores an error and stops all runs. */
 static void fork_next_run(struct pool *pool)
 {
     struct live_study *study = pool->study;
@@ -244,7 +247,8 @@ static bool was_run_disturbed_by_load(const struct live_study *study,
 }
 
 /* Adds a real run's results to the study. If the machine's scheduling delays were too long,
- * discards the run's samples and queues its seed again, up to the repeat limit. */
+ * discards the run's samples and queues its seed again, up to the repeat limit. Also adjusts the
+ * limit on concurrent runs. */
 static void add_finished_run(struct pool *pool, const struct child *child,
                              const struct run_summary *outcome)
 {
@@ -305,7 +309,9 @@ static void collect_child_result(struct pool *pool, const struct child *child, i
         stop_all_runs(pool, outcome.end);
 }
 
-static void read_from_child(struct pool *pool, uint32_t at)
+/* Reads from the child at index `at`, whose first byte announces that its cluster is up. At the end
+ * of its output, reaps the child, removes it from the pool and collects its result. */
+static void read_from_child_or_reap_it(struct pool *pool, uint32_t at)
 {
     unsigned char bytes[4096];
     struct child child = pool->children[at];
@@ -324,7 +330,8 @@ static void read_from_child(struct pool *pool, uint32_t at)
     free(child.sent.data);
 }
 
-static void wait_for_children(struct pool *pool)
+/* Waits up to 100 ms for output, and reads from each child that has some or has exited. */
+static void poll_and_read_children(struct pool *pool)
 {
     for (uint32_t i = 0; i < pool->count; i++)
         pool->polled[i] = (struct pollfd){.fd = pool->children[i].socket, .events = POLLIN};
@@ -332,10 +339,11 @@ static void wait_for_children(struct pool *pool)
         return;
     for (uint32_t i = pool->count; i-- > 0;)
         if (pool->polled[i].revents)
-            read_from_child(pool, i);
+            read_from_child_or_reap_it(pool, i);
 }
 
-/* Runs all seeds on real servers, as many at once as the machine can handle. */
+/* Runs all seeds on real servers, as many at once as the machine can handle. Stores their samples,
+ * harms and objectives in `study`. */
 enum live_end live_study_run_real(struct live_study *study)
 {
     struct progress progress = progress_begin("real runs");
@@ -362,7 +370,7 @@ enum live_end live_study_run_real(struct live_study *study)
         else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && can_start_run(&pool))
             fork_next_run(&pool);
         progress_show(&progress, study->done, pool.seed_count);
-        wait_for_children(&pool);
+        poll_and_read_children(&pool);
     }
     progress_end(&progress);
     struct system_load last = system_load();

@@ -40,6 +40,7 @@ int live_verdict_exit_status(enum agreement agreement)
     return agreements[agreement].status;
 }
 
+/* Simulates the seed first_seed + `job`, and serialises the run's samples into `result`. */
 static void simulate_one_seed(void *context, struct run **worlds, uint64_t job,
                               struct bytes *result)
 {
@@ -49,6 +50,7 @@ static void simulate_one_seed(void *context, struct run **worlds, uint64_t job,
     live_metrics_serialise_samples(worlds[0], NULL, result);
 }
 
+/* Adds one simulated run's serialised samples to the study. Returns true to continue the batch. */
 static bool add_simulated_run(void *context, uint64_t job, const struct bytes *result)
 {
     struct live_study *study = context;
@@ -167,6 +169,7 @@ static double processing_allowance_ms(const struct scenario *scenario)
     return (double)timeout_ns / SLACK_DIVISOR / (double)NS_PER_MS;
 }
 
+/* The samples must be sorted, so that the infinite ones come last. */
 static size_t count_finite_samples(const struct metric_sample_list *samples)
 {
     size_t count = 0;
@@ -204,7 +207,7 @@ static double probe_write_allowance_ms(const struct live_study *study, size_t at
     return (summed ? mean_with_confidence(elections).value : 1) * value_ms(probe_ns).number;
 }
 
-static double simulated_median(const struct live_study *study, size_t at)
+static double simulated_median_or_zero(const struct live_study *study, size_t at)
 {
     double median =
         study->simulated[at].count ? quantile_with_confidence(&study->simulated[at], 50).value : 0;
@@ -221,13 +224,14 @@ static struct live_metric_tolerance tolerance_of(const struct live_study *study,
     size_t whole = at;
     while (live_metric_at(whole)->kind == LIVE_METRIC_PHASE)
         whole--;
-    double least_ms = metric->criterion ? smallest_relevant_change_ms(metric->criterion,
-                                                                      simulated_median(study, at),
-                                                                      BASELINE_TOLERANCE)
-                                        : 0;
+    double least_ms =
+        metric->criterion
+            ? smallest_relevant_change_ms(metric->criterion, simulated_median_or_zero(study, at),
+                                          BASELINE_TOLERANCE)
+            : 0;
     return (struct live_metric_tolerance){
         .slack = fmax(least_ms, study->slack_ms + probe_write_allowance_ms(study, at)),
-        .whole = whole < at ? simulated_median(study, whole) : 0,
+        .whole = whole < at ? simulated_median_or_zero(study, whole) : 0,
         .calm_noise_ms = study->calm_noise_ms};
 }
 

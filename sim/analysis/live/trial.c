@@ -2,6 +2,8 @@
 
 #include "sim/base/interrupt.h"
 
+/* Subscribes the run's timeline, its evidence and the files of `live --keep` to the trace
+ * events. */
 static void subscribe_observers(void *context, const struct cluster_state *cluster)
 {
     struct live_trial *trial = context;
@@ -10,6 +12,8 @@ static void subscribe_observers(void *context, const struct cluster_state *clust
     kept_files_subscribe(&trial->kept_files, cluster);
 }
 
+/* Executes the run on real processes. If they fail, stores the error and the last log lines in
+ * trial->trouble. */
 static enum live_end run_on_real_processes(struct live_trial *trial)
 {
     trial->plan.line = kept_files_write_log_line;

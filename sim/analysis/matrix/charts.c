@@ -29,13 +29,15 @@ static bool has_harm_or_failure(const struct canvas *canvas, uint32_t row)
     return canvas->matrix->table.rows[row].light != LIGHT_GREEN;
 }
 
+/* Adds "; " to the chart's note unless it is empty, and returns the note for appending. */
 static struct text *begin_chart_note(struct canvas *canvas)
 {
     text_add(&canvas->diagram.note, "%s", canvas->diagram.note.count ? "; " : "");
     return &canvas->diagram.note;
 }
 
-/* Draws the current diagram and adds it to the page. An empty diagram produces no files. */
+/* Draws the current diagram and adds it to the page. An empty diagram produces no files. First adds
+ * the scenario and seeds to the chart's note, and afterwards frees the diagram. */
 static void draw_chart_into_page(struct canvas *canvas, const char *suffix, const char *caption)
 {
     struct diagram *diagram = &canvas->diagram;
@@ -100,8 +102,9 @@ static struct axis value_axis(const char *label, bool is_time, struct extent ext
 
 /* Returns the axis for a metric's values, covering its statistics from `first` to `last`. Also adds
  * notes on confidence intervals and missing values to the chart. */
-static struct axis metric_axis(struct canvas *canvas, const struct metric_series *metric, int first,
-                               int last)
+static struct axis make_metric_axis_and_notes(struct canvas *canvas,
+                                              const struct metric_series *metric, int first,
+                                              int last)
 {
     const struct table_row *row = canvas->matrix->table.rows;
     struct extent extent = NO_EXTENT;
@@ -183,6 +186,8 @@ static double x_position_of_row(const struct canvas *canvas, uint32_t row)
         .at[parameter_value_index(canvas->report, row, canvas->along)];
 }
 
+/* Returns the chart line through row `first`, which has the first value of the x-axis parameter:
+ * its rows sorted by x, and a name made of the other parameters' values. */
 static struct line line_starting_at_row(const struct canvas *canvas, uint32_t first)
 {
     const struct compare_report *report = canvas->report;
@@ -249,6 +254,7 @@ struct stroke {
     const char *name;
 };
 
+/* Draws a curve with its confidence bands. Values that are only lower bounds get separate marks. */
 static void add_line_with_confidence_band(struct canvas *canvas, const struct line *line,
                                           struct stroke stroke)
 {
@@ -290,7 +296,7 @@ static void fill_line_chart(struct canvas *canvas, const struct metric_series *m
     enum colour colour = BLUE;
     struct series *rings = NULL;
     diagram->x = parameter_axis(canvas);
-    diagram->y = metric_axis(canvas, metric, first, last);
+    diagram->y = make_metric_axis_and_notes(canvas, metric, first, last);
     for (uint32_t row = 0; row < rows; row++) {
         if (parameter_value_index(canvas->report, row, canvas->along) > 0)
             continue;
@@ -351,7 +357,7 @@ static void fill_lane_chart(struct canvas *canvas, const struct metric_series *m
             has_harm_or_failure(canvas, row) &&
             text_width(matrix_row_name(canvas->matrix, row).text) > NAME_COLUMNS - MARK_COLUMNS;
     diagram->height = rows * (two_lines ? TALL_LANE_PIXELS : LANE_PIXELS);
-    diagram->x = metric_axis(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TAIL);
+    diagram->x = make_metric_axis_and_notes(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TAIL);
     diagram->y = (struct axis){.label = "", .lanes = true, .from = 0, .to = rows};
     text_add(&diagram->y.ticks, "'' 0");
     for (int statistic = 0; statistic < TABLE_STATISTICS; statistic++) {
@@ -393,6 +399,8 @@ static const struct metric_series *metric_with_plain_file_name(const struct matr
     return NULL;
 }
 
+/* Draws one metric as a line chart, or in lanes if no parameter suits the x axis. With several
+ * parameters, each statistic (such as p50 and p99) gets its own line chart. */
 static void draw_metric_charts(struct canvas *canvas, const struct metric_series *metric)
 {
     static const char *const captions[] = {"A point has no band if there were too few runs.",
@@ -487,16 +495,19 @@ static double heat_colour(double share)
     return colour;
 }
 
+/* Adds a coloured, labelled cell for each parameter combination, framed if it has a harm or
+ * failure. Parameter `across` is on the x axis. Also adds the time unit to the title. */
 static void add_heat_map_cells(struct canvas *canvas, const struct metric_series *metric,
                                uint32_t across)
 {
     struct diagram *diagram = &canvas->diagram;
-    struct axis values = metric_axis(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TYPICAL);
+    struct axis values =
+        make_metric_axis_and_notes(canvas, metric, STATISTIC_TYPICAL, STATISTIC_TYPICAL);
     double unit = metric->is_time && values.to > 1000 ? 1000 : 1;
     bool crowded = canvas->report->axes[across].count > 4;
     struct series *frames = NULL;
-    /* Drop the notes on bands and triangles that metric_axis added: a heat map has neither, and
-     * shows a lower bound as ">=". */
+    /* Drop the notes on bands and triangles that make_metric_axis_and_notes added: a heat map has
+     * neither, and shows a lower bound as ">=". */
     text_clear(&diagram->note);
     text_add(&diagram->title, "%s", !metric->is_time ? "" : unit > 1 ? " (s)" : " (ms)");
     diagram_add(diagram, SERIES_CELLS, SKY, NULL);
@@ -562,6 +573,8 @@ static uint32_t choose_x_parameter(const struct matrix *matrix)
     return NO_AXIS;
 }
 
+/* Draws all charts of a parameter study into `folder`, and adds them to the HTML `page`. The
+ * objectives' charts come first if an objective is missed, and otherwise last. */
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error)
 {

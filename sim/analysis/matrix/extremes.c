@@ -84,9 +84,10 @@ static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, e
     return rows;
 }
 
-/* Returns the bit set of the parameter combinations in which the faults took effect. If a fault
- * never fired, as with a loss of 0 %, the combination is not ranked as best or worst. */
-static uint64_t rows_whose_faults_took_effect(const struct matrix *matrix)
+/* Returns the bit set of the parameter combinations that may be ranked. Leaves one out if all its
+ * runs have a harm, and all those harms blame the scenario (HARMS_OF_SCENARIO), as when a fault
+ * never fired. */
+static uint64_t rankable_rows(const struct matrix *matrix)
 {
     uint64_t rows = 0;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -96,9 +97,11 @@ static uint64_t rows_whose_faults_took_effect(const struct matrix *matrix)
     return rows;
 }
 
+/* Finds the best recommendable parameter combinations and the worst ones. Also finds the top ones
+ * that form a trade-off, and those that are better but have risky, short timeouts. */
 struct extremes matrix_find_best_and_worst(const struct matrix *matrix)
 {
-    uint64_t with[OBSTACLES] = {0}, all = rows_whose_faults_took_effect(matrix);
+    uint64_t with[OBSTACLES] = {0}, all = rankable_rows(matrix);
     struct extremes extremes = {0};
     for (uint32_t row = 0; row < matrix->table.count; row++)
         with[matrix_why_not_recommended(matrix, row)] |= row_bit(row) & all;

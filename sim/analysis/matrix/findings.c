@@ -9,6 +9,8 @@ enum { NAMED_MAX = 3 };
 
 /* ---- parameter combinations in words ---- */
 
+/* Returns "", ", " or " or " for a list of the bit set `all`, of which `left` is not yet
+ * written. */
 static const char *separator_before_next_item(uint64_t all, uint64_t left)
 {
     return left == all ? "" : left & (left - 1) ? ", " : " or ";
@@ -94,6 +96,8 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
     return true;
 }
 
+/* Appends a phrase for the parameter combinations in the bit set `rows`, such as "with 5 nodes",
+ * "in every row" or "in 4 of 9 rows". */
 void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
     if (rows == matrix_all_rows_mask(matrix))
@@ -104,7 +108,8 @@ void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct tex
 
 /* ---- what each parameter changes ---- */
 
-static void add_metric_name(const struct metric_series *metric, struct text *text)
+/* A name that the user gave with --metric keeps its case. */
+static void add_capitalised_metric_title(const struct metric_series *metric, struct text *text)
 {
     const char *title = metric->title;
     text_add(text, "%c%s", metric->named ? *title : toupper((unsigned char)*title), title + 1);
@@ -222,6 +227,8 @@ static void describe_effect_on_harm(const struct matrix *matrix, uint32_t axis, 
     text_add(text, ".");
 }
 
+/* Appends a sentence on the largest change that parameter `axis` causes, such as "Failover rises
+ * with loss: ...". It ends with the change in the opposite direction, or else with side effects. */
 static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis, struct text *text)
 {
     const struct trend *trend = &matrix->trends[axis];
@@ -236,7 +243,7 @@ static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis
         first = trend->reverse;
         second = trend->delta;
     }
-    add_metric_name(first->metric, text);
+    add_capitalised_metric_title(first->metric, text);
     text_add(text, " %s %s: %s%s goes",
              !numeric || (second && !in_line) ? "depends on"
              : is_increase(first)             ? (second ? "rises and falls with" : "rises with")
@@ -253,7 +260,7 @@ static void describe_parameter_effect(const struct matrix *matrix, uint32_t axis
     text_add(text, ".");
 }
 
-static bool leaves_all_runs_identical(const struct matrix *matrix, uint32_t axis)
+static bool parameter_leaves_runs_identical(const struct matrix *matrix, uint32_t axis)
 {
     const struct compare_report *report = matrix->report;
     for (uint32_t row = 0; row < matrix->table.count; row++)
@@ -270,7 +277,7 @@ static void describe_lack_of_effect(const struct matrix *matrix, uint32_t axis, 
     const char *title = text_of(&matrix->report->axes[axis].title);
     enum rating rating = matrix->trends[axis].rating;
     if ((rating == RATING_SAME || rating == RATING_UNSURE) &&
-        leaves_all_runs_identical(matrix, axis))
+        parameter_leaves_runs_identical(matrix, axis))
         text_add(text, "Every value of %s gives the same runs, so they may not test it.", title);
     else if (rating == RATING_UNSAFE)
         text_add(text, "The effect of %s is not judged, because runs failed.", title);
@@ -298,7 +305,7 @@ static void describe_metric_range(const struct matrix *matrix, struct text *text
             if (!range.values[most].known || (estimate.value > range.values[most].value) == most)
                 range.values[most] = estimate;
     }
-    add_metric_name(metric, text);
+    add_capitalised_metric_title(metric, text);
     text_add(text, ": %s is ", metric->names[STATISTIC_TYPICAL]);
     if (strcmp(format_delta_value(&range, 0).text, format_delta_value(&range, 1).text) != 0)
         text_add(text, "between %s and ", format_delta_value(&range, 0).text);
@@ -323,6 +330,8 @@ static void describe_weaker_acks(const struct matrix *matrix, struct text *text)
     text_add(text, ".");
 }
 
+/* Appends a sentence on each parameter's effect, or on its lack of one. If no parameter has an
+ * effect, begins with the range of the main metric. */
 static void describe_all_effects(const struct matrix *matrix, struct text *text)
 {
     size_t start = text->count;
@@ -452,6 +461,8 @@ static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, boo
     return found;
 }
 
+/* Returns the index of the best parameter combination; the main metric breaks ties. Also returns 0
+ * if none is best, so check extremes.best. */
 uint32_t matrix_best_row(const struct matrix *matrix)
 {
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;

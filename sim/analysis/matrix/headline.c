@@ -43,6 +43,7 @@ uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm
 
 /* ---- in words ---- */
 
+/* Also stores the index of the first such row in `first`, if there is one. */
 static uint32_t count_rows_with_verdict(const struct matrix *matrix, enum verdict verdict,
                                         uint32_t *first)
 {
@@ -124,6 +125,8 @@ static uint64_t max_runs_with_harm(const struct matrix *matrix, enum harm_id har
     return most;
 }
 
+/* Appends how many runs had this harm. Also names its parameter combinations, unless they are the
+ * same as those with any harm. */
 static void describe_harm(const struct matrix *matrix, enum harm_id harm, struct text *text)
 {
     const struct runs *runs = matrix->report->runs;
@@ -176,7 +179,9 @@ static void describe_harms(const struct matrix *matrix, struct text *text)
     text_add(text, ". ");
 }
 
-static void add_failed_checks(const struct matrix *matrix, struct text *text)
+/* Appends a sentence on how many parameter combinations fail the scenario's checks, with one
+ * example. If no listed check failed, says instead that harm counts as a failed check. */
+static void summarise_failed_checks(const struct matrix *matrix, struct text *text)
 {
     const struct row_outcome *outcomes = matrix->outcomes;
     uint32_t first = 0, rows = count_rows_with_verdict(matrix, VERDICT_EXPECTATION, &first);
@@ -221,6 +226,6 @@ void matrix_headline(const struct matrix *matrix, struct text *text)
     matrix_findings_text(matrix, text);
     if (!matrix->harmed && matrix_verdict(matrix) == VERDICT_PASS)
         text_add(text, " No harm was found.");
-    add_failed_checks(matrix, text);
+    summarise_failed_checks(matrix, text);
     summarise_unmet_requirements(matrix, false, text);
 }

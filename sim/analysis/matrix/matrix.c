@@ -14,6 +14,8 @@ static void count_and_keep_first_seed(struct side_failure *runs, uint64_t seed)
         runs->seed = seed;
 }
 
+/* Returns the worst verdict, failed checks and harms of the runs of one scenario variant,
+ * `side`. */
 static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32_t side)
 {
     struct row_outcome outcome = {.verdict = VERDICT_PASS};
@@ -162,6 +164,8 @@ static struct chosen_cause failover_cause_for_row(const struct results *results,
     return (struct chosen_cause){NULL, false};
 }
 
+/* Adds the table row of the parameter combination `side`, and stores its outcome and percentile
+ * curve in `matrix`. Also marks it as vetoed if its timeouts are too short. */
 static void add_combination_to_table(struct matrix *matrix, uint32_t side,
                                      struct chosen_cause wanted, const struct scenario *base)
 {
@@ -300,6 +304,8 @@ static void compare_all_combinations(struct matrix *matrix)
     while (reject_best_with_short_timeouts(matrix, &checked));
 }
 
+/* Analyses the finished runs of a parameter study: builds the results table and compares its rows.
+ * `base` is the scenario without the varied parameters, or NULL if report->judged is set. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
 {
     struct matrix *matrix = allocate(1, sizeof *matrix);
@@ -336,12 +342,14 @@ void matrix_free(struct matrix *matrix)
     free(matrix);
 }
 
+/* Returns true if all seeds have run. */
 bool matrix_is_complete(const struct matrix *matrix)
 {
     const struct runs *runs = matrix->report->runs;
     return runs->done > runs->last - runs->first;
 }
 
+/* Returns the most serious verdict of any run or objective of any parameter combination. */
 enum verdict matrix_verdict(const struct matrix *matrix)
 {
     enum verdict worst = VERDICT_PASS;

@@ -69,6 +69,8 @@ static void print_objectives(const struct matrix *matrix, struct doc *doc)
                     matrix, row, &matrix_row_variant(matrix, row)->objectives.items[i], doc);
 }
 
+/* Prints the median failover (or convergence) of the reference scenario A, and how many parameter
+ * combinations are worse than A. */
 static void print_comparison_with_original(const struct compare_report *report, struct doc *doc)
 {
     const struct results *results = &report->runs->sides[0].results;
@@ -94,7 +96,8 @@ static void print_comparison_with_original(const struct compare_report *report, 
 }
 
 /* Prints how the parameter combinations compare with the reference scenario A. If the CI gate
- * fails, also prints why. */
+ * fails, also prints why. Then prints the failures, if A is the original scenario and its own runs
+ * failed. */
 static void print_gate_result(const struct compare_report *report, struct doc *doc)
 {
     if (!report->judged)
@@ -239,7 +242,7 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
         compare_limits(report, doc);
 }
 
-static void print_notes(const struct compare_report *report, struct doc *doc)
+static void print_notes_of_all_scenarios(const struct compare_report *report, struct doc *doc)
 {
     const struct scenario *scenarios[SIDES_MAX];
     struct short_text names[SIDES_MAX];
@@ -251,13 +254,14 @@ static void print_notes(const struct compare_report *report, struct doc *doc)
     notes_print_all(scenarios, names, count, doc);
 }
 
+/* Prints a parameter study's whole report: summary, objectives, results table and caveats. */
 void matrix_print(const struct matrix *matrix, struct doc *doc)
 {
     matrix_headline(matrix, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(matrix_light(matrix)));
     print_objectives(matrix, doc);
     print_gate_result(matrix->report, doc);
-    print_notes(matrix->report, doc);
+    print_notes_of_all_scenarios(matrix->report, doc);
     print_results_section(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
@@ -353,7 +357,7 @@ static void add_largest_change_tile(const struct matrix *matrix, const struct me
     text_close(&note);
 }
 
-static void add_tiles(const struct matrix *matrix, struct doc *doc)
+static void add_largest_change_tiles(const struct matrix *matrix, struct doc *doc)
 {
     doc_print(doc, "<div class=\"tiles\">\n");
     for (uint32_t i = 0; i < matrix->metric_count; i++)
@@ -376,10 +380,10 @@ enum drawn matrix_write_html_report(const void *of, const char *folder, const ch
     struct text words = {0};
     matrix_headline(matrix, &words);
     web_add_verdict_box(&doc, matrix_light(matrix), text_of(&words));
-    add_tiles(matrix, &doc);
+    add_largest_change_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
     print_gate_result(report, &doc);
-    print_notes(report, &doc);
+    print_notes_of_all_scenarios(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     web_section(&doc, "results", "Results");
     print_results_section(matrix, &doc);

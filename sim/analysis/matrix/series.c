@@ -17,6 +17,7 @@ static struct metric_series *begin_series(struct matrix *matrix, const char *tit
     return metric;
 }
 
+/* Keeps the series that begin_series prepared, by counting it, if any row has a value. */
 static void keep_series_if_any_value(struct matrix *matrix)
 {
     for (size_t row = 0; row < matrix->table.count; row++)
@@ -47,6 +48,8 @@ static void add_column_series(struct matrix *matrix, enum quantity quantity, enu
     keep_series_if_any_value(matrix);
 }
 
+/* Returns a percentile with its confidence interval. It is unknown if it falls on an unfinished
+ * sample, or if it is above p50 and there are fewer than RESULT_P99_SAMPLES samples. */
 static struct table_statistic percentile_with_interval(const struct drawn_samples *samples,
                                                        uint64_t percent)
 {
@@ -60,8 +63,10 @@ static struct table_statistic percentile_with_interval(const struct drawn_sample
         .bounds = result_quantile_bounds(sorted, samples->independent, percent)};
 }
 
-static void fill_series_from_metric(struct matrix *matrix, struct metric_series *metric,
-                                    uint32_t position)
+/* Fills the new series `metric` with each row's p50 and p99 (or mean) of the recorded metric at
+ * `position` in runs->metrics. Keeps the series if any row has a value. */
+static void fill_and_keep_series(struct matrix *matrix, struct metric_series *metric,
+                                 uint32_t position)
 {
     const struct compare_report *report = matrix->report;
     const struct asked_metric *recorded = &report->runs->metrics[position];
@@ -122,7 +127,7 @@ static void add_criterion_series(struct matrix *matrix, uint32_t index)
         begin_series(matrix, title ? title : report->runs->metrics[chosen->metric].name,
                      JUDGED_BY_CRITERION, index);
     metric->named = !chosen->row;
-    fill_series_from_metric(matrix, metric, chosen->metric);
+    fill_and_keep_series(matrix, metric, chosen->metric);
 }
 
 /* Adds the series for time without a leader and for term churn. Neither is compared on its own:
@@ -133,7 +138,7 @@ static void add_outages_and_churn(struct matrix *matrix, uint32_t index)
     const struct runs *runs = matrix->report->runs;
     for (uint32_t i = 0; i < runs->metric_count; i++)
         if (strcmp(runs->metrics[i].name, "outage.total_ms") == 0)
-            fill_series_from_metric(
+            fill_and_keep_series(
                 matrix, begin_series(matrix, "time without a leader", JUDGED_BY_OUTAGES, index), i);
     if (!matrix->table.rows[0].of_partitions)
         add_column_series(matrix, QUANTITY_CHURN, JUDGED_BY_CHURN, index);

@@ -163,6 +163,7 @@ static bool should_compare_rows(const struct matrix *matrix, uint32_t from, uint
             !matrix->scales[axis].numeric);
 }
 
+/* Returns the size of the change, or -1 if `delta` is NULL, so that any change is larger. */
 static double absolute_change(const struct metric_delta *delta)
 {
     return delta ? fabs(delta->values[1].value - delta->values[0].value) : -1;

@@ -4,6 +4,7 @@
 
 #include "sim/scenario/system_tools.h"
 
+/* Appends a step with the short label `what`, and returns its empty text for the caller to fill. */
 struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
                                const char *what)
 {
@@ -12,7 +13,7 @@ struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_ki
     return &recovery->steps[recovery->count++].text;
 }
 
-/* Marks the last step as one that can lose data. */
+/* Marks the last step as one that can lose data, and appends the sentence `loses` to its text. */
 static void add_data_loss_warning(struct recovery_steps *recovery, const char *loses)
 {
     struct step *step = &recovery->steps[recovery->count - 1];
@@ -197,6 +198,8 @@ static void add_network_repair_advice(struct recovery_steps *recovery,
 
 /* ---- membership changes ---- */
 
+/* Adds the steps to replace the member that `which` describes. If too few other voters are up, adds
+ * a warning not to replace it yet instead. */
 static void add_replace_member_steps(struct recovery_steps *recovery,
                                      const struct advice_context *advice, const char *which)
 {
@@ -218,6 +221,8 @@ static void add_replace_member_steps(struct recovery_steps *recovery,
     add_data_loss_warning(recovery, "This loses any data that exists only on this member.");
 }
 
+/* Adds the recovery steps that concern membership, as far as they apply: replacing a damaged or
+ * mismatched member, comparing cluster ids or voter lists, and removing voters that are gone. */
 static void add_membership_steps(struct recovery_steps *recovery,
                                  const struct advice_context *advice)
 {

@@ -66,6 +66,7 @@ static bool is_foreign_journal(const char *path)
     return foreign;
 }
 
+/* Sets `error` to say why the file cannot be replaced, and returns STORE_REFUSED. */
 static enum store_end refuse_to_replace(const char *path, const char *reason, struct error *error)
 {
     refuse(error, "raftsim report: cannot replace %.300s, which %s; move it or use --store", path,
@@ -73,13 +74,14 @@ static enum store_end refuse_to_replace(const char *path, const char *reason, st
     return STORE_REFUSED;
 }
 
-static bool record_scenario_hash(struct run_cache *cache, const struct columns *columns,
-                                 struct error *error)
+static bool add_scenario_hash_to_manifest(struct run_cache *cache, const struct columns *columns,
+                                          struct error *error)
 {
     return out_folder_add_to_manifest(cache->folder, RUN_CACHE_NAME, columns->scenario->digest,
                                       error);
 }
 
+/* Renames the results file at `path` to the first free runs-N.db, and says so on stderr. */
 static bool rename_old_store(const char *folder, const char *path, struct error *error)
 {
     struct short_text name;
@@ -95,6 +97,9 @@ static bool rename_old_store(const char *folder, const char *path, struct error 
     return true;
 }
 
+/* Opens or creates the results file in the report's folder. If an existing file does not fit this
+ * report, it is deleted if `raftsim report` wrote it, renamed if that is only probable, and
+ * otherwise refused. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error)
@@ -115,7 +120,7 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
             return end;
         if (end == STORE_OPEN && !store_is_older(*store)) {
             cache->is_own = owner == OWNED_BY_REPORT;
-            return owner == OWNED_BY_USER || record_scenario_hash(cache, columns, error)
+            return owner == OWNED_BY_USER || add_scenario_hash_to_manifest(cache, columns, error)
                        ? end
                        : STORE_FAILED;
         }
@@ -131,7 +136,7 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
             return STORE_FAILED;
     }
     cache->is_own = true;
-    return record_scenario_hash(cache, columns, error)
+    return add_scenario_hash_to_manifest(cache, columns, error)
                ? store_open(store, path.text, columns, settings, error)
                : STORE_FAILED;
 }

@@ -72,6 +72,8 @@ static void add_scatter_json(const struct scatter *scatter, struct text *html)
     text_add(html, "]}");
 }
 
+/* Adds the clickable scatter plot of all runs, and a command that plots a seed. Leaves two <div>
+ * elements open for the caller to close. */
 static void add_run_picker(const struct report_page *report_page, const struct scatter *scatter,
                            struct doc *doc)
 {

@@ -37,6 +37,8 @@ static size_t grid_cell_of(const struct axis *axis, double value, size_t cells)
     return share > 0 ? (size_t)fmin(share * (double)cells, (double)cells - 1) : 0;
 }
 
+/* Keeps the first passed and the first failed run in each grid cell, and every run that has a
+ * timeline page. Counts the dropped dots in scatter->hidden. */
 static void drop_overlapping_dots(struct scatter *scatter)
 {
     bool *taken = allocate((size_t)2 * COLUMNS * ROWS, sizeof *taken);
@@ -55,6 +57,7 @@ static void drop_overlapping_dots(struct scatter *scatter)
     free(taken);
 }
 
+/* Fits the x axis to the dots' seeds and the y axis, named `label`, to their durations. */
 static void fit_axes(struct scatter *scatter, const char *label)
 {
     double least = INFINITY, most = 0, sum = 0;

@@ -220,6 +220,8 @@ static cJSON *random_value_for_schema(struct draft *draft, const char *schema)
     return cJSON_CreateString(draft->cluster.nodes[id].name);
 }
 
+/* Returns a random JSON value for the field, or NULL if its kind is not supported. Durations are
+ * scaled to `scale_ns`. */
 static cJSON *random_field_value(struct draft *draft, const struct field *field, uint64_t scale_ns)
 {
     if (field->kind == FIELD_BOOL)

@@ -52,6 +52,8 @@ static const struct alternatives topics = {
 static const struct alternatives other_writes = {
     {"", "", "", "{'propose': {'every': '25ms', 'until': @300}}"}};
 
+/* Randomises the draft's topics and the elector's timers. May also switch to another cluster, and
+ * add a client that writes to the metadata log. */
 static void randomise_topics_and_timeouts(struct draft *draft)
 {
     const char *other = template_choose_random(draft, &other_clusters);

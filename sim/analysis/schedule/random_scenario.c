@@ -61,6 +61,8 @@ struct schedule {
 
 /* ---- recurring faults ---- */
 
+/* Returns true if the action of a "timeline" or "chaos" entry has any of the EFFECT bits
+ * `effects`. */
 static bool entry_has_effect(const cJSON *entry, uint64_t effects)
 {
     if (json_member(entry, "demote")) /* the node stays a member */
@@ -78,14 +80,14 @@ static bool plan_has_action_with_effect(const cJSON *plan, uint64_t effects)
     return false;
 }
 
-static bool has_ability(const struct scenario *cluster, enum ability ability)
+static bool backend_has_ability(const struct scenario *cluster, enum ability ability)
 {
     return !(cluster->nodes[1].backend.lacks & NEEDS(ability));
 }
 
 static bool has_pre_vote(const struct scenario *cluster)
 {
-    return cluster->nodes[1].options.pre_vote && has_ability(cluster, ABILITY_PRE_VOTE);
+    return cluster->nodes[1].options.pre_vote && backend_has_ability(cluster, ABILITY_PRE_VOTE);
 }
 
 /* Expands the JSON template `text`, and appends its entries to the scenario's list named `list`,
@@ -182,7 +184,8 @@ static void add_heal_and_aftermath(struct schedule *schedule)
 }
 
 /* Adds the recurring faults, and sometimes membership changes. The period with faults is often
- * short, because a stuck node can be detected only after the faults end. */
+ * short, because a stuck node can be detected only after the faults end. For a small cluster, also
+ * adds the final "heal" action and what follows it. */
 static void add_recurring_faults(struct schedule *schedule)
 {
     static const uint64_t lengths[] = {2, 4, 6, FAULT_TIMEOUTS};
@@ -209,7 +212,8 @@ static void add_recurring_faults(struct schedule *schedule)
 /* ---- requests after the faults ---- */
 
 /* Adds requests after the faults, to check that the cluster serves them again. A new node is added
- * first as a learner and then as a voter, because a Raft library may accept only one of the two. */
+ * first as a learner and then as a voter, because a Raft library may accept only one of the two.
+ * With `silent`, adds no writes. */
 static void add_recovery_requests(struct schedule *schedule, bool silent)
 {
     const struct scenario *cluster = &schedule->draft->cluster;
@@ -297,6 +301,8 @@ static bool apply_raft_settings(struct draft *draft, const struct settings *sett
     return fits;
 }
 
+/* Fills `draft` with a random Raft cluster, with its network, disks and clients, and applies the
+ * user's settings. Returns false if the settings make the cluster invalid. */
 static bool generate_cluster(struct draft *draft, const char *backend, bool small,
                              const struct settings *settings, struct error *error)
 {
@@ -398,7 +404,7 @@ static void add_window(cJSON *windows, const char *name, uint64_t from_ns, uint6
  * entry first. */
 static bool may_stay_joint(const struct scenario *cluster)
 {
-    return has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
+    return backend_has_ability(cluster, ABILITY_JOINT_CHANGES) && cluster_compacts_logs(cluster);
 }
 
 /* Adds the checks that the cluster has recovered after the faults to `expected`. */
@@ -413,8 +419,8 @@ static void expect_recovery(const struct schedule *schedule, cJSON *expected)
         cJSON_AddStringToObject(expected, "followers.behind", "== 0");
     if (!can_non_member_disrupt(schedule))
         cJSON_AddStringToObject(expected, "leaders.disrupted@calm", "== 0");
-    if (cluster->nodes[1].options.check_quorum && has_ability(cluster, ABILITY_CHECK_QUORUM) &&
-        must_have_leader(schedule))
+    if (cluster->nodes[1].options.check_quorum &&
+        backend_has_ability(cluster, ABILITY_CHECK_QUORUM) && must_have_leader(schedule))
         cJSON_AddStringToObject(expected, "two_leaders_ms@calm", "== 0");
     if (!must_have_leader(schedule))
         return;

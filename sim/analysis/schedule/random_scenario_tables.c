@@ -26,6 +26,8 @@ uint32_t find_joining_node(const struct scenario *cluster)
                                                                                               : 0;
 }
 
+/* Sets random numbers of nodes and voters in the JSON `cluster`. If the membership `may_change`,
+ * there can also be learners, non-members, and a node that stays down until it is added. */
 static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_change)
 {
     static const struct size {

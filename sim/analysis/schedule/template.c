@@ -58,6 +58,7 @@ static cJSON *expand_template(struct draft *draft, struct json_template source)
     return values;
 }
 
+/* Returns true if any node takes a snapshot at least every RARE_SNAPSHOT_INTERVAL entries. */
 bool cluster_compacts_logs(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {

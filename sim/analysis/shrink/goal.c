@@ -38,6 +38,8 @@ static bool ends_with_same_outages(const struct shrink_trial *first,
     return !((first->harms ^ outcome->harms) & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)));
 }
 
+/* Returns true if `outcome`, the run of a smaller scenario, still fails as the original did. With
+ * shrink->keeps, the run must also have no fewer faults or nodes, and be no shorter. */
 bool reproduces_original_failure(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
     const struct shrink_trial *first = &shrink->first;

@@ -22,6 +22,7 @@ void declare_fault_chart_files(struct out_folder *folder)
         draw_file_names(&folder->declared, OBJECTIVE_NAME, i);
 }
 
+/* Returns an empty bar chart with one lane per tested fault, and a note on the preset and runs. */
 static struct diagram new_fault_diagram(const struct standard *standard, struct axis x)
 {
     enum { LANE_PIXELS = 36 };
@@ -42,6 +43,7 @@ struct bar {
     const char *meaning; /* what the colour means, for the legend */
 };
 
+/* Adds the labelled bar of one fault, and a legend entry if the bar's colour is new. */
 static void add_bar(struct diagram *diagram, const struct standard *standard,
                     const struct standard_row *row, struct bar bar)
 {

@@ -58,7 +58,8 @@ static bool is_weakness_of_system(const struct suite_case *test_case,
            has_failed_runs(reference, SUITE_LIVENESS);
 }
 
-static bool is_much_longer(struct result_time time, struct result_time usual)
+/* A known `time` also counts as longer if `usual` is unknown. */
+static bool is_over_twice_as_long(struct result_time time, struct result_time usual)
 {
     return time.known && (!usual.known || time.ms > 2 * usual.ms);
 }
@@ -75,10 +76,13 @@ static struct result_time median_failover(const struct suite_case *test_case)
 static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
                                           const struct suite_case *larger)
 {
-    return larger && (is_much_longer(median_failover(test_case), median_failover(larger)) ||
-                      is_much_longer(test_case->results.waits.p50, larger->results.waits.p50));
+    return larger &&
+           (is_over_twice_as_long(median_failover(test_case), median_failover(larger)) ||
+            is_over_twice_as_long(test_case->results.waits.p50, larger->results.waits.p50));
 }
 
+/* Returns the verdict on one fault. A harm is a weakness of the system, and not a failure, if the
+ * default cluster in `references` has it too and a larger cluster is not much faster. */
 static enum standard_verdict decide_verdict(const struct suite_case *test_case,
                                             struct reference_results references)
 {
@@ -100,7 +104,8 @@ static enum standard_verdict decide_verdict(const struct suite_case *test_case,
     return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
 }
 
-/* Decides whether the cluster survived this standard fault, and stores the verdict in `row`. */
+/* Decides whether the cluster survived this standard fault, and stores the verdict in `row`. Also
+ * sets the test case's `kind` to match. */
 void judge_standard_fault(struct standard_row *row, struct reference_results references)
 {
     struct suite_case *test_case = row->test_case;

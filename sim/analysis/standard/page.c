@@ -44,11 +44,11 @@ static bool write_scenario(const struct standard_row *row, const char *folder, c
 
 /* Writes one fault's scenario file and the animation of its run. The scenario is parsed again
  * under its saved path, so that the commands shown in the animation name that file. */
-static bool write_scenario_and_animation(const struct faults_page *page, uint32_t number,
+static bool write_scenario_and_animation(const struct faults_page *page, uint32_t fault_index,
                                          const char *folder, struct error *error)
 {
     struct standard *standard = page->standard;
-    const struct standard_row *row = &standard->rows[number];
+    const struct standard_row *row = &standard->rows[fault_index];
     struct scenario scenario = {0};
     struct text name = {0};
     struct text saved = {0};
@@ -63,7 +63,7 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
                            error) &&
               picture_write(&plan, &file, error);
     if (ok)
-        text_add(&standard->table.rows[number].link, "runs/%s", text_of(&file));
+        text_add(&standard->table.rows[fault_index].link, "runs/%s", text_of(&file));
     scenario_close(&scenario);
     text_close(&name);
     text_close(&saved);
@@ -71,8 +71,8 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     return ok;
 }
 
-static bool write_all_animations(const struct faults_page *page, const char *folder,
-                                 struct error *error)
+static bool write_scenarios_and_animations(const struct faults_page *page, const char *folder,
+                                           struct error *error)
 {
     struct text runs = {0};
     text_add(&runs, "%s/runs", folder);
@@ -87,7 +87,7 @@ static bool write_all_animations(const struct faults_page *page, const char *fol
     return ok;
 }
 
-static void add_verdict_banner(const struct standard *standard, struct doc *doc)
+static void add_verdict_banner_and_findings(const struct standard *standard, struct doc *doc)
 {
     struct text headline = {0};
     standard_faults_headline(standard, &headline);
@@ -113,6 +113,8 @@ static void add_details_section(const struct standard *standard, struct doc *doc
     }
 }
 
+/* Writes the HTML report on the standard faults into `folder`: index.html, the charts, the results
+ * table, and each fault's scenario and animation. `of` points to a struct faults_page. */
 static enum drawn write_report_folder(const void *of, const char *folder, const char *name,
                                       struct error *error)
 {
@@ -120,9 +122,9 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     const struct standard *standard = page->standard;
     struct doc doc = {.format = DOC_HTML};
     struct text path = {0};
-    if (!write_all_animations(page, folder, error))
+    if (!write_scenarios_and_animations(page, folder, error))
         return DRAWN_FAILED;
-    add_verdict_banner(standard, &doc);
+    add_verdict_banner_and_findings(standard, &doc);
     doc_print(&doc, "<div class=\"results\">\n");
     standard_faults_print_table(standard, &doc);
     doc_print(&doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
@@ -140,6 +142,8 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     return ok ? drawn : DRAWN_FAILED;
 }
 
+/* Writes the HTML report, with its charts and animations, into `folder`. Returns false on
+ * failure. */
 bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
 {
     const struct faults_page page = {standard, folder->path};

@@ -28,6 +28,7 @@ static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 
 /* ---- the verdict ---- */
 
+/* Appends a phrase such as "3 voters", or "3 assumed voters" if `origin` says so. */
 static void add_count_with_noun(struct text *text, uint64_t count, const char *noun,
                                 struct spec_origin origin)
 {
@@ -90,6 +91,7 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
     return count;
 }
 
+/* Prints why one fault got its verdict. `others` is how many more faults have the same cause. */
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
     struct text *text = begin_labelled_paragraph(doc, verdict_labels[row->verdict]);
@@ -99,8 +101,9 @@ static void print_reason(const struct standard_row *row, uint32_t others, struct
     text_add(text, ": %s", text_of(&row->reason));
 }
 
-/* Prints the reason for each fault with this verdict. Faults with the same cause share a
- * paragraph. */
+/* Prints the reason for each fault with this verdict. Faults with the same cause share a paragraph.
+ * Failures are preceded by the cluster's flaws, and weaknesses are followed by a hint on
+ * --strict. */
 static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
                           struct doc *doc)
 {
@@ -303,6 +306,7 @@ static void print_explain_commands(const struct standard *standard, struct doc *
         doc_print(doc, "Add -v for the reason and the command of each fault.\n");
 }
 
+/* Prints one fault's verdict, reason and objectives, and the command that explains its run. */
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
     text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,

@@ -53,6 +53,8 @@ static void explain_worst_harm(struct standard_row *row, uint32_t harms)
     rerun_seed_and_describe(row, id);
 }
 
+/* Appends a sentence on the missed or undecided objective to row->reason. If the row has no cause
+ * yet, the objective becomes its cause and supplies the example seed, if it has one. */
 static void explain_unmet_objective(struct standard_row *row, const struct objective_answer *answer)
 {
     bool missed = answer->state == OBJECTIVE_MISSED;
@@ -109,6 +111,8 @@ void find_reason_for_verdict(struct standard_row *row)
 
 /* ---- flaws of the cluster ---- */
 
+/* Appends a sentence if there are fewer than 3 voters, or if one zone holds at least half of
+ * them. */
 static void describe_quorum_flaw(const struct cluster_spec *cluster, struct text *text)
 {
     const char *voter = cluster->brokers ? "controller" : "voter";
@@ -141,6 +145,7 @@ static void describe_replica_flaws(const struct cluster_spec *cluster, struct te
                  short_counted(cluster->offsets_replicas, "replica").text);
 }
 
+/* Appends a sentence if the election timeout is no longer than the longest round trip. */
 static void describe_timeout_flaw(const struct cluster_spec *cluster, struct text *text)
 {
     const struct raft_options *options = &cluster->setup.options.raft;

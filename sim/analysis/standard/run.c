@@ -123,21 +123,21 @@ struct reference_runs {
     struct suite suite;
 };
 
-/* Runs fault `number` on the reference cluster `cluster`, and returns the results. Returns NULL if
- * the fault does not apply to that cluster. */
+/* Runs one fault on the reference cluster `cluster`, and returns the results; the user's own
+ * results are reused if the scenarios are the same. Returns NULL if the fault does not apply. */
 static const struct suite_case *run_on_reference_cluster(struct reference_runs *reference_runs,
                                                          const struct standard *standard,
-                                                         uint32_t number,
+                                                         uint32_t fault_index,
                                                          const struct cluster_spec *cluster,
                                                          const struct suite_plan *plan)
 {
-    const struct standard_row *row = &standard->rows[number];
+    const struct standard_row *row = &standard->rows[fault_index];
     struct error error;
     reference_runs->suite = (struct suite){.program = standard->suite->program,
                                            .settings = &reference_runs->unchanged,
                                            .first_seed = row->test_case->scenario.sweep_first,
                                            .runs = reference_seed_count(row->test_case)};
-    if (!write_fault_scenario(&reference_runs->scenario, cluster, &standard->faults[number],
+    if (!write_fault_scenario(&reference_runs->scenario, cluster, &standard->faults[fault_index],
                               SCENARIO_TO_TEST, &error))
         return NULL;
     const char *text = text_of(&reference_runs->scenario);
@@ -156,30 +156,35 @@ static void reference_runs_close(struct reference_runs *reference_runs)
     text_close(&reference_runs->scenario);
 }
 
-static void judge_fault(struct standard *standard, uint32_t number, const struct suite_plan *plan)
+/* Sets the verdict of one fault. If its harms may be a weakness of the system itself, first runs
+ * the fault on a default cluster and, if the user's lacks redundancy, on a larger one. */
+static void run_references_and_judge_fault(struct standard *standard, uint32_t fault_index,
+                                           const struct suite_plan *plan)
 {
-    struct standard_row *row = &standard->rows[number];
+    struct standard_row *row = &standard->rows[fault_index];
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct reference_runs usual = {0};
     struct reference_runs reshaped = {0};
     struct reference_results references = {0};
     if (!standard->strict && may_be_system_weakness(row->test_case))
-        references.usual = run_on_reference_cluster(&usual, standard, number, &redundant, plan);
+        references.usual =
+            run_on_reference_cluster(&usual, standard, fault_index, &redundant, plan);
     if (references.usual && cluster_lacks_redundancy(standard->cluster)) {
         struct cluster_spec larger = cluster_with_sizes_of(standard->cluster, &redundant);
-        references.larger = run_on_reference_cluster(&reshaped, standard, number, &larger, plan);
+        references.larger =
+            run_on_reference_cluster(&reshaped, standard, fault_index, &larger, plan);
     }
     judge_standard_fault(row, references);
     reference_runs_close(&usual);
     reference_runs_close(&reshaped);
 }
 
-static void build_explain_command(struct standard *standard, uint32_t number)
+static void build_explain_command(struct standard *standard, uint32_t fault_index)
 {
-    struct standard_row *row = &standard->rows[number];
+    struct standard_row *row = &standard->rows[fault_index];
     const char *program = standard->suite->program;
     append_raftsim_new_command(&row->command, program, standard->cluster,
-                               &standard->faults[number]);
+                               &standard->faults[fault_index]);
     text_add(&row->command, " | ");
     text_shell(&row->command, program);
     text_add(&row->command, " explain - --seed %" PRIu64, row->seed);
@@ -215,7 +220,7 @@ void standard_faults_run(struct standard *standard, const struct suite_plan *pla
     for (uint32_t i = 0; i < standard->count; i++) {
         struct standard_row *row = &standard->rows[i];
         if (row->test_case) {
-            judge_fault(standard, i, plan);
+            run_references_and_judge_fault(standard, i, plan);
             find_reason_for_verdict(row);
             build_explain_command(standard, i);
         }

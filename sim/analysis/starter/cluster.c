@@ -75,6 +75,8 @@ static void describe_round_trip(struct text *text, const struct cluster_spec *gi
     text_add(text, "%s", given->rtt ? "as measured" : short_duration(zones->longest_ns).text);
 }
 
+/* Writes how the timers differ from the preset's into the empty `text`, or "the defaults of
+ * PRESET". */
 static void describe_timers(struct text *text, const struct cluster_spec *given)
 {
     if (given->origins[SPEC_TIMERS].kind != SPEC_ASSUMED)
@@ -83,6 +85,8 @@ static void describe_timers(struct text *text, const struct cluster_spec *given)
         text_add(text, "the defaults of %s", given->preset->name);
 }
 
+/* Fills `properties` with the name, printable value and origin of each property that the cluster
+ * has, such as its voters or zones. Returns their number. */
 size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES])
 {

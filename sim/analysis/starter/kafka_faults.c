@@ -19,7 +19,7 @@ static void append_extra_json_members(struct text *text, const cJSON *member)
     for (; member; member = member->next) {
         if (strcmp(member->string, "replication_factor") == 0 ||
             strcmp(member->string, "min_insync_replicas") == 0)
-            continue; /* add_topic writes these two keys itself */
+            continue; /* begin_topic_json writes these two keys itself */
         char *value = json_text(member);
         text_add(text, ", \"%s\": %s", member->string, value);
         free(value);
@@ -102,8 +102,10 @@ static struct short_text group_name_for_partition(uint32_t partition, uint64_t p
     return name;
 }
 
-static void add_topic(struct fault_plan *plan, const char *name, uint64_t partitions,
-                      enum spec_property replicas)
+/* Appends a topic's JSON object to plan->keys, without the closing brace. `replicas` says which of
+ * the cluster's replication factors applies. */
+static void begin_topic_json(struct fault_plan *plan, const char *name, uint64_t partitions,
+                             enum spec_property replicas)
 {
     const struct cluster_spec *given = plan->given;
     struct text *text = &plan->keys;
@@ -118,7 +120,8 @@ static void add_topic(struct fault_plan *plan, const char *name, uint64_t partit
 }
 
 /* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
- * one partition per broker, because Kafka's 50 would only slow the run down. */
+ * one partition per broker, because Kafka's 50 would only slow the run down. Returns the scenario's
+ * times. */
 static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan,
                                                          const char *consumer_keys)
 {
@@ -129,9 +132,9 @@ static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan
     uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
     uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
     text_add(text, "  \"topics\": [\n");
-    add_topic(plan, "orders", partitions, SPEC_REPLICAS);
+    begin_topic_json(plan, "orders", partitions, SPEC_REPLICAS);
     text_add(text, "},\n");
-    add_topic(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
+    begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
     text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
     append_extra_json_members(text,
                               given->elector && !given->follows ? given->elector->child : NULL);
@@ -151,7 +154,9 @@ static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan
 
 /* ---- one fault ---- */
 
-/* Begins the fault's timeline entry, at a random instant between two broker heartbeats. */
+/* Writes the topics and clients, and begins the fault's timeline entry at a random instant between
+ * two broker heartbeats. `consumer_keys` is extra JSON for the consumer. Returns the scenario's
+ * times. */
 static struct kafka_times begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
 {
     struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
@@ -239,6 +244,8 @@ static void plan_hung_disk(struct fault_plan *plan)
 
 /* ---- faults of the active controller ---- */
 
+/* Plans the scenario in which `action`, such as "crash", hits the active controller. `words`
+ * completes the description. */
 static void plan_controller_fault(struct fault_plan *plan, const char *words, const char *action)
 {
     struct kafka_times at = begin_fault_plan(plan, "");

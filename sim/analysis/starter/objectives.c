@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+/* Returns true if the objective at `position` was measured, and is met or missed, in any of `rows`.
+ * Each row holds the results of one fault. */
 static bool is_decided_under_some_fault(struct objective_answers *const *rows, size_t count,
                                         uint32_t position)
 {

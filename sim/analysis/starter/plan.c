@@ -43,6 +43,8 @@ static void extend_timing_for_cluster(struct scenario_timing *timing,
     raise_to_at_least(&timing->voters, given->nodes);
 }
 
+/* Begins the JSON of a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. The
+ * time counts from the trigger `when`, or from the start of the run if `when` is NULL. */
 void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
                                uint64_t spread_ns)
 {
@@ -54,7 +56,8 @@ void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t fir
              duration_write(first_ns + spread_ns).text, when ? "\n     " : " ");
 }
 
-/* Works out the timeline, duration and seeds of one standard fault on this cluster. */
+/* Works out the timeline, duration and seeds of one standard fault on this cluster. If the cluster
+ * has measured leader changes, plans a long run without faults instead. */
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,
                                       const struct cluster_fault *row)
 {

@@ -24,7 +24,7 @@ static void add_client(struct fault_plan *plan, uint64_t every_ns)
 
 /* Adds the client, opens the "timeline" list, and sets the default seeds and suggested
  * objectives. */
-static void begin_timeline(struct fault_plan *plan)
+static void add_client_and_begin_timeline(struct fault_plan *plan)
 {
     add_client(plan, WRITE_INTERVAL_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
@@ -50,7 +50,7 @@ static void plan_crash(struct fault_plan *plan)
     const struct scenario_timing *at = &plan->timing;
     uint64_t for_ns = max_u64(round_up_to_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
-    begin_timeline(plan);
+    add_client_and_begin_timeline(plan);
     plan_begin_timeline_entry(&plan->keys, SERVING, 3 * at->heartbeat_ns, at->phase_ns);
     text_add(&plan->keys,
              "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"},\n"
@@ -66,9 +66,11 @@ static void plan_crash(struct fault_plan *plan)
 
 /* ---- faults that reset no connection ---- */
 
+/* Adds the client and opens the timeline. Then begins the fault's entry, at a random instant at
+ * least two election timeouts after the first leader starts serving. */
 static void begin_fault_plan(struct fault_plan *plan)
 {
-    begin_timeline(plan);
+    add_client_and_begin_timeline(plan);
     plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
                               plan->timing.phase_ns);
 }
@@ -97,6 +99,8 @@ static void finish_fault_plan(struct fault_plan *plan, enum fault_reach reach)
     plan->end_ns = 2 * for_ns + round_up_to_seconds(25 * plan->timing.slowest_ns);
 }
 
+/* Plans a scenario with one temporary fault. `action` holds the JSON members of its timeline
+ * entry. */
 static void plan_fault(struct fault_plan *plan, enum fault_reach reach, const char *description,
                        const char *action)
 {
@@ -173,7 +177,7 @@ static void plan_zone_failure(struct fault_plan *plan)
     bool named = plan->row->fault->per_zone || 2 * voters >= given->nodes;
     const char *zone = named ? given->zones.names[plan->row->zone] : "leader";
     text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
-    begin_timeline(plan);
+    add_client_and_begin_timeline(plan);
     if (plan->row->fault->per_zone) /* the worst case is that the zone holds the leader */
         text_add(&plan->keys,
                  "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
@@ -200,7 +204,7 @@ static void plan_rolling_restart(struct fault_plan *plan)
     uint64_t elect_ns = round_up_to_seconds(3 * plan->timing.slowest_ns);
     uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
     text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
-    begin_timeline(plan);
+    add_client_and_begin_timeline(plan);
     plan_begin_timeline_entry(&plan->keys, SERVING, plan->timing.slowest_ns, plan->timing.phase_ns);
     text_add(&plan->keys,
              "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",

@@ -32,6 +32,7 @@ static uint32_t find_extra_curves(const struct study *study, struct curve *other
     return count;
 }
 
+/* Marks the point (`ms`, `percent`) with `name` and the duration. Does nothing if `ms` is NaN. */
 static void add_time_mark(struct diagram *diagram, const char *name, double ms, double percent)
 {
     struct text words = {0};
@@ -51,8 +52,10 @@ static void add_percentile_marks(struct diagram *diagram, const struct drawn_sam
     add_time_mark(diagram, "longest", sample_at(samples, 100), 100);
 }
 
-static void add_curves(const struct study *study, const struct latency *latency,
-                       struct diagram *diagram)
+/* Adds the percentile curve of `latency`, and those of find_extra_curves, such as the client
+ * wait. */
+static void add_curves_and_fit_x_axis(const struct study *study, const struct latency *latency,
+                                      struct diagram *diagram)
 {
     static const enum colour colours[OTHERS] = {VERMILION, GREEN};
     const struct drawn_samples *samples = &latency->samples;
@@ -88,7 +91,7 @@ static void fill_latency_percentile_chart(const struct study *study, struct diag
         text_add(&diagram->note, ", %s unfinished",
                  short_count(samples->all - samples->count).text);
     diagram->y = (struct axis){.label = "percentile (%)", .to = 103};
-    add_curves(study, &latency, diagram);
+    add_curves_and_fit_x_axis(study, &latency, diagram);
     add_percentile_marks(diagram, samples);
     free(samples->items);
 }

@@ -17,7 +17,7 @@ static double bin_edge(const struct axis *axis, uint32_t bins, uint32_t bin)
     return (floor(axis->from / width) + bin) * width;
 }
 
-static void add_bins(struct diagram *diagram, const struct latency *latency)
+static void add_bins_and_set_axes(struct diagram *diagram, const struct latency *latency)
 {
     const struct drawn_samples *samples = &latency->samples;
     uint32_t bins = (uint32_t)fmin(BINS_MAX, 12 + sqrt((double)samples->count));
@@ -52,7 +52,7 @@ static void fill_latency_histogram(const struct study *study, struct diagram *di
     text_add(&diagram->title, "%s: histogram", latency.title);
     chart_note(study, diagram);
     text_add(&diagram->note, ", n = %s", short_count(samples->count).text);
-    add_bins(diagram, &latency);
+    add_bins_and_set_axes(diagram, &latency);
     /* Mark the longest time, because the last bar is often too low to see. */
     double longest = samples->items[samples->count - 1];
     text_add(&words, "longest%s %s", samples->count < samples->all ? " that ended" : "",

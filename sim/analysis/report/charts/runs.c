@@ -12,6 +12,8 @@ static const struct layer {
               {SERIES_DOTS, VERMILION, "did not pass", true},
               {SERIES_RINGS, BLACK, "has a timeline", false}};
 
+/* Adds one series of the scatter plot: the passed runs, the failed runs, or rings around the runs
+ * that have a timeline. */
 static void add_layer(struct diagram *diagram, const struct scatter *scatter,
                       const struct layer *layer)
 {

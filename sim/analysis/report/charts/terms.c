@@ -9,8 +9,8 @@
  * machines. */
 enum { RUNS_MAX = 40, EVENTS_MAX = 2000000, GRAINS = 300 };
 
-/* Plots one run's term over time. If several terms begin too close together to see, only the
- * last is plotted. */
+/* Plots one run's term over time. If several terms begin too close together to see, only the last
+ * is plotted. Extends the axes to fit. */
 static void plot_terms_of_run(struct diagram *diagram, struct series *series, const struct run *run,
                               const struct strip *strip)
 {
@@ -29,6 +29,8 @@ static void plot_terms_of_run(struct diagram *diagram, struct series *series, co
     diagram->y.to = fmax(diagram->y.to, last * 1.05);
 }
 
+/* Plots the terms of up to RUNS_MAX runs, and stops early after EVENTS_MAX events. Returns the
+ * number of runs plotted. */
 static uint32_t rerun_and_plot_first_seeds(const struct study *study, struct diagram *diagram)
 {
     const struct source *own = &study->own;
