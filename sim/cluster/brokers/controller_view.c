@@ -262,7 +262,7 @@ void view_receive(struct controller_view *view, const struct elector_input *inpu
 }
 
 /* Applies the command to view->intended, the metadata that includes commands in flight. Returns how
- * many of its partition changes took effect. */
+ * many partitions it changed. */
 static uint32_t apply_to_intended_metadata(struct controller_view *view,
                                            const struct metadata_command *command)
 {
