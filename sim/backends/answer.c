@@ -66,6 +66,8 @@ static uint32_t ability_bit(uint32_t number)
                       : input - RAFTSIM_JOINT_CHANGE - 1 + RAFTSIM_PRE_VOTE);
 }
 
+/* Returns the JSON name of something that a program may list in "needs", or NULL past the last
+ * one. */
 static const char *requirement_name(uint32_t need)
 {
     static const char *const needs[] = {
@@ -73,6 +75,7 @@ static const char *requirement_name(uint32_t need)
     return need < countof(needs) ? needs[need] : NULL;
 }
 
+/* Returns the JSON name of a kind of membership change, or NULL if there is no such kind. */
 const char *change_name(uint32_t kind)
 {
     static const char *const changes[] = {
@@ -97,6 +100,7 @@ static const char *role_name(uint32_t role)
 
 /* ---- JSON ---- */
 
+/* Sets the cursor's error to a JSON syntax error at the current column, and returns false. */
 static bool syntax_error(const struct cursor *cursor, const char *why)
 {
     return refuse(cursor->error, "its answer:1:%zu: not JSON: %s",
@@ -117,6 +121,7 @@ static char peek_char(struct cursor *cursor)
     return cursor->at < cursor->end ? *cursor->at : '\0';
 }
 
+/* Skips white space. Then consumes the next character and returns true if it is `character`. */
 static bool skip_char(struct cursor *cursor, char character)
 {
     if (peek_char(cursor) != character)
@@ -411,6 +416,8 @@ static bool read_requirement(struct cursor *cursor, void *context)
     return true;
 }
 
+/* Reads the value of one key of the "hello" answer. `key` is an index into hello_answer_parse's
+ * list of keys. */
 static bool read_hello_field(struct cursor *cursor, uint32_t key, void *context)
 {
     struct program_hello *hello = context;
@@ -608,6 +615,8 @@ static bool read_log_line(struct cursor *cursor, void *context)
     return true;
 }
 
+/* Reads one value of the answer's "append" object: "from" if `key` is 0, and otherwise
+ * "entries". */
 static bool read_append_field(struct cursor *cursor, uint32_t key, void *context)
 {
     struct program_answer *answer = context;

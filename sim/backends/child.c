@@ -95,6 +95,8 @@ _Noreturn static void run_supervisor(int control_socket, struct supervisor *supe
     }
 }
 
+/* Replaces this process with the user's program. `ends` become its standard input, output and
+ * error, and other descriptors are closed. Also fixes Python's hash seed. */
 _Noreturn static void exec_program(const char *file, const int ends[3])
 {
     char *const arguments[] = {(char *)(uintptr_t)file, NULL};
@@ -128,6 +130,8 @@ _Noreturn static void start_supervisor(const char *file, int control_socket, con
     run_supervisor(STDIN_FILENO, &(struct supervisor){.program = program, .errors = STDOUT_FILENO});
 }
 
+/* Starts the program `file` under a supervisor process, with pipes to its standard input and
+ * output. Returns false and sets errno if the pipes or the supervisor cannot be created. */
 bool child_start(struct child *child, const char *file)
 {
     int in[2] = {-1, -1}, out[2] = {-1, -1}, control_socket[2] = {-1, -1};

@@ -27,6 +27,8 @@ static bool find_name(const char *name, const char *const *names, const char *wh
                   text_shown(suggestion.word).text, suggest_hint(&suggestion).text);
 }
 
+/* Returns true if `object` is a JSON object whose keys are all in `keys`. Otherwise sets
+ * `error`. */
 static bool has_only_keys(const cJSON *object, const char *const *keys, struct error *error)
 {
     uint32_t at;
@@ -45,6 +47,8 @@ static const cJSON *optional_member(const cJSON *object, const char *key)
     return cJSON_IsNull(value) ? NULL : value;
 }
 
+/* Sets `error` to say that the key's value is missing or is not what was `expected`. Returns
+ * false. */
 static bool value_error(const char *key, const cJSON *value, const char *expected,
                         struct error *error)
 {
@@ -72,6 +76,7 @@ static bool read_number_member(const cJSON *object, const char *key, uint64_t mo
     return read_whole_number(key, optional_member(object, key), most, number, error);
 }
 
+/* Reads an optional boolean member into `truth`, which becomes false if the member is missing. */
 static bool read_bool(const cJSON *object, const char *key, bool *truth, struct error *error)
 {
     const cJSON *value = optional_member(object, key);
@@ -101,6 +106,8 @@ static bool parse_line(struct json *json, const struct answer_line *line, struct
 
 /* ---- the answer to the "hello" call ---- */
 
+/* Reads the optional "timeout", "heartbeat" and "check", each from 1 ms to 1 hour. If "timeout" is
+ * given without "heartbeat", a non-zero default heartbeat becomes a third of the timeout. */
 static bool read_timeouts_and_intervals(struct elector_options *options, const cJSON *root,
                                         struct error *error)
 {
@@ -242,6 +249,8 @@ static bool read_isr(const struct reading *reading, const cJSON *object, uint32_
     return true;
 }
 
+/* Reads a proposed change of one partition's leader and ISR. A partition's first assignment starts
+ * a new leader epoch even without "new_leader_epoch". */
 static bool read_change(const struct reading *reading, const cJSON *object,
                         struct metadata_change *change)
 {
@@ -337,6 +346,8 @@ static enum metadata_reason infer_reason(const struct reading *reading,
 
 /* ---- an answer ---- */
 
+/* Reads one command that the elector proposes, and appends it to the elector's output. Refuses a
+ * command that does not suit the elector's way of detecting dead brokers. */
 static bool read_command(const struct reading *reading, const cJSON *object)
 {
     const char *const *names =
@@ -360,6 +371,8 @@ static bool read_command(const struct reading *reading, const cJSON *object)
     return true;
 }
 
+/* Reads the elector's answer: its log lines, its next wake time and the commands that it
+ * proposes. */
 static bool read_answer(const struct reading *reading, const cJSON *root)
 {
     const struct elector_answer *answer = reading->answer;

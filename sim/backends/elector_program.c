@@ -51,6 +51,8 @@ struct node {
 
 /* ---- JSON requests to the program ---- */
 
+/* Appends `before`, which must open a JSON list, then the ids of the partition's replicas that are
+ * in the bit set `set`, and the closing bracket. */
 static void add_broker_list(struct text *text, const char *before,
                             const struct metadata_layout *layout, uint32_t partition, uint16_t set)
 {
@@ -222,6 +224,7 @@ static bool explain_if_unparsed(struct program *program, bool read)
     return read;
 }
 
+/* Starts the elector program, sends it the "hello" call, and parses the answer into `hello`. */
 static bool start_process(struct program *program, struct elector_hello *hello)
 {
     text_clear(&program->request);
@@ -284,6 +287,8 @@ static bool call_elector(struct node *node, const struct elector_input *input,
                                elector_answer_parse(&answer, &program->line, &program->error));
 }
 
+/* Passes one input to the user's elector program, and fills `output` from its answer. If the call
+ * fails, sets output->failure and ignores this node's later inputs. */
 static void step_elector(void *self, const struct elector_input *input,
                          struct elector_output *output)
 {
@@ -311,6 +316,8 @@ static void step_elector(void *self, const struct elector_input *input,
     output->failure = program->failure.text;
 }
 
+/* Creates one node's state for the elector program, or resets the state in `memory` if that is not
+ * NULL. Does not call the program yet. */
 static void *open_node(void *memory, const struct elector_config *config)
 {
     struct program *program = (struct program *)(uintptr_t)config->rules;
@@ -332,6 +339,8 @@ static void close_node(void *self)
 
 /* ---- opening and closing a program ---- */
 
+/* Starts a user's elector program, and returns rules that forward each step to it. `build` is the
+ * hash of the file. Returns NULL and sets `error` on failure. */
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error)
 {

@@ -75,6 +75,8 @@ struct guard {
     bool repeated;         /* a `last_output` was already printed to stderr */
 };
 
+/* Returns the guard, which is stored just above the alternate signal stack, or NULL if this thread
+ * has none. */
 static struct guard *current_guard(void)
 {
     stack_t stack;
@@ -111,6 +113,8 @@ static void on_fatal_signal(int number)
     raise(number);
 }
 
+/* Handles the timer signal, and aborts a call into user code that has lasted WATCHDOG_TICKS_MAX
+ * ticks. */
 static void on_watchdog_tick(int number)
 {
     struct guard *guard = current_guard();
@@ -145,6 +149,8 @@ pid_t guard_fork(void)
     return child;
 }
 
+/* Aborts the guarded call if user code called exit(). On a normal exit, closes the registered
+ * resources, stops the watchdog and frees the guard. */
 static void on_process_exit(void)
 {
     struct guard *guard = current_guard();
@@ -163,6 +169,8 @@ static void on_process_exit(void)
     free(stack);
 }
 
+/* Allocates the guard with its alternate signal stack, and installs the handlers for fatal signals,
+ * the watchdog, exit() and fork(). */
 static struct guard *create_guard(void)
 {
     char *stack = allocate(1, STACK_SIZE + sizeof(struct guard));
@@ -213,6 +221,8 @@ struct guard *guard_of_process(void)
     return guard;
 }
 
+/* Returns why the call into user code was aborted, such as "called exit()". The text is stored in
+ * guard->words. */
 static const char *describe_failure(struct guard *guard)
 {
     char *words = guard->words;
@@ -252,6 +262,8 @@ static void exit_if_process_state_changed(struct guard *guard)
     }
 }
 
+/* Runs in the forked child of a trial run. Calls `act` with the output redirected, and exits with 1
+ * if that changed process-wide state, or else with 0. */
 _Noreturn static void run_in_child_and_exit(struct guard *guard, void (*act)(void *context),
                                             void *context, FILE *stderr_file)
 {
@@ -293,8 +305,9 @@ static const char *describe_child_exit(struct guard *guard, int status)
 }
 
 /* Stores the last line that the forked child wrote to standard error. That line usually gives the
- * reason for the failure, such as "mine.c:12: Assertion `x' failed." */
-static void store_last_line(struct guard *guard, FILE *stderr_file)
+ * reason for the failure, such as "mine.c:12: Assertion `x' failed." The main process also prints
+ * the first line that it stores. */
+static void store_and_echo_last_line(struct guard *guard, FILE *stderr_file)
 {
     char line[sizeof guard->last_output];
     bool begins = true;
@@ -331,7 +344,7 @@ static const char *run_in_forked_child(struct guard *guard, void (*act)(void *co
     munmap(guard->shared, sizeof *guard->shared);
     guard->last_output[0] = '\0';
     if (stderr_file && guard->report.inside)
-        store_last_line(guard, stderr_file);
+        store_and_echo_last_line(guard, stderr_file);
     if (stderr_file)
         fclose(stderr_file);
     return child < 0 || guard->report.finished ? NULL : describe_child_exit(guard, status);
@@ -349,6 +362,7 @@ static void call_action_under_guard(void *context)
     guard_call(attempt->guard, 1, attempt->act, attempt->context);
 }
 
+/* Calls `act` in a forked child process. Returns NULL, or a message about how the call failed. */
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context)
 {
     return run_in_forked_child(guard, call_action_under_guard,

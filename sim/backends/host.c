@@ -110,6 +110,7 @@ __attribute__((format(printf, 2, 3))) static void fail_node(struct library_node 
     va_end(arguments);
 }
 
+/* Queues an event of this step, such as an applied entry or a log line, in the node's view. */
 static void add_report(struct library_node *node, struct raft_report report)
 {
     node->view.reports = node->reports = make_room(
@@ -138,6 +139,8 @@ static bool is_valid_node_id(const struct library_node *node, uint32_t id)
     return id >= 1 && id <= node->config.nodes;
 }
 
+/* Records the term and vote for this step's disk write, and fails the node if it voted for an
+ * unknown node. A new term restarts the node's sequence of random numbers. */
 static void host_save_term_and_vote(void *sim, uint64_t term, uint32_t vote)
 {
     struct library_node *node = sim;
@@ -165,6 +168,8 @@ static void mark_log_changed(struct library_node *node, uint64_t from)
     node->writes = true;
 }
 
+/* Replaces the log from index `from` on with `entries`. Fails the node if the index, the count or
+ * an entry is invalid. */
 static void host_append(void *sim, uint64_t from, const struct raftsim_entry *entries,
                         uint32_t count)
 {
@@ -202,6 +207,9 @@ static size_t snapshot_log_size(const struct library_node *node,
     return stands_for_log ? library_log_packed_size(&node->log, message->index) : 0;
 }
 
+/* Queues a message from the library, or fails the node if it is invalid. The message waits until
+ * the saved term and vote are durable, or all writes if `after_append` is set. A snapshot also
+ * carries the log entries that it covers. */
 static void host_send(void *sim, const struct raftsim_message *message)
 {
     struct library_node *node = sim;
@@ -315,6 +323,8 @@ static uint64_t last_durable_index(const struct library_node *node)
     return stored;
 }
 
+/* Records that a snapshot covers the log up to `index`, or fails the node if those entries are not
+ * durable. If the last snapshot received has this index, also reports it as restored. */
 static void host_compact_log(void *sim, uint64_t index)
 {
     struct library_node *node = sim;
@@ -328,6 +338,8 @@ static void host_compact_log(void *sim, uint64_t index)
         report_snapshot(node, RECORD_MACHINE_RESTORED, index);
 }
 
+/* Replaces the node's log with the entries that the snapshot being received covers. Fails the node
+ * if the current input is not such a snapshot. */
 static void host_restore_snapshot(void *sim)
 {
     struct library_node *node = sim;
@@ -355,6 +367,8 @@ static void host_report_applied_entry(void *sim, uint64_t index, uint64_t value)
         add_report(node, (struct raft_report){RECORD_MACHINE_APPLIED, 0, index, value});
 }
 
+/* Records a diagnostic line from the library, cut to LINE_BYTES_MAX. Drops it if this step has
+ * already logged more than STEP_LINES_MAX bytes. */
 static void host_log(void *sim, const char *line)
 {
     struct library_node *node = sim;
@@ -390,7 +404,8 @@ static void call_library_crash(void *context)
     node->library->crash(node->instance);
 }
 
-static void free_node(struct library_node *node)
+/* Has the library discard its running instance, by calling its `crash`. Keeps `node` itself. */
+static void crash_library_instance(struct library_node *node)
 {
     if (node->instance)
         guard_call(node->guard, ~node->call, call_library_crash, node);
@@ -406,6 +421,8 @@ static uint32_t copy_set_to_array(const struct raft_set *set, uint32_t *ids)
     return count;
 }
 
+/* Starts the library's instance with the node's options and its saved term, vote, log and
+ * membership. Fails the node if the library's `open` returns NULL. */
 static void call_library_open(struct library_node *node)
 {
     const struct raft_options *options = &node->config.options;
@@ -582,6 +599,8 @@ static void read_voters(struct library_node *node)
             fail_node(node, "counts node %u as a voter, which does not exist", state->voters[i]);
 }
 
+/* Opens the library on RAFT_START, or else passes it the current input. Then reads its state, and
+ * validates the progress and voters in that state. */
 static void step_library_and_read_state(void *context)
 {
     struct library_node *node = context;
@@ -606,6 +625,8 @@ static void check_index_in_log(struct library_node *node, const char *what, uint
                   node->log.last);
 }
 
+/* Fails the node if the library's state has an unknown role or node, an index beyond the log, or a
+ * snapshot beyond what it has applied or restored. */
 static void check_reported_state(struct library_node *node)
 {
     const struct raftsim_state *state = &node->state;
@@ -715,7 +736,8 @@ static enum raft_note_kind infer_campaign_reason(const struct library_node *node
 }
 
 /* Reports a campaign if this step started one. Becoming leader without first being a candidate is
- * also reported as a campaign, because a sole voter campaigns and wins within one call. */
+ * also reported as a campaign, because a sole voter campaigns and wins within one call. If no
+ * campaign started, remembers any request to campaign in this input. */
 static void emit_campaign_note(struct library_node *node)
 {
     const struct raftsim_state *state = &node->state;
@@ -842,6 +864,9 @@ static void report_wrong_voters(struct library_node *node)
     }
 }
 
+/* Updates the simulator's view of the node from the library's state, including its membership and
+ * progress. Also reports wrong voters, newly applied entries, and an applied index that went
+ * back. */
 static void copy_library_state_to_view(struct library_node *node)
 {
     const struct raft_options *options = &node->config.options;
@@ -950,6 +975,8 @@ static void keep_only_log_lines(struct library_node *node)
     node->view.report_count = kept;
 }
 
+/* Runs one input through the user's library, under the guard against crashes and hangs. Then fills
+ * `output` with the step's notes and disk write, or with the node's failure. */
 static void step_node(void *self, const struct raft_input *input, struct raft_output *output)
 {
     struct library_node *node = self;
@@ -1006,7 +1033,7 @@ static void *open_node(void *memory, const struct raft_config *config,
                        const struct raft_durable *durable)
 {
     struct library_node *node = memory ? memory : allocate(1, sizeof *node), kept;
-    free_node(node);
+    crash_library_instance(node);
     kept = *node;
     *node = (struct library_node){.library = config->context,
                                   .guard = guard_of_process(),
@@ -1051,7 +1078,7 @@ static struct raft_entry get_entry(const void *self, uint64_t index)
 
 static void crash_node(void *self)
 {
-    free_node(self);
+    crash_library_instance(self);
 }
 
 static void close_node(void *self)
@@ -1059,7 +1086,7 @@ static void close_node(void *self)
     struct library_node *node = self;
     if (!node)
         return;
-    free_node(node);
+    crash_library_instance(node);
     library_log_close(&node->log);
     library_progress_close(&node->progress);
     text_close(&node->lines);

@@ -63,11 +63,15 @@ static bool is_shared_object(const char *file)
     return ends_with(name, ".so") || strstr(name, ".so.") || ends_with(name, ".dylib");
 }
 
+/* Loads the shared library and ignores the result. Runs in a forked child, to see whether loading
+ * crashes. */
 static void try_dlopen(void *file)
 {
     dlopen(file, RTLD_NOW | RTLD_LOCAL);
 }
 
+/* Loads a shared library, after a trial in a forked child, and returns the raftsim_library that it
+ * exports. Returns NULL and sets `error` if loading fails or that struct is invalid. */
 static const struct raftsim_library *open_shared_object(const char *file, struct error *error)
 {
     const char *ended = guard_call_in_fork(guard_of_process(), try_dlopen, (void *)(uintptr_t)file);
@@ -92,6 +96,8 @@ static const struct raftsim_library *open_shared_object(const char *file, struct
     return NULL;
 }
 
+/* Loads a user's Raft backend from a shared library, or starts it as a program, and registers it
+ * under `name` until raftsim exits. */
 bool library_load(const char *name, const char *file, struct error *error)
 {
     uint64_t build;
@@ -131,7 +137,8 @@ bool library_shares_process(const struct raft_backend *backend)
     return false;
 }
 
-static const struct loaded *find_loaded(const char *name)
+/* Returns the user's Raft backend that was loaded under this name, or NULL. Ignores electors. */
+static const struct loaded *find_loaded_backend(const char *name)
 {
     for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {
         const struct loaded *loaded = (const struct loaded *)(const void *)kept;
@@ -143,17 +150,19 @@ static const struct loaded *find_loaded(const char *name)
 
 const struct raft_backend *library_find(const char *name)
 {
-    const struct loaded *loaded = find_loaded(name);
+    const struct loaded *loaded = find_loaded_backend(name);
     return loaded ? &loaded->backend : NULL;
 }
 
 /* Returns a copy of the backend's name that lasts until exit, or NULL if it is not loaded. */
 const char *library_name(const char *name)
 {
-    const struct loaded *loaded = find_loaded(name);
+    const struct loaded *loaded = find_loaded_backend(name);
     return loaded ? loaded->name : NULL;
 }
 
+/* Starts the user's elector program and registers it until raftsim exits, unless it is already
+ * loaded. */
 bool library_load_elector(const char *file, struct error *error)
 {
     uint64_t build;

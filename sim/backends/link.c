@@ -70,6 +70,8 @@ void link_report_stray_line(const struct answer_line *answer, struct error *erro
     }
 }
 
+/* Reads the program's answer into `line`, without the newline. Fails if the program closes its
+ * output first, or sends more than one line or too long a line. */
 static bool read_answer_line(const struct program_link *link, struct answer_line *line,
                              struct error *error)
 {
@@ -175,6 +177,7 @@ bool link_start(struct program_link *link, const char *file, struct error *error
     return true;
 }
 
+/* Marks the lowest free node number as taken, and returns it. */
 size_t node_number_allocate(struct node_numbers *numbers)
 {
     size_t number = 0;

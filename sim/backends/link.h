@@ -72,6 +72,7 @@ static inline void request_add_number(struct text *text, const char *before, uin
     text_bytes(text, digits + at, sizeof digits - at);
 }
 
+/* Appends the string `before`, such as a JSON key, and then "true" or "false". */
 static inline void request_add_bool(struct text *text, const char *before, bool truth)
 {
     request_add(text, before);

@@ -13,6 +13,7 @@ _Static_assert(RAFTSIM_ADD_VOTER == (int)RAFT_ADD_VOTER &&
 
 /* ---- payloads, by entry id ---- */
 
+/* Keeps a copy of an entry's data under the entry's id, unless that id already has data. */
 static void store_payload(struct library_log *log, uint64_t id, const void *data, uint32_t size)
 {
     if (map_find(&log->payload_at, id, 0))
@@ -41,6 +42,7 @@ static void clear_payloads(struct library_log *log)
     map_clear(&log->payload_at);
 }
 
+/* Hashes an entry's data into an id, in the range that marks a library's own entries (RAFT_OWN). */
 static uint64_t entry_id_from_hash(const void *data, uint32_t size)
 {
     const unsigned char *bytes = data;
@@ -71,6 +73,8 @@ static bool encode_changes_as_id(const struct raftsim_entry *entry, uint64_t *id
 
 /* ---- entries ---- */
 
+/* Appends an entry to the log. If it is a membership change, also lists its index in
+ * log->changes. */
 static void push_entry(struct library_log *log, struct raft_entry entry)
 {
     log->entries = make_room(log->entries, &log->room, (size_t)log->last + 2, sizeof *log->entries);
@@ -82,6 +86,8 @@ static void push_entry(struct library_log *log, struct raft_entry entry)
     log->changes[log->change_count++] = log->last;
 }
 
+/* Replaces the log with the entries on the node's disk. The entries' data is kept from before the
+ * restart, unless the disk has no entries. */
 void library_log_load(struct library_log *log, const struct raft_durable *durable)
 {
     must(durable->first == 1);
@@ -111,6 +117,8 @@ void library_log_truncate(struct library_log *log, uint64_t from)
         log->change_count--;
 }
 
+/* Converts a library's entry to the simulator's form, and appends it. Returns false if its kind or
+ * data is invalid. */
 bool library_log_append(struct library_log *log, const struct raftsim_entry *from)
 {
     struct raft_entry entry = {.term = from->term};

@@ -48,6 +48,8 @@ struct node {
     uint64_t shown_applied, highest_applied;
 };
 
+/* Returns the pipes to the process that hosts this node: its own, or the one that all nodes
+ * share. */
 static struct program_link *link_of(struct node *node)
 {
     return node->program->hello.one_node ? &node->own : &node->program->shared;
@@ -93,6 +95,8 @@ static bool exchange_hello(struct program *program, const struct program_link *l
     return *hello->name || refuse(&program->error, "answered \"hello\" without its \"name\"");
 }
 
+/* Reserves the running program for this process. If that fails, starts a new one and exchanges the
+ * "hello" call. */
 static bool ensure_started(struct program *program, struct program_link *link)
 {
     return link_try_reserve(link) ||
@@ -210,6 +214,7 @@ static void add_entry(struct text *text, const struct raftsim_entry *entry)
     request_add(text, "]");
 }
 
+/* Appends `before`, which must open a JSON list, then the ids and the closing bracket. */
 static void add_id_list(struct text *text, const char *before, const uint32_t *ids, uint32_t count)
 {
     request_add(text, before);
@@ -266,6 +271,8 @@ static void save_stderr_of_failed_node(void *self)
     link_copy_stderr_tail(link_of(node), &node->program->last_output);
 }
 
+/* Creates a node, starts the user's program if needed, and sends it the "start" call. On an error,
+ * marks the node as failed but still returns it. */
 static void *open_node(const struct raftsim_host *host, void *sim,
                        const struct raftsim_start *start)
 {
@@ -303,6 +310,7 @@ static void add_message(struct text *text, const struct raftsim_message *message
     }
 }
 
+/* Sends one input to the user's program as JSON, and carries out its answer. */
 static void step_node(void *self, const struct raftsim_input *input)
 {
     struct node *node = self;
@@ -327,6 +335,7 @@ static void get_node_state(const void *self, struct raftsim_state *state)
     *state = ((const struct node *)self)->state;
 }
 
+/* Frees the node and its number, and kills the node's own process if it has one. */
 static void crash_node(void *self)
 {
     struct node *node = self;

@@ -13,7 +13,8 @@
 static const int signals[SURROUNDING_SIGNALS] = {SIGINT, SIGTERM, SIGPIPE, SIGALRM};
 
 /* Identifies the file behind a descriptor. Ignores pipes other than the standard streams: they
- * belong to users' programs, which raftsim may restart during a run. */
+ * belong to users' programs, which raftsim may restart during a run. The descriptor
+ * SURROUNDING_FILES stands for the current directory. */
 static struct surrounding_file identify_file(int descriptor)
 {
     struct stat status;
@@ -30,6 +31,8 @@ static const char *current_locale(void)
     return name ? name : "";
 }
 
+/* Records the files behind the low descriptors, the current directory, some signal handlers and the
+ * locale. */
 void capture_process_state(struct surroundings *now)
 {
     struct sigaction action;
@@ -40,6 +43,8 @@ void capture_process_state(struct surroundings *now)
     snprintf(now->locale, sizeof now->locale, "%s", current_locale());
 }
 
+/* Describes the first change of a descriptor, the current directory, a signal handler or the locale
+ * since `before`. Writes the text to `words` and returns it, or returns NULL if none changed. */
 const char *describe_process_state_change(const struct surroundings *before, char *words,
                                           size_t size)
 {

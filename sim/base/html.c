@@ -25,6 +25,7 @@ void html_add_escaped(struct text *html, const char *words)
     text_close(&safe);
 }
 
+/* Appends an element with `words` as its escaped content. `tag` may include attributes. */
 void html_element(struct text *html, const char *tag, const char *words)
 {
     text_add(html, "<%s>", tag);

@@ -92,6 +92,7 @@ bool json_open_commented(struct json *json, const char *file, const char *text, 
     return ok;
 }
 
+/* Returns the first character outside comments and white space, or NULL if there is none. */
 static const char *skip_comments(const char *at, const char *end)
 {
     while (at && at < end) {

@@ -203,6 +203,8 @@ static bool append_as_json_number(const char *at, struct text *json)
     return true;
 }
 
+/* Returns a raw JSON node with the number's text, or NULL after reporting that the JSON scanner
+ * refuses it. */
 static cJSON *load_number(const struct loader *loader, const char *text)
 {
     struct scan scan;
@@ -263,6 +265,8 @@ static bool count_subtree_within_limits(struct loader *loader, const cJSON *node
     return ok;
 }
 
+/* Returns a copy of the value that the current alias refers to, or NULL after reporting an
+ * error. */
 static cJSON *load_alias(struct loader *loader, unsigned depth)
 {
     const char *name = (const char *)loader->event.data.alias.anchor;

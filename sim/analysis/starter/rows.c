@@ -49,6 +49,8 @@ size_t list_standard_faults(const struct cluster_spec *given,
     return list_cluster_faults(given, false, rows);
 }
 
+/* Sets `row` to the fault that --fault names. Returns false and sets `error` if there is no such
+ * fault, or if it cannot be tested on this cluster. */
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
                          struct cluster_fault *row, struct error *error)
 {

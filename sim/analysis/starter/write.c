@@ -10,6 +10,7 @@
 #include "sim/observe/run/objective.h"
 #include "sim/scenario/bind.h"
 
+/* Appends a quoted name such as "b1" to an open JSON list, after a comma unless it is the first. */
 static void append_node_name(struct text *text, char letter, uint64_t id)
 {
     text_add(text, "%s\"%c%" PRIu64 "\"", text->data[text->count - 1] == '[' ? "" : ", ", letter,
@@ -102,6 +103,7 @@ static void add_histogram(struct text *text, const char *buckets)
     text_add(text, "}");
 }
 
+/* Appends one entry of "links", with the latency between two zones or within one zone. */
 static void add_link(struct text *links, const struct zones *zones, uint64_t from, uint64_t to,
                      uint64_t rtt_ns)
 {
@@ -171,6 +173,8 @@ static void append_json_string(struct text *text, const char *words)
     cJSON_Delete(string);
 }
 
+/* Adds the "raft" key, with the preset and either the settings file or the options themselves. Then
+ * closes the enclosing "cluster" object. */
 static void add_raft_options(struct text *text, const struct cluster_spec *given)
 {
     const struct option_text *options = given->setup.texts;

@@ -56,6 +56,7 @@ void zones_set_count(struct zones *zones, uint64_t count)
         zones->names[zones->count][0] = (char)('a' + zones->count);
 }
 
+/* Parses the value of --zones: a number of zones, or their names separated by commas. */
 bool zones_read(struct zones *zones, const char *list, struct error *error)
 {
     int64_t count;
@@ -79,6 +80,8 @@ bool zones_read(struct zones *zones, const char *list, struct error *error)
     return ok;
 }
 
+/* Parses a round-trip time into `ns`, and updates the zones' shortest and longest round trip.
+ * Refuses an odd number of nanoseconds. */
 static bool read_rtt(struct zones *zones, const char *time, uint64_t *ns, struct error *error)
 {
     struct error why;
@@ -116,6 +119,8 @@ static bool read_named_pair_rtt(struct zones *zones, const char *item, struct er
     return read_nonzero_rtt(zones, equals + 1, ns, error);
 }
 
+/* Parses a round trip for every pair of zones. `list` either names the pairs ("a:b=70ms") or has
+ * plain times in the order a:b, a:c, b:c. `item` is a scratch buffer. */
 static bool read_all_pair_rtts(struct zones *zones, const char *list, struct text *item,
                                struct error *error)
 {
@@ -136,6 +141,7 @@ static bool read_all_pair_rtts(struct zones *zones, const char *list, struct tex
                            short_counted(zones->count * (zones->count - 1) / 2, "pair").text);
 }
 
+/* Parses the value of --rtt: one round trip for all nodes, or a list with one per pair of zones. */
 bool zones_read_rtts(struct zones *zones, const char *list, struct error *error)
 {
     uint64_t ns;

@@ -19,6 +19,8 @@ enum { SEED, NUMBER, COUNT, CAUSE, OUTCOME, COLUMNS_FIXED };
 /* The first fields of a partition outage. After them comes one field per metric. */
 enum { PARTITION, AT, LOST, LEADER, FIELDS_FIXED };
 
+/* Returns how many numbers are stored for each partition outage: the fixed fields and the
+ * metrics. */
 static uint32_t field_count(const struct columns *columns)
 {
     return FIELDS_FIXED + columns->partition_count;
@@ -51,6 +53,7 @@ static struct block_field field_at(const struct columns *columns, uint32_t field
     return (struct block_field){column->name, column->ref.metric->help, true};
 }
 
+/* Adds the SQL view's column that decodes one field from its block's minimum and offsets. */
 static void add_view_column(struct text *sql, struct block_field field, bool last)
 {
     const char *name = field.name;

@@ -69,6 +69,8 @@ static void add_sample(const struct sampling *at, uint32_t kind, double value)
                           (struct expectation_sample){at->position, kind, value});
 }
 
+/* Adds a duration as a sample, unless it is NaN. If the outage is `unended`, adds NaN instead, or
+ * nothing if the run was cut off. */
 static void add_duration_sample(const struct sampling *at, double value, bool unended)
 {
     if (unended ? !at->cut_off : !isnan(value))
@@ -84,6 +86,8 @@ static bool is_stored_value_outdated(const struct sampling *at)
     return at->run.older && (chaos || !at->run.harms_known || at->ref.metric->unit != UNIT_MS);
 }
 
+/* Sets at->column to the column that stores the objective's metric. Returns false if there is
+ * none. */
 static bool find_column(struct sampling *at)
 {
     const struct columns *all = at->unpacking.columns;
@@ -139,6 +143,8 @@ static void sample_stuck_leader(const struct sampling *at, double stuck_ms, doub
         add_sample(at, SAMPLE_MEASURED, stuck_ms);
 }
 
+/* Unpacks the run's Raft outages, and notes in `at` whether any did not end. Adds their values as
+ * samples if the objective is judged from one of their columns. */
 static void sample_raft_outages(struct sampling *at)
 {
     bool wanted = at->from_column && at->ref.metric->kind == METRIC_EPISODE;
@@ -152,6 +158,8 @@ static void sample_raft_outages(struct sampling *at)
     }
 }
 
+/* Unpacks the run's partition outages, and notes in `at` whether any did not end. Adds their values
+ * as samples if the objective is judged from one of their columns. */
 static void sample_partition_outages(struct sampling *at)
 {
     bool wanted = at->from_column && at->ref.metric->kind == METRIC_PARTITION;

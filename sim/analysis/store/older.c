@@ -27,6 +27,9 @@ static char *shared_columns(struct store *store, const char *table)
     return columns;
 }
 
+/* Copies the rows that the SQL clause `where` selects from the attached results file into this
+ * store, using the columns that both have. Returns false on an error, or if they share no
+ * column. */
 bool store_copy_table(struct store *store, const char *table, const char *where)
 {
     char *columns = shared_columns(store, table);
@@ -224,6 +227,8 @@ bool store_import_older(struct store *store, const char *path)
                              "COMMIT; DETACH part");
 }
 
+/* Combines the seeds and trace hashes of a results file's runs into one hash, which does not depend
+ * on their order. Returns 0 if the file cannot be read. */
 uint64_t hash_of_stored_runs(const char *path)
 {
     static const char sql[] = "SELECT seed, hash FROM run, sweep WHERE seed BETWEEN first_seed AND "

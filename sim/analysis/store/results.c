@@ -5,6 +5,7 @@
 
 #include "sim/observe/measure/stuck_leader.h"
 
+/* Returns the index of the column with this name, or `count` if there is none. */
 static uint32_t find_column(const struct column *columns, uint32_t count, const char *name)
 {
     uint32_t at = 0;
@@ -115,6 +116,7 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
     results_end_run(results->tally);
 }
 
+/* Frees the accumulator's buffers, and returns the results of the runs that were added. */
 struct results packed_results_finish(struct packed_results *results)
 {
     unpack_close(&results->unpacking);

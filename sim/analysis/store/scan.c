@@ -25,6 +25,7 @@ static void advance_cursor(struct scan *scan, struct cursor *cursor)
     cursor->has_row = store_step(scan->store, cursor->row);
 }
 
+/* Starts a query of the table, and moves the cursor to its first row. */
 static void open_cursor(struct scan *scan, struct cursor *cursor, const char *table,
                         const char *where, const char *order)
 {
@@ -52,6 +53,8 @@ static double column_as_double(sqlite3_stmt *row, int column)
     return sqlite3_value_type(value) == SQLITE_NULL ? (double)NAN : sqlite3_value_double(value);
 }
 
+/* Reads `count` columns, starting at `first`, into scan->values and returns it. Null becomes
+ * NaN. */
 static const double *columns_as_doubles(struct scan *scan, sqlite3_stmt *row, int first,
                                         uint32_t count)
 {
@@ -97,6 +100,8 @@ static void pack_raft_outage_row(struct scan *scan, sqlite3_stmt *row)
     pack_episode(&episode, count, &scan->rows);
 }
 
+/* Serialises the run's stored outages and its samples for checks and objectives into scan->rows.
+ * Sets their counts in `run`, and also its flags `older` and `lacks_starts`. */
 static void pack_outages_and_samples(struct scan *scan, struct result *run)
 {
     const struct columns *columns = scan->store->columns;
@@ -124,6 +129,8 @@ static void pack_outages_and_samples(struct scan *scan, struct result *run)
     }
 }
 
+/* Serialises the run in `row`, with its outages and samples, into scan->packed. Infers the run's
+ * harms if they were not stored. */
 static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
 {
     const struct columns *columns = scan->store->columns;

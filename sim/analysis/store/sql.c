@@ -25,6 +25,8 @@ static char *literal_path(const char *path)
     return literal;
 }
 
+/* Opens the SQLite database at `path`, or a temporary one if `path` is NULL. The connection waits
+ * up to STORE_WAIT_S seconds for a lock. */
 bool store_connect(sqlite3 **handle, const char *path, int flags)
 {
     char *literal = path ? literal_path(path) : NULL;
@@ -118,6 +120,8 @@ sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
     return statement;
 }
 
+/* Executes one step of the statement, and returns true if that produced a row. An error marks the
+ * store as failed. */
 bool store_step(struct store *store, sqlite3_stmt *statement)
 {
     int code = statement ? sqlite3_step(statement) : SQLITE_ERROR;

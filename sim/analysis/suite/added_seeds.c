@@ -7,6 +7,8 @@
 #include "sim/analysis/suite/parts.h"
 #include "sim/show/light.h"
 
+/* Records a failure found on the seeds that the baseline check added, with a command that repeats
+ * the sweep. Does nothing if the test case already has a failure of this kind. */
 static void add_failure_once_per_kind(const struct suite *suite, struct suite_case *one,
                                       enum suite_kind kind, const char *key, uint64_t seed)
 {
@@ -27,6 +29,8 @@ static void add_failure_once_per_kind(const struct suite *suite, struct suite_ca
     failure->detail = doc_take(&doc);
 }
 
+/* If the baseline check's runs miss an objective and the test case's own runs miss none, replaces
+ * the test case's objective results with the check's and records a failure. */
 static void report_missed_objective(const struct suite *suite, struct suite_case *one)
 {
     const struct objective_answers *answers = &one->baseline->objectives;

@@ -71,6 +71,8 @@ static uint64_t worst_seed(const struct baseline_check *check)
     return deciding->worse == WORSE_LOWER ? deciding->fell.seed : deciding->rose.seed;
 }
 
+/* Sets one->change to a one-word rating against the baseline. Unless the runs are identical or
+ * unsafe, also describes what changed in one->change_words. */
 static void describe_change_from_baseline(struct suite_case *one)
 {
     const struct baseline_check *check = one->baseline;
@@ -102,6 +104,8 @@ static void print_safety_or_liveness_failure(const struct suite *suite,
     suite_seed_line(suite, one, seed, "again", doc);
 }
 
+/* Returns the details of a failed baseline check, with commands to run next. The caller frees
+ * it. */
 static char *describe_failure(const struct suite *suite, const struct suite_case *one)
 {
     enum verdict verdict = one->baseline->verdict;

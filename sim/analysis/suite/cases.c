@@ -82,6 +82,8 @@ bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job)
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
 }
 
+/* Appends a failure to the test case, and returns it for the caller to fill in. `key` names the
+ * rule, harm or check that failed. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key)
 {
@@ -93,6 +95,8 @@ struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind 
     return failure;
 }
 
+/* Returns the failure of individual runs that has this kind and key, and adds it if there is none.
+ * Failures of the whole sweep or of the baseline check do not match. */
 struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
                                                 const char *key)
 {

@@ -16,6 +16,7 @@ static bool is_baseline(const char *path)
     return ends_with(path, ".baseline") && path_is_regular(path) && baseline_file_exists(path);
 }
 
+/* Adds the path of each scenario file's baseline to `baselines`, if that baseline exists. */
 static void add_baselines_of(struct paths *baselines, const struct paths *scenarios)
 {
     for (size_t i = 0; i < scenarios->count; i++) {
@@ -26,6 +27,8 @@ static void add_baselines_of(struct paths *baselines, const struct paths *scenar
     }
 }
 
+/* Lists in files->orphans the baselines that have no scenario. Searches below files->path if that
+ * is a folder, and otherwise in the folder that contains it. */
 static void find_orphan_baselines(struct suite_files *files)
 {
     struct paths all = {0}, used = {0};

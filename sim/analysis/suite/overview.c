@@ -254,6 +254,8 @@ static bool write_pictures(struct overview *overview, const char *folder, struct
     return ok;
 }
 
+/* Adds the page's "Details" section, with a collapsible entry for each scenario that failed or
+ * passed with a warning. */
 static void add_failure_details(const struct overview *overview, struct doc *doc)
 {
     if (overview->noted)
@@ -273,6 +275,8 @@ static void add_failure_details(const struct overview *overview, struct doc *doc
     }
 }
 
+/* Writes index.html into `folder`, along with the pictures of the worst runs and the files of the
+ * results table. */
 static bool write_page(struct overview *overview, const char *folder, struct error *error)
 {
     const struct suite *suite = overview->suite;
@@ -323,6 +327,8 @@ void overview_declare_files(struct out_folder *folder)
     web_declare_table(folder);
 }
 
+/* Writes the suite's web page and its files to a staging folder, and moves them into the output
+ * folder unless that failed or was interrupted. */
 bool overview_write(struct overview *overview, struct out_folder *folder, struct error *error)
 {
     const char *stage = out_folder_begin(folder, error);

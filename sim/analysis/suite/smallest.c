@@ -30,6 +30,8 @@ static bool can_shrink(const struct suite_case *one, const struct suite_failure 
             failure->kind == SUITE_LIVENESS || (failure->kind == SUITE_EXPECTATION && one->swarm));
 }
 
+/* Returns the first failure that can be shrunk, trying the most serious test cases first. The
+ * result is zeroed if there is none. */
 static struct chosen choose_failure_to_shrink(const struct suite *suite)
 {
     struct chosen chosen = {0};
@@ -81,6 +83,8 @@ static void print_shrunk_scenario(const struct suite *suite, const struct suite_
     free(scenario);
 }
 
+/* Shrinks the failing scenario, whose source is `text`, within the limits on runs and time. Then
+ * prints a command that replays the result. */
 static void shrink_and_print(const struct suite *suite, struct chosen chosen, const char *text,
                              FILE *out)
 {
@@ -98,6 +102,8 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
     shrink_close(&shrink);
 }
 
+/* Shrinks the suite's most serious failure that can be shrunk, if any, by running smaller versions
+ * of its scenario. Prints a command that replays the result. */
 void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
     struct scenario generated = {0};

@@ -34,6 +34,8 @@ static void add_description(cJSON *plan, uint64_t seed)
     free(cluster);
 }
 
+/* Appends the JSON of this seed's random scenario to `text`. A `brief` scenario ends soon after its
+ * faults. */
 static bool generate_scenario_text(const struct settings *settings, uint64_t seed, bool brief,
                                    struct text *text, struct error *error)
 {

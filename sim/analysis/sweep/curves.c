@@ -19,6 +19,7 @@ static void add_curve(cJSON *list, const char *name, const struct result_times *
     cJSON_AddItemToArray(list, curve);
 }
 
+/* Adds one curve of percentiles for each cause of failover, named "GROUP[CAUSE]". */
 static void add_failover_curves(cJSON *list, const char *group,
                                 const struct leader_results *leaders,
                                 const double curves[][CURVE_POINTS])
@@ -70,6 +71,8 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     text_close(&why);
 }
 
+/* Returns the JSON for `sweep --curves`: the percentiles of failover and startup times, and the
+ * worst seeds. */
 cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves)
 {
     const struct results *results = &sweep->results;

@@ -83,6 +83,8 @@ void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text
         text_add(text, " in %s of %s runs", short_count(runs).text, short_count(sweep->runs).text);
 }
 
+/* Returns true if the sweep has unsafe runs, and all of them are failures of the user's code, such
+ * as a crash, rather than violations of another safety rule. */
 bool sweep_only_library_failed(const struct sweep *sweep)
 {
     uint64_t runs = 0;
@@ -179,6 +181,8 @@ void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
     sweep_harms_text(sweep, text);
 }
 
+/* Adds a sentence on the runs that recovered only after their end, and one on the runs whose
+ * liveness check was skipped, if there are such runs. */
 void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text)
 {
     if (sweep->recovered_late)

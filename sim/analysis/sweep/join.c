@@ -54,6 +54,8 @@ static void add_run_once(void *context, const struct bytes *packed)
     }
 }
 
+/* Adds the runs in one shard's results file to the totals. Returns JOIN_REFUSED if the file cannot
+ * be read, or JOIN_TWO_RUNS if a seed's run differs from its run in an earlier shard. */
 static enum join_end add_shard(struct joining *joining, const char *path, const char *where,
                                struct error *error)
 {

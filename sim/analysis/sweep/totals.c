@@ -17,6 +17,8 @@ uint32_t pools_find(const struct pools *pools, const char *name)
     return column;
 }
 
+/* Allocates an empty list of samples for each metric in `columns` and each scope, such as the
+ * startup election or one cause of outage. */
 static struct pools new_pools(const struct column *columns, uint32_t count)
 {
     return (struct pools){columns, count,
@@ -80,6 +82,8 @@ static bool belongs_to_group(const struct failure_group *group, const struct res
             (strcmp(group->detail, run->detail) == 0 && group->harm == harm_failing_strict(run)));
 }
 
+/* Counts the run in the group of runs that failed in the same way, and creates that group if
+ * needed. The group keeps the details of its lowest seed. */
 static void add_to_failure_group(struct sweep *sweep, const struct result *run)
 {
     size_t at = 0;
@@ -124,6 +128,8 @@ static void count_violations_after_first(struct sweep *sweep, const struct resul
     free(rules);
 }
 
+/* Inserts a run into the list of the WORST_MAX worst runs, which is sorted by the score `by`,
+ * highest first. Among equal scores, the lower seed comes first. */
 static void insert_into_ranking(struct ranking *ranking, double by, struct worst worst)
 {
     uint32_t at = ranking->count;
@@ -156,6 +162,8 @@ static void count_durations_cut_short(struct totals *totals, const struct result
     }
 }
 
+/* Adds the run's per-run metrics, simulated time, trace hash and safety or liveness failure to the
+ * totals. If a partition had an outage, also ranks the run among the worst. */
 static void add_run_metrics(struct totals *totals, const struct result *run)
 {
     struct sweep *sweep = &totals->sweep;
@@ -291,6 +299,8 @@ static void add_partition_outage(struct totals *totals)
                            open && isnan(outage.values[i]));
 }
 
+/* Unpacks the run's next sample, and adds it to its check in sweep.expect. Skips a sample that
+ * belongs to an objective. */
 static void add_expectation_sample(struct totals *totals, const struct result *run)
 {
     struct expectation_sample sample = unpack_asked(&totals->unpacking);
@@ -401,6 +411,8 @@ static void resolve_unchecked_liveness(struct sweep *sweep)
     *group = sweep->groups[--sweep->group_count];
 }
 
+/* Settles the runs whose liveness was not checked, sorts the failure groups by seed, and escapes
+ * their texts for output. An empty rule becomes NULL. */
 static void finish_failure_groups(struct sweep *sweep)
 {
     resolve_unchecked_liveness(sweep);

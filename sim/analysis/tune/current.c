@@ -25,6 +25,8 @@ static void subscribe_example_observers(void *context, const struct cluster_stat
     evidence_open(example->evidence, cluster);
 }
 
+/* Renders the report of the run with a needless election into example->page, and saves `delays`,
+ * the description of the delays that caused it. */
 static void render_example_run(void *context, const char *delays)
 {
     struct example *example = context;

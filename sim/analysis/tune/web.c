@@ -57,6 +57,8 @@ static void add_tiles(const struct tune *tune, struct doc *doc)
     doc_print(doc, "</div>\n");
 }
 
+/* Embeds the charts of failover time and of needless elections, already drawn in `folder`, in the
+ * page. */
 static void add_charts(const char *folder, const char *prefix, struct doc *doc)
 {
     static const struct web_figure figures[] = {
@@ -93,6 +95,7 @@ static struct charted_configurations candidates_with_objectives(const struct tun
     return settings;
 }
 
+/* Writes the recommendation to index.html in `folder`. Also draws the objectives' charts there. */
 static bool write_page(const struct tune_report *report, const char *folder, const char *prefix,
                        struct error *error)
 {
