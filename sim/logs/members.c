@@ -9,6 +9,7 @@
 
 enum { SHOWN_WIDTH = 9 };
 
+/* Returns the member with this id, or NULL. */
 struct member *logs_member(const struct logs *logs, uint64_t id)
 {
     for (size_t i = 0; i < logs->member_count; i++)
@@ -46,6 +47,8 @@ static void copy_shortened_address(char address[NAME_SIZE], const char *host)
     escape_into(address, NAME_SIZE, word);
 }
 
+/* Sets the member's address from a URL or "host:port", replacing any earlier address. Adds the
+ * member if it is new. */
 void members_add_address(struct logs *logs, uint64_t id, const char *url)
 {
     struct member *member = members_find_or_add(logs, id);
@@ -56,6 +59,7 @@ void members_add_address(struct logs *logs, uint64_t id, const char *url)
     escape_into(member->endpoint, NAME_SIZE, host);
 }
 
+/* Removes the members that are not voters and that no parsed line refers to. */
 void members_remove_unused(struct logs *logs)
 {
     size_t kept = 0;
@@ -172,7 +176,8 @@ static void name_member_after_its_log(const struct logs *logs, const struct log_
     }
 }
 
-static const char *full_name(const struct member *member)
+/* Returns the member's name, or its address if it has no name. */
+static const char *name_or_address(const struct member *member)
 {
     return *member->name ? member->name : member->address;
 }
@@ -184,7 +189,7 @@ static struct short_text shorten_distinctly(const struct logs *logs, const char 
     struct short_text shown = short_name(name, SHOWN_WIDTH);
     size_t size = strlen(name), common = size;
     for (size_t i = 0; i < logs->member_count; i++) {
-        const char *other = full_name(&logs->members[i]);
+        const char *other = name_or_address(&logs->members[i]);
         if (strcmp(name, other) == 0 ||
             strcmp(short_name(other, SHOWN_WIDTH).text, shown.text) != 0)
             continue;
@@ -227,13 +232,13 @@ static void shorten_names(struct logs *logs)
     struct member *members = logs->members;
     bool clashes = false;
     for (size_t i = 0; i < logs->member_count; i++) {
-        members[i].shown = shorten_distinctly(logs, full_name(&members[i]));
+        members[i].shown = shorten_distinctly(logs, name_or_address(&members[i]));
         for (size_t j = 0; j < i; j++)
             clashes |= strcmp(members[i].shown.text, members[j].shown.text) == 0 &&
-                       strcmp(full_name(&members[i]), full_name(&members[j])) != 0;
+                       strcmp(name_or_address(&members[i]), name_or_address(&members[j])) != 0;
     }
     for (size_t i = 0; clashes && i < logs->member_count; i++) {
-        const char *name = full_name(&members[i]);
+        const char *name = name_or_address(&members[i]);
         int kept = 0;
         while (kept < SHOWN_WIDTH - 4 && name[kept] > ' ' && name[kept] < '~')
             kept++;
@@ -254,6 +259,8 @@ static int by_name(const void *a, const void *b)
     return order ? order : (one->id > other->id) - (one->id < other->id);
 }
 
+/* Names each member, from a line that states its name or else after its log. Also adds the members
+ * that are known only from those, sorts all members by name, and shortens the names for tables. */
 void members_assign_names(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++) {
@@ -299,10 +306,12 @@ struct name_text name_text(const struct logs *logs, uint64_t id)
     const struct member *member = logs_member(logs, id);
     struct name_text name;
     snprintf(name.text, sizeof name.text, "%s",
-             member && *full_name(member) ? full_name(member) : member_name(logs, id).text);
+             member && *name_or_address(member) ? name_or_address(member)
+                                                : member_name(logs, id).text);
     return name;
 }
 
+/* Returns true if one of the member's logs spans the whole period, after correcting its clock. */
 bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
 {
     for (size_t i = 0; i < logs->source_count; i++) {

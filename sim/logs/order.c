@@ -18,6 +18,8 @@ enum { SLACK = 5000000 }; /* ns by which a line may lag its event */
  * and entering a term. Causes are looked up by kind, members and term. */
 enum cause_kind { CAUSE_ASKED, CAUSE_ANSWERED, CAUSE_ELECTED, CAUSE_IN_TERM };
 
+/* Returns the map's slot for the position of the line that logged this event; a new slot holds
+ * NONE. `key` is {node, peer, term}. */
 static uint64_t *find_or_add_cause_entry(struct map *map, enum cause_kind kind,
                                          const uint64_t key[3], bool prevote)
 {
@@ -115,11 +117,13 @@ struct clocks {
     int64_t *bound;
 };
 
+/* Points to the most, in ns, by which log b's clock can be ahead of log a's. FAR means unknown. */
 static int64_t *offset_bound(const struct clocks *clocks, size_t a, size_t b)
 {
     return &clocks->bound[a * clocks->count + b];
 }
 
+/* Records that log b's clock is at most `ns` ahead of log a's, unless a smaller limit is known. */
 static void tighten_bound(const struct clocks *clocks, size_t a, size_t b, int64_t ns)
 {
     if (ns < *offset_bound(clocks, a, b))
@@ -187,6 +191,8 @@ static size_t choose_reference_clock(const struct clocks *clocks)
     return best;
 }
 
+/* Estimates how far each log's clock is ahead of a reference log's, stores that in its `ahead_ns`,
+ * and shifts its lines' time ranges to match. Does nothing if there are over SOURCES_MAX logs. */
 static void correct_clock_offsets(struct logs *logs, const size_t *causes)
 {
     struct clocks clocks = {.count = logs->source_count};
@@ -209,12 +215,16 @@ static void correct_clock_offsets(struct logs *logs, const size_t *causes)
 
 /* ---- within a second ---- */
 
+/* Raises the earliest possible time of a line with a whole-second timestamp, at most to its latest
+ * possible time. Other lines are unchanged. */
 static void raise_lower_bound(struct fact *fact, uint64_t low_ns)
 {
     if (fact->coarse && fact->low_ns < low_ns)
         fact->low_ns = low_ns < fact->high_ns ? low_ns : fact->high_ns;
 }
 
+/* Lowers the latest possible time of a line with a whole-second timestamp, at most to its earliest
+ * possible time. Other lines are unchanged. */
 static void reduce_upper_bound(struct fact *fact, uint64_t high_ns)
 {
     if (fact->coarse && fact->high_ns > high_ns)
@@ -289,7 +299,8 @@ static void merge_sources(struct logs *logs, const size_t *causes)
     free(done);
 }
 
-/* Sorts the parsed lines of all members into one timeline, correcting for clock offsets. */
+/* Sorts the parsed lines of all members into one timeline, correcting for clock offsets. Then runs
+ * the log format's `refine` hook, if it has one. */
 void logs_order(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++)

@@ -8,6 +8,7 @@
 #include "sim/logs/collect.h"
 #include "sim/logs/members.h"
 
+/* Appends a deep copy of `source`, which describes one log, to logs->sources. Returns its index. */
 uint32_t sources_add(struct logs *logs, const struct log_source *source)
 {
     struct log_source copy = *source;
@@ -87,7 +88,8 @@ static uint64_t hash_label_or_file_stem(const struct log_source *source)
 }
 
 /* Finds which members wrote each of logs->sources. Sets a source's `is_mixed` if one member's lines
- * resume after another member's. */
+ * resume after another member's. Also sets its `node` to the writer, or to 0 unless its lines name
+ * exactly one. The caller frees the result, which has one element per source. */
 static struct writers *find_writers(struct logs *logs)
 {
     struct writers *all = allocate(logs->source_count + 1, sizeof *all);
@@ -119,6 +121,7 @@ static struct writers *find_writers(struct logs *logs)
 
 /* ---- logs that do not say which member wrote them ---- */
 
+/* Returns true if each log begins more than a second before the other ends. */
 static bool do_logs_overlap(const struct log_source *one, const struct log_source *other)
 {
     return one->first_ns + NS_PER_S < other->last_ns && other->first_ns + NS_PER_S < one->last_ns;
@@ -355,7 +358,7 @@ static void assign_lines_to_members(struct logs *logs, const struct writers *all
 }
 
 /* Drops duplicate lines. A log may be given twice: as a file and in an archive, or as two excerpts
- * that overlap. */
+ * that overlap. Extends the time span of the log whose copy is kept to cover both logs. */
 static void drop_duplicate_lines(struct logs *logs)
 {
     struct map seen = {0};
@@ -398,7 +401,7 @@ static int by_source_and_time(const void *a, const void *b)
     return order ? order : (one->fact > other->fact) - (one->fact < other->fact);
 }
 
-static int by_member(const void *a, const void *b)
+static int by_member_and_start_time(const void *a, const void *b)
 {
     const struct log_source *one = *(const struct log_source *const *)a;
     const struct log_source *other = *(const struct log_source *const *)b;
@@ -452,7 +455,7 @@ static void sort_sources(struct logs *logs)
     uint32_t *positions = allocate(count, sizeof *positions);
     for (size_t i = 0; i < count; i++)
         sorted[i] = &logs->sources[i];
-    stable_sort(sorted, count, sizeof(const struct log_source *), by_member);
+    stable_sort(sorted, count, sizeof(const struct log_source *), by_member_and_start_time);
     for (size_t i = 0; i < count; i++) {
         sources[i] = *sorted[i];
         positions[sorted[i] - logs->sources] = (uint32_t)i;
@@ -466,6 +469,8 @@ static void sort_sources(struct logs *logs)
     logs->source_room = count + 1;
 }
 
+/* Sorts logs->facts by source, and then by the times in `placed`, which has one element per
+ * line. */
 static void sort_parsed_lines(struct logs *logs, struct placed *placed)
 {
     stable_sort(placed, logs->count, sizeof *placed, by_source_and_time);

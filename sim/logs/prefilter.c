@@ -25,6 +25,7 @@ struct prefilter {
     size_t count, room;
 };
 
+/* Hashes the GRAM bytes at `at` to an index into prefilter->first. */
 static size_t hash_gram(const char *at)
 {
     uint32_t four;
@@ -32,6 +33,8 @@ static size_t hash_gram(const char *at)
     return (four + (uint32_t)(unsigned char)at[4] * 0x01000193U) * 0x9e3779b1U >> (32 - HASH_BITS);
 }
 
+/* Adds a copy of the string, unless it is already there. Indexes STRIDE overlapping pieces from its
+ * middle by their hashes. */
 static void add_search_string(struct prefilter *prefilter, const char *string)
 {
     size_t size = strlen(string);
@@ -51,7 +54,7 @@ static void add_search_string(struct prefilter *prefilter, const char *string)
 }
 
 /* Sets `string` to the longest piece of the pattern `text` that contains no {field} and none of the
- * characters in `breaks`. */
+ * characters in `breaks`. If `breaks` contains ':', leading spaces are left out. */
 static void find_longest_literal(const char *text, const char *breaks, struct text *string)
 {
     const char *begin = text;
@@ -127,6 +130,7 @@ void prefilter_free(struct prefilter *prefilter)
     free(prefilter);
 }
 
+/* Returns where one of the prefilter's strings next occurs in [at, end), or NULL. */
 static const char *find_next_search_string(const struct prefilter *prefilter, const char *at,
                                            const char *end)
 {

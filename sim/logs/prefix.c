@@ -52,6 +52,8 @@ static bool is_generic_word(const char *word, size_t size)
     return strspn(word, "0123456789:.,-TZ") >= size && memchr(word, ':', size);
 }
 
+/* Mixes the text's words into prefix->words, and its integers into prefix->numbers. Skips times,
+ * weekdays, stream names, and numbers with dots other than IPv4 addresses. */
 static void hash_words(const char *at, const char *end, struct log_prefix *prefix)
 {
     while (at < end) {

@@ -92,6 +92,8 @@ void logs_close(struct logs *logs)
 
 /* ---- lines ---- */
 
+/* Returns true if the line contains `mark`. A mark such as "k3s[" also matches if the log collector
+ * named "k3s" as the line's program. */
 static bool has_program_marker(const struct log_entry *entry, const char *mark)
 {
     size_t size = strlen(entry->origin.unit);
@@ -121,7 +123,8 @@ static void identify_program(struct log_reader *reader, bool settles)
 
 /* Detects the log format from a matched line. Returns false if the line belongs to another system
  * than the one detected. Only a distinctive line settles the format, because any program may log
- * "removed member" or a Java exception. */
+ * "removed member" or a Java exception. If such a line contradicts an unsettled format, everything
+ * parsed so far is discarded. Also updates logs->program. */
 static bool accept_format_of_match(struct log_reader *reader, const struct log_format *format,
                                    const struct fact *fact)
 {
@@ -226,7 +229,8 @@ static bool is_outside_time_range(const struct log_reader *reader, const struct 
 }
 
 /* Counts the current line in its category (enum line_fate). An error without a timestamp is treated
- * as unrecognised, so that the report quotes it. */
+ * as unrecognised, so that the report quotes it. Also passes the line to the tables of warnings and
+ * to the search for reboots, and updates the earliest time seen. */
 static void classify_and_count_line(struct log_reader *reader, struct level_mark mark)
 {
     struct file *file = &reader->files[reader->file_count - 1];
@@ -259,6 +263,8 @@ static void classify_and_count_line(struct log_reader *reader, struct level_mark
                                                     : FATE_UNKNOWN]++;
 }
 
+/* Normalises and timestamps one line, stores its pattern matches, and counts it in its category.
+ * Returns true if it matched a pattern of the detected log format. */
 static bool parse_log_line(void *context, struct log_entry *entry)
 {
     struct log_reader *reader = context;
@@ -317,11 +323,14 @@ static struct file *add_file(struct log_reader *reader, const char *path)
     return &reader->files[reader->file_count++];
 }
 
-static void skip_file(void *context, const char *path, const char *why)
+/* Records a file that cannot be read, with the reason, for the list of skipped files. */
+static void record_skipped_file(void *context, const char *path, const char *why)
 {
     add_file(context, path)->problem = copy_text(why);
 }
 
+/* Parses one log file into reader->logs, oldest line first, and records the time span of each log
+ * in it. If the file is damaged, records the problem and drops its parsed lines. */
 static void read_file(void *context, struct log_stream *stream)
 {
     struct log_reader *reader = context;
@@ -362,9 +371,11 @@ static void read_file(void *context, struct log_stream *stream)
     reboots_close(&reader->reboots);
 }
 
+/* Parses the log file at `path`, or the files in that folder or archive. */
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error)
 {
-    return container_walk(path, &(struct container_visitor){read_file, skip_file, reader}, error);
+    return container_walk(path, &(struct container_visitor){read_file, record_skipped_file, reader},
+                          error);
 }
 
 /* ---- the end ---- */
@@ -407,7 +418,9 @@ static bool report_no_usable_file(const struct log_reader *reader, struct error 
     return false;
 }
 
-static void list_skipped_files(const struct log_reader *reader)
+/* Adds each unusable file to logs->skipped with the reason, and counts the others in
+ * logs->file_count. */
+static void tally_usable_and_skipped_files(const struct log_reader *reader)
 {
     struct logs *logs = reader->logs;
     for (size_t i = 0; i < reader->file_count; i++) {
@@ -466,6 +479,8 @@ static struct unrecognised *finish_warning_groups(const struct log_reader *reade
     return groups;
 }
 
+/* Assigns the parsed lines to members, infers missing terms if the format needs that, and names the
+ * members. Also adds a date to --since and --until if they lack one. */
 static void resolve_members_and_terms(struct logs *logs)
 {
     uint64_t first_ns = NS_MAX;
@@ -486,7 +501,7 @@ static void resolve_members_and_terms(struct logs *logs)
 bool log_reader_finish(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;
-    list_skipped_files(reader);
+    tally_usable_and_skipped_files(reader);
     bool read = logs->file_count > 0 || report_no_usable_file(reader, error);
     if (read && logs->count)
         resolve_members_and_terms(logs);

@@ -99,6 +99,8 @@ enum reason reason_of_error_in_line(const char *line)
     return REASON_OTHER;
 }
 
+/* Returns true if the reason points to a particular cause, such as DNS or a certificate, rather
+ * than to a symptom such as a timeout or a closed connection. */
 bool reason_is_specific(enum reason reason)
 {
     return reason >= REASON_NAME;

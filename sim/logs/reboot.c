@@ -4,6 +4,8 @@
 
 #include "sim/base/quantity.h"
 
+/* Stores `line` as the current host's last boot marker in the file, and as its first if it has none
+ * yet. The map's second key is true for the first marker. */
 static void add_reboot(struct reboots *reboots, uint64_t line)
 {
     *map_put(&reboots->lines, reboots->host, false, 0) = line;
@@ -11,7 +13,9 @@ static void add_reboot(struct reboots *reboots, uint64_t line)
         map_put(&reboots->lines, reboots->host, true, line);
 }
 
-/* Notes a reboot of the line's host if the line is a boot marker. */
+/* Notes a reboot of the line's host if the line is a boot marker. A marker from journalctl stays
+ * pending until the next line confirms it. `is_outside` says that the line is outside the requested
+ * time range, where markers are ignored. */
 void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, bool is_outside)
 {
     static const char *const marks[] = REBOOT_MARKS;

@@ -82,11 +82,15 @@ struct field_use field_use_by_name(const char *name)
     return (struct field_use){FIELD_NONE, 0};
 }
 
+/* Returns true if the field has a known role, and the record has no field for that role yet or only
+ * a less preferred one. Lower ranks are preferred. */
 static bool outranks_current_field(const struct record_fields *record, struct field_use use)
 {
     return use.role && (!record->ranks[use.role] || use.rank < record->ranks[use.role]);
 }
 
+/* Stores `value` as the entry's line, time, pod or program, as `use` says. Ignores an empty value,
+ * an invalid time, and a field that does not outrank the one already stored. */
 void record_add_field(struct record_fields *record, struct field_use use, const char *value)
 {
     struct log_entry *entry = record->entry;
@@ -113,6 +117,8 @@ static void decode_byte_array(const char *array, char *text, size_t room)
     text[count] = '\0';
 }
 
+/* Decodes a JSON field's value and adds it to the record, if the field's name is known and outranks
+ * the field already stored for that role. */
 static void read_field_value(struct record_fields *record, const char *name, struct json_item *item)
 {
     struct field_use use = field_use_by_name(name);
@@ -154,6 +160,7 @@ static const char *read_object_fields(struct record_fields *record, const char *
     return program;
 }
 
+/* Adds the known fields of a JSON object, including nested ones, to the record. */
 void record_add_json(struct record_fields *record, const char *json)
 {
     read_object_fields(record, json, "", 0);
@@ -185,8 +192,9 @@ static bool is_bare_program_line(const char *json)
            !strstr(json, "\"kubernetes\":");
 }
 
-/* Extracts the log line, its time, and its pod, host or program from a log collector's JSON
- * record. */
+/* Extracts the log line, its time, and its pod, host or program from a log collector's JSON record.
+ * Returns whether the line is the record's message field (ENVELOPE), a whole JSON object that the
+ * program logged (PROGRAM), or missing (NONE). */
 enum log_record_kind record_read(const char *json, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};

@@ -10,6 +10,7 @@ struct index_entry {
     const struct fact *fact;
 };
 
+/* Orders two lines by kind, and then by node or peer if `index_key` selects one. */
 static int compare_keys(enum index_key index_key, const struct fact *one, const struct fact *other)
 {
     if (one->kind != other->kind)
@@ -19,6 +20,7 @@ static int compare_keys(enum index_key index_key, const struct fact *one, const 
                                   : 0;
 }
 
+/* Orders two index entries by their keys, and then by their lines' positions in the logs. */
 static int compare_entries(enum index_key index_key, const struct index_entry *one,
                            const struct index_entry *other)
 {
@@ -41,7 +43,9 @@ static int by_peer(const void *a, const void *b)
     return compare_entries(BY_PEER, a, b);
 }
 
-/* Builds the index for searching the parsed lines by kind, node and peer. */
+/* Builds the index for searching the parsed lines by kind, node and peer. Also records which kinds
+ * occur, the longest slow disk sync or late heartbeat, and the earliest time from each position
+ * on. */
 void logs_index(struct logs *logs)
 {
     static int (*const orders[INDEX_KEYS])(const void *, const void *) = {by_kind, by_node,
@@ -94,6 +98,7 @@ static size_t next_of_kind(const struct logs *logs, const struct search *search,
     return min_u64((size_t)(entries[low].fact - logs->facts), to);
 }
 
+/* Returns the first matching line at position `from` or later and before search->to, or NULL. */
 static const struct fact *search_from(const struct logs *logs, const struct search *search,
                                       size_t from)
 {

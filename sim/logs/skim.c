@@ -178,7 +178,8 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
 }
 
 /* Returns true if the line should be decoded. That holds for a sample of the errors and warnings,
- * and for their stack traces. Any other line is only counted. */
+ * and for their stack traces. Any other line is only counted. The line is [line, end), and the read
+ * buffer ends at `limit`. */
 bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
     size_t size = (size_t)(end - line);

@@ -56,7 +56,8 @@ static void follow_pod_or_host(struct splitter *splitter, const struct log_origi
 }
 
 /* Passes each line of the entry to the callback. One JSON or CSV record may hold several lines, as
- * for a stack trace. */
+ * for a stack trace. If the callback recognises a line, its pod or host is followed from then
+ * on. */
 static void deliver_lines(struct splitter *splitter, const struct log_entry *entry)
 {
     const struct splitting *splitting = splitter->splitting;
@@ -78,6 +79,8 @@ static void deliver_lines(struct splitter *splitter, const struct log_entry *ent
     }
 }
 
+/* Counts a record from the JSON or CSV parser, strips what log collectors added, and passes its
+ * lines to the callback. A record without a pod or program inherits the enclosing line's. */
 static void deliver_parsed_record(void *context, struct log_entry *entry)
 {
     struct splitter *splitter = context;
@@ -91,12 +94,14 @@ static void deliver_parsed_record(void *context, struct log_entry *entry)
 
 /* ---- lines ---- */
 
+/* Returns the position after the next newline, or the end of the buffered lines. */
 static const char *line_end(const struct splitter *splitter, const char *at)
 {
     const char *newline = memchr(at, '\n', (size_t)(splitter->end - at));
     return newline ? newline + 1 : splitter->end;
 }
 
+/* Returns the start of the line that contains `at`, but no position before splitter->at. */
 static const char *line_begin(const struct splitter *splitter, const char *at)
 {
     enum { STEP = 256 }; /* memchr is faster than a loop, but only searches forwards */
@@ -225,6 +230,8 @@ static void decode_and_deliver_line(struct splitter *splitter, const char *begin
     deliver_lines(splitter, entry); /* JSON of an unknown kind is read as text */
 }
 
+/* Decodes and delivers the next line, and advances past it. A part that was already joined to an
+ * earlier line is just counted. */
 static void consume_line(struct splitter *splitter)
 {
     const char *begin = splitter->at, *end = line_end(splitter, begin);
@@ -277,7 +284,8 @@ static const char *next_final_line_to_decode(struct splitter *splitter, const ch
 }
 
 /* Returns true if the line is over 2 s older than the last one checked, which means that another
- * log began in between. */
+ * log began in between. Remembers the line's time for the next check, and overwrites
+ * splitter->entry. */
 static bool time_jumps_back(struct splitter *splitter, const char *line)
 {
     struct stamp stamp;
@@ -346,7 +354,8 @@ static void skip_rest_of_line(struct splitter *splitter)
 }
 
 /* Splits a file of lines, block by block. The first `size` bytes are already in the block, and the
- * text starts at `begin`. */
+ * text starts at `begin`. Decodes every line of the first block, and selected lines of later
+ * blocks. */
 static void split_lines(struct splitter *splitter, struct log_stream *stream, size_t begin,
                         size_t size)
 {
@@ -378,6 +387,8 @@ static void split_lines(struct splitter *splitter, struct log_stream *stream, si
     }
 }
 
+/* Reads the stream as a JSON or CSV document if it begins like one, and otherwise as lines. Returns
+ * false and sets `why` for an empty file, UTF-16 or a binary journal. */
 static bool split_lines_or_records(struct splitter *splitter, struct log_stream *stream,
                                    struct error *why)
 {
@@ -405,7 +416,8 @@ static bool split_lines_or_records(struct splitter *splitter, struct log_stream 
     return true;
 }
 
-/* Splits a log file into lines, and passes the relevant ones to `splitting->take`. */
+/* Splits a log file into lines, and passes the relevant ones to `splitting->take`. Returns false
+ * and sets `why` if the file is unusable or cannot be read to its end. */
 bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why)
 {
     struct splitter *splitter = allocate(1, sizeof *splitter);

@@ -41,6 +41,7 @@ static bool read_digits(const char **at, size_t count, uint32_t *number)
     return true;
 }
 
+/* Advances by one character and returns true if that character is in `characters`. */
 static bool skip_one_of(const char **at, const char *characters)
 {
     if (!**at || !strchr(characters, **at))
@@ -170,7 +171,8 @@ static bool read_json_time(const char *at, struct stamp *stamp)
     return read_date_time(&at, stamp) || read_unix_time(&again, stamp);
 }
 
-/* Parses a timestamp that begins exactly at `*at`, and advances past it. */
+/* Parses a timestamp that begins exactly at `*at`, and advances past it. A syslog time has no year,
+ * and takes it from `latest`, the latest date that the log can have. */
 bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp)
 {
     const char *dated = *at, *count = *at, *syslog = *at;
@@ -208,13 +210,16 @@ bool stamp_parse_field(const char *value, struct stamp *stamp)
     return true;
 }
 
+/* Parses the time that follows `key` in the line. Returns false if the key or the time is
+ * missing. */
 static bool find_json_time(const char *line, const char *key, struct stamp *stamp)
 {
     const char *found = strstr(line, key);
     return found && read_json_time(found + strlen(key), stamp);
 }
 
-/* Finds a log line's timestamp. Returns false if it has none. */
+/* Finds a log line's timestamp. Returns false if it has none. A syslog time has no year, and takes
+ * it from `latest`, the latest date that the log can have. */
 bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp)
 {
     bool found = false;
@@ -237,6 +242,8 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
     return found || find_json_time(line, "\"time\":", stamp);
 }
 
+/* Parses a date, a time of day or both, such as "2026-03-04 02:10". Seconds are optional. A time
+ * without a date falls on 1970-01-01, with `has_year` false. Returns false for other text. */
 bool stamp_parse_user_time(const char *words, struct stamp *stamp)
 {
     char whole[60];

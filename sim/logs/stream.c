@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+/* Reads up to `room` bytes, beginning with the buffered head, and returns their number. Fewer bytes
+ * mean the end or an error. Errors, such as exceeding the size limit, are stored in `problem`. */
 size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
 {
     size_t count = min_u64(room, stream->head_size - stream->head_read);

@@ -22,7 +22,7 @@ static struct known *allocate_state_per_log(const struct logs *logs)
 }
 
 /* Returns true if the logs show that pre-vote is on. A member that campaigns twice for the same
- * term must be using pre-vote. */
+ * term must be using pre-vote. A line about a pre-vote, or a logged setting, counts too. */
 static bool shows_prevotes(const struct logs *logs)
 {
     struct known *known = allocate_state_per_log(logs);
@@ -102,6 +102,9 @@ static void infer_terms_from_followers(struct logs *logs)
     free(begun);
 }
 
+/* Gives each line without a term the latest term of its log. Adds 1 if the line shows a new
+ * election after a known leader, or a leader that learns of a newer term. Marks the terms of
+ * "follows" and "higher term" lines as lower bounds. */
 static void infer_terms_from_earlier_lines(struct logs *logs)
 {
     struct known *all = allocate_state_per_log(logs);
@@ -134,7 +137,7 @@ struct win {
     uint64_t node, term, at_ns;
 };
 
-static int by_winner(const void *a, const void *b)
+static int by_winner_term_and_time(const void *a, const void *b)
 {
     const struct win *one = a, *other = b;
     if (one->node != other->node)
@@ -152,7 +155,7 @@ static const struct win *first_win_from_term(const struct win *wins, size_t coun
     size_t low = 0;
     for (size_t high = count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        if (by_winner(&wins[middle], &least) < 0)
+        if (by_winner_term_and_time(&wins[middle], &least) < 0)
             low = middle + 1;
         else
             high = middle;
@@ -171,7 +174,7 @@ static void infer_terms_from_leaders(struct logs *logs)
         if (fact->kind == FACT_LEADER)
             wins[count++] = (struct win){fact->node, fact->term, fact->at_ns};
     }
-    stable_sort(wins, count, sizeof *wins, by_winner);
+    stable_sort(wins, count, sizeof *wins, by_winner_term_and_time);
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
         if (fact->kind != FACT_FOLLOWS || !fact->term_at_least)
@@ -272,6 +275,8 @@ static void resolve_announcements(struct logs *logs)
         members_remove_unused(logs);
 }
 
+/* Infers the terms of the lines that lack one. First turns gossip announcements of a leader into
+ * "follows" lines, and classifies campaigns as pre-votes or real candidacies. */
 void logs_find_terms(struct logs *logs)
 {
     resolve_announcements(logs);

@@ -24,6 +24,7 @@ struct packing {
     bool has_files;
 };
 
+/* Returns the archive or compression format whose magic bytes are in the stream's head, or NULL. */
 static const struct packing *detect_archive_format(const struct log_stream *stream)
 {
     static const struct packing packings[] = {
@@ -59,6 +60,7 @@ struct unpacking {
     char chunk[CHUNK];
 };
 
+/* Returns a stream for the unpacked contents of `packed`. The caller must set its `fill`. */
 static struct log_stream inner_stream_of(struct log_stream *packed, void *state)
 {
     return (struct log_stream){
@@ -100,6 +102,8 @@ static size_t fill_from_gzip(struct log_stream *stream, char *bytes, size_t room
     return wanted - z->avail_out;
 }
 
+/* Passes a stream of the decompressed data to unpacking->take. Returns false if zlib cannot start;
+ * damaged data is reported through that stream instead. */
 static bool unpack_gzip(struct unpacking *unpacking, struct error *why)
 {
     enum { GZIP_HEADER = 16 };
@@ -154,6 +158,8 @@ static bool load_libarchive(struct library *library)
 
 #else
 
+/* Looks up `name` with dlsym, and stores it in the function pointer that `function` points to.
+ * Returns false if it is missing. */
 static bool find_function(void *handle, const char *name, void *function)
 {
     void *address = dlsym(handle, name);
@@ -196,6 +202,7 @@ static la_ssize_t read_for_libarchive(struct archive *archive, void *context, co
     return count == 0 && *unpacking->packed->problem.text ? -1 : (la_ssize_t)count;
 }
 
+/* Describes libarchive's latest error in `why`, and returns false. */
 static bool report_libarchive_error(const struct library *library, struct error *why)
 {
     const char *message = library->error_string(library->archive);
@@ -233,6 +240,8 @@ static int read_next_header_utf8(const struct library *library, struct archive_e
     return status;
 }
 
+/* Passes each regular file in the archive, or the contents of a compressed file, to
+ * unpacking->take, until that returns false. Returns false if a header cannot be read. */
 static bool visit_archive_files(struct unpacking *unpacking, struct library *library,
                                 struct error *why)
 {
@@ -303,6 +312,8 @@ static bool unpack_with_libarchive(struct unpacking *unpacking, struct error *wh
 
 #endif
 
+/* Calls `take` with a stream for each file in an archive, until it returns false, or once for a
+ * compressed file. Returns false and sets `why` if unpacking fails. */
 bool archive_unpack(struct log_stream *packed,
                     bool (*take)(void *context, struct log_stream *inner), void *context,
                     struct error *why)

@@ -49,6 +49,7 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
+/* Besides letters and digits, "-./_:@" count, so that an address or a path is one word. */
 static bool is_word_character(char c)
 {
     return is_digit(c) || ((c | ' ') >= 'a' && (c | ' ') <= 'z') || (c >= '-' && c <= '/') ||
@@ -100,6 +101,7 @@ static const char *json_string_end(const char *value)
     return end ? end : value + strlen(value);
 }
 
+/* Returns the text after `key` and any spaces and quotes, or NULL if the line lacks the key. */
 static const char *json_value_after_key(const char *line, const char *key)
 {
     const char *found = strstr(line, key);
@@ -111,6 +113,7 @@ static bool is_utf8_continuation(char c)
     return ((unsigned char)c & 0xc0) == 0x80;
 }
 
+/* Appends [begin, end). The middle of a long text is replaced by " .. ". */
 static void append_excerpt(struct text *text, const char *begin, const char *end)
 {
     if (end - begin > HEAD_SIZE + TAIL_SIZE) {
@@ -196,6 +199,8 @@ static bool is_routine_warning(const char *text)
 
 /* ---- groups ---- */
 
+/* Returns a score that is higher for more important groups: fatal errors, then the cluster's errors
+ * and its warnings, then those of other programs. Routine warnings come last. */
 static int importance_of(const struct unrecognised *group)
 {
     bool is_error =
@@ -239,12 +244,15 @@ static void evict_groups(struct warning_table *table)
     table->count = count;
 }
 
+/* Returns the group of similar messages that has this key, or NULL. */
 static struct unrecognised *group_of(struct warning_table *table, uint64_t group_key)
 {
     const uint64_t *found = map_find(&table->by_key, group_key, 0);
     return found ? &table->groups[*found] : NULL;
 }
 
+/* Adds a copy of the group and returns it. If the table is full, first evicts the least important
+ * groups. */
 static struct unrecognised *insert_group(struct warning_table *table,
                                          const struct unrecognised *group)
 {
@@ -259,7 +267,7 @@ static struct unrecognised *insert_group(struct warning_table *table,
 /* Starts a new group of similar messages with the latest error or warning. A routine warning, which
  * healthy clusters log too, gets a group only if it shows a failed connection; otherwise this
  * returns NULL. */
-static struct unrecognised *add_group(struct warning_table *table)
+static struct unrecognised *add_group_for_pending_message(struct warning_table *table)
 {
     static const char *const fatal[] = {"fatal", "Fatal", "OutOfMemoryError", NULL};
     const char *text = text_of(&table->text);
@@ -281,6 +289,8 @@ static bool is_same_writer(const struct line_writer *one, const struct line_writ
     return one->file == other->file && one->label == other->label && one->unit == other->unit;
 }
 
+/* Counts the table's pending message in the group, and records its writer and time. If it is the
+ * group's first or earliest message, it becomes the example that is quoted. */
 static void count_line_in_group(struct unrecognised *group, const struct warning_table *table)
 {
     const struct stamp *stamp = &table->line.stamp;
@@ -304,6 +314,8 @@ static void count_line_in_group(struct unrecognised *group, const struct warning
     group->writers[0] = table->writer;
 }
 
+/* Appends an excerpt of `detail` to the pending message, and mixes its words into the hash by which
+ * the message is grouped. */
 static void append_detail_line(struct warning_table *table, const char *detail)
 {
     const char *end = detail + strlen(detail);
@@ -323,7 +335,7 @@ struct line_classification warning_table_flush_pending(struct warning_table *tab
             append_detail_line(table, text_of(&table->cause));
         table->group_key += table->line.reason;
         struct unrecognised *group = group_of(table, table->group_key);
-        group = group ? group : add_group(table);
+        group = group ? group : add_group_for_pending_message(table);
         if (group)
             count_line_in_group(group, table);
         table->result.fate = group && !group->is_routine ? FATE_PROBLEM : FATE_ROUTINE;
@@ -436,6 +448,8 @@ static uint64_t kafka_node_of(const char *line)
     return 0;
 }
 
+/* Stores the line's text, writer and grouping hash as the table's pending message, which later
+ * lines such as a stack trace may extend. */
 static void begin_pending_message(struct warning_table *table, const struct decoded_line *line,
                                   struct level_mark mark)
 {
@@ -496,6 +510,8 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
     return true;
 }
 
+/* Returns what a warning with this kind of line is about: a connection, a late heartbeat, a slow
+ * disk sync or a fatal exit. Other kinds give WARNING_OTHER. */
 enum warning_subject warning_subject_of(const struct fact *fact)
 {
     static const enum warning_subject subjects[FACT_COUNT] = {[FACT_DISCONNECTED] = WARNING_LINK,

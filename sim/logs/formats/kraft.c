@@ -125,6 +125,8 @@ static const struct log_text texts[] = {
 
 /* ---- lines whose meaning depends on others ---- */
 
+/* Returns true for a connection failure that was parsed from a Java exception, rather than from a
+ * line of the Raft client. */
 static bool is_exception(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED && !starts_with(fact->text, "[RaftManager ");
@@ -239,7 +241,9 @@ static void mark_wrong_port_as_refused(struct logs *logs)
     map_close(&listens);
 }
 
-static bool is_role_change(const struct fact *fact)
+/* Returns true if the node started, became a follower or lost its leader. Campaigns and election
+ * wins do not count. */
+static bool is_start_or_follower_event(const struct fact *fact)
 {
     return fact->kind == FACT_FOLLOWS || fact->kind == FACT_LEADER_LOST ||
            fact->kind == FACT_FOLLOWER || fact->kind == FACT_START;
@@ -257,7 +261,7 @@ static void drop_unconfirmed_follows(struct logs *logs)
     struct map followed = {0}, doubted = {0};
     for (size_t i = 0; i < logs->count; i++) {
         struct fact *fact = &logs->facts[i];
-        if (!is_role_change(fact))
+        if (!is_start_or_follower_event(fact))
             continue;
         uint64_t *doubt = map_put(&doubted, fact->node, 0, 0);
         uint64_t *term = map_put(&followed, fact->node, 0, 0);
@@ -291,7 +295,8 @@ static bool applies_metadata(const struct fact *fact)
 
 /* Drops most lines of broker-only nodes, which fetch the metadata log but take no part in
  * elections. Keeps the lines about the leader, the voters, brokers, partitions and fatal errors.
- * Also keeps the connection failures since the broker last received metadata. */
+ * Also keeps the connection failures since the broker last received metadata. Also removes the
+ * members that have no log and are not controllers. */
 static void filter_broker_only_lines(struct logs *logs)
 {
     struct map controllers = {0}, brokers = {0};

@@ -20,6 +20,7 @@ const struct harm *harm_at(enum harm_id id)
     return harms[id];
 }
 
+/* Returns the harm named by the first `size` bytes of `name`, or HARM_COUNT if there is none. */
 static enum harm_id find_harm_by_name(const char *name, size_t size)
 {
     enum harm_id id = 0;
@@ -29,7 +30,8 @@ static enum harm_id find_harm_by_name(const char *name, size_t size)
     return id;
 }
 
-/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader". */
+/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader".
+ * `failed` is the runs' scenario if the user's library or elector failed, and otherwise NULL. */
 const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
 {
     if (id != HARM_safety || !failed)
@@ -38,6 +40,7 @@ const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
                                              : "stopped because the library failed";
 }
 
+/* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name)
 {
     return find_harm_by_name(name, strlen(name));
@@ -68,6 +71,7 @@ uint32_t harms_not_checked(const struct cluster_state *cluster)
     return set;
 }
 
+/* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
 bool metric_list_contains(const char *list, const char *metric)
 {
     while (list && *list) {
@@ -107,6 +111,8 @@ enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
     return harms_first_in_table(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
 }
 
+/* Removes the most serious harm from the non-empty set, and returns it. `outweighed` holds the
+ * harms that rank below long-outage in this case. */
 enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
 {
     must(*set != 0);
@@ -125,7 +131,8 @@ uint32_t harms_implied(uint32_t set)
     return implied;
 }
 
-/* Appends the harms' names, separated by spaces, most serious first. */
+/* Appends the harms' names, separated by spaces, most serious first. `outweighed` holds the harms
+ * that rank below long-outage in this case. */
 void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
 {
     for (const char *gap = ""; set; gap = " ")
@@ -154,6 +161,8 @@ uint32_t harms_parse_below_long_outage(const char *names)
     return outage ? harms_between_id_and_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
 
+/* Returns how long an ordinary failover may take: a few election timeouts of `timeout_ns`, plus,
+ * for a partition, the time that the controller needs to expire a broker's session. */
 static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t timeout_ns,
                                       bool of_partition)
 {
@@ -193,6 +202,8 @@ uint64_t harm_leaderless_ns(const struct harm_view *view)
     return without_ns;
 }
 
+/* Appends a clause such as "there was no working leader for 420 ms of 4 s", or nothing if that time
+ * is 0. */
 void harm_leaderless_text(const struct harm_view *view, struct text *text)
 {
     const struct episode *episodes;

@@ -28,6 +28,8 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
     return earliest_ns;
 }
 
+/* Returns the period of the leader outage at `position`, up to now if it is still open. An overlong
+ * startup outage begins when a quorum had started. */
 struct interval leader_outage_interval(const struct harm_view *view, uint32_t position)
 {
     const struct episode *outages;

@@ -54,6 +54,8 @@ static void advance_and_check_for_skips(struct machine *machine,
     machine->applied = max_u64(machine->applied, to);
 }
 
+/* Checks that an applied entry is in the node's log, repeats or skips no entry, and has the logged
+ * command. Then advances the tracked applied index. */
 static void check_applied_entry(struct machine *machine, const struct cluster_state *cluster,
                                 const struct record *record)
 {
@@ -81,6 +83,8 @@ static void check_applied_entry(struct machine *machine, const struct cluster_st
     machine->applied = max_u64(machine->applied, index);
 }
 
+/* Tracks each state machine's starts and snapshots, and reports entries that are skipped, repeated
+ * or wrong, and an applied index that goes back. */
 static void check_apply_order(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {

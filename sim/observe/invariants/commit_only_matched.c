@@ -30,6 +30,8 @@ static void reset_followers(void *state, const struct cluster_state *cluster)
     memset(followers->of, 0, (cluster->node_count + 1) * sizeof *followers->of);
 }
 
+/* Notes that the follower received an append or snapshot, which may raise the index that it has
+ * matched. If this is its only unanswered append, a commit in this event will be checked. */
 static void track_leader_request(struct follower *follower, const struct cluster_state *cluster,
                                  const struct record *record)
 {
@@ -56,6 +58,8 @@ static void remember_unmatched_commit(struct follower *follower,
         follower->commit = record->index;
 }
 
+/* Updates the matched index from the follower's reply to its leader, and reports a violation if the
+ * remembered commit lies beyond that index. */
 static void check_commit_against_reply(struct follower *follower,
                                        const struct cluster_state *cluster,
                                        const struct record *record)
@@ -74,6 +78,8 @@ static void check_commit_against_reply(struct follower *follower,
                       (unsigned long long)follower->matched);
 }
 
+/* Tracks how far a follower's log has matched its leader's in the current term, and checks that it
+ * commits no further than that. */
 static void check_follower_commits(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

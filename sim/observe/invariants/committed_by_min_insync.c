@@ -13,6 +13,8 @@ static void reset_storage_losses(void *state, const struct cluster_state *cluste
     *(struct losses *)state = (struct losses){{{0}}};
 }
 
+/* Counts the replicas in the bit mask that hold the records described by `promise`. A broker that
+ * lost its disk or page cache counts too, because it may have held them. */
 static uint32_t count_replicas_with_records(const struct losses *losses,
                                             const struct cluster_state *cluster, uint32_t partition,
                                             uint16_t replicas, const struct promise *promise)
@@ -29,7 +31,8 @@ static uint32_t count_replicas_with_records(const struct losses *losses,
 }
 
 /* Checks that at least min_insync_replicas brokers hold the records below a raised high watermark.
- * Chronik is exempt, because it reads that setting but never enforces it. */
+ * Chronik is exempt, because it reads that setting but never enforces it. Also notes the brokers
+ * that lose their disk or page cache. */
 static void check_high_watermark_replication(void *state, const struct cluster_state *cluster,
                                              const struct record *record)
 {

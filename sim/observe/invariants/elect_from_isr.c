@@ -12,6 +12,8 @@ static const char *why_unclean_forbidden(const struct proposed_change *change)
     return "neither the topic nor a recent request of an operator allows an unclean election";
 }
 
+/* Checks that a proposed leader is in the new ISR, and that it was in the old ISR unless an unclean
+ * election is allowed. */
 static void check_leader_comes_from_isr(void *state, const struct cluster_state *cluster,
                                         const struct record *record)
 {

@@ -15,6 +15,8 @@ static uint16_t electable_replicas(const struct controller_view *view, uint32_t 
                                                                                        : 0;
 }
 
+/* Keeps a deadline for each leaderless or uncreated partition that has an electable replica, and
+ * reports the deadlines that the controller missed. */
 static void check_election_deadlines(void *state, const struct cluster_state *cluster,
                                      const struct record *record)
 {

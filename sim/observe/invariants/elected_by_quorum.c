@@ -63,6 +63,8 @@ static void check_winner_has_quorum(struct electorate *electorate,
                                          : "its configuration");
 }
 
+/* When a node follows a leader that needed its own vote to win, checks that the leader has that
+ * vote on disk by now. */
 static void check_own_vote_is_durable(const struct electorate *electorate,
                                       const struct cluster_state *cluster,
                                       const struct record *record)

@@ -1,5 +1,7 @@
 #include "sim/observe/judge/contract.h"
 
+/* Reports a command that fences a broker whose session has not expired, and which has neither
+ * stopped nor restarted. */
 static void check_fencing_not_early(void *state, const struct cluster_state *cluster,
                                     const struct record *record)
 {

@@ -33,6 +33,8 @@ static void check_partition_isr(const struct cluster_state *cluster, uint32_t no
     }
 }
 
+/* Checks a partition's ISR for fenced brokers when the partition changes. After a fencing has been
+ * applied, checks all partitions whose topics forbid unclean elections. */
 static void check_no_fenced_broker_in_isr(void *state, const struct cluster_state *cluster,
                                           const struct record *record)
 {

@@ -14,6 +14,8 @@ static bool was_isr_change_requested(const struct proposed_change *change, uint1
     return false;
 }
 
+/* Checks that a new partition's ISR contains every healthy replica, and no fenced or unregistered
+ * one. */
 static void check_initial_isr(const struct cluster_state *cluster, const struct record *record,
                               const struct proposed_change *change)
 {
@@ -30,6 +32,8 @@ static void check_initial_isr(const struct cluster_state *cluster, const struct 
             fenced ? "fenced or not registered" : "unfenced");
 }
 
+/* Reports a replica that joins the ISR, or a healthy one that is removed, without a request from
+ * the partition's leader. */
 static void check_isr_change(const struct cluster_state *cluster, const struct record *record,
                              const struct proposed_change *change)
 {
@@ -50,6 +54,8 @@ static void check_isr_change(const struct cluster_state *cluster, const struct r
             change->before->partition_epoch);
 }
 
+/* Checks that the ISR in a proposed change is not empty, and is a valid first ISR or a permitted
+ * change of the old one. */
 static void check_proposed_isr(void *state, const struct cluster_state *cluster,
                                const struct record *record)
 {

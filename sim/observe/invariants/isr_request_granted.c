@@ -35,6 +35,8 @@ static void check_change_updates_isr(const struct cluster_state *cluster,
                   partition_name_with_id(cluster, change.partition).text);
 }
 
+/* Starts a deadline when a leader makes a valid ISR request. Reports a violation if a request
+ * arrives after the deadline, with the change still due. */
 static void check_isr_request_deadlines(void *state, const struct cluster_state *cluster,
                                         const struct record *record)
 {

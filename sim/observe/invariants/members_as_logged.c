@@ -3,6 +3,7 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/observer.h"
 
+/* Compares two configurations, ignoring `learners_next` and any later fields. */
 static bool members_equal(const struct raft_members *a, const struct raft_members *b)
 {
     return memcmp(a, b, offsetof(struct raft_members, learners_next)) == 0;
@@ -71,6 +72,7 @@ static void check_candidate_applied_changes(const struct cluster_state *cluster,
                 node_name(cluster, record->node), (unsigned long long)log->changes[i].index);
 }
 
+/* Reports a node that counts a non-voter as a voter, or fails to count a voter. */
 static void report_wrong_voter(const struct cluster_state *cluster, const struct record *record)
 {
     const char *name = node_name(cluster, record->node), *peer = node_name(cluster, record->peer);
@@ -87,6 +89,8 @@ static void report_wrong_voter(const struct cluster_state *cluster, const struct
                       name, counts, peer, peer, part);
 }
 
+/* Checks that a node uses the configuration in its log, counts the right voters, and applies
+ * committed membership changes before it campaigns. */
 static void check_membership_rules(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

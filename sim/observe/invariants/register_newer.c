@@ -2,6 +2,8 @@
 
 #include "sim/observe/judge/contract.h"
 
+/* Reports a broker registration whose incarnation is 0, is older than the registered one, or is
+ * newer than both that one and the newest heartbeat's. */
 static void check_registered_incarnation(void *state, const struct cluster_state *cluster,
                                          const struct record *record)
 {

@@ -14,6 +14,8 @@ static bool is_registration_due(const struct controller_view *view, uint32_t bro
             (known->fenced && view->now_ns > heard_ns + view->options->timeout_ns));
 }
 
+/* Starts a deadline at a heartbeat from a broker that is due to be registered. Reports a violation
+ * if it is still unregistered at a heartbeat after the deadline. */
 static void check_registration_deadlines(void *state, const struct cluster_state *cluster,
                                          const struct record *record)
 {

@@ -14,6 +14,8 @@ static bool is_unfence_due(const struct controller_view *view, uint32_t broker)
            heartbeat->applied >= registered->epoch;
 }
 
+/* Starts a deadline at a heartbeat from a broker that is due to be unfenced. Reports a violation if
+ * it is still fenced at a heartbeat after the deadline. */
 static void check_unfencing_deadlines(void *state, const struct cluster_state *cluster,
                                       const struct record *record)
 {

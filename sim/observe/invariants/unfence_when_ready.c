@@ -2,6 +2,7 @@
 
 #include "sim/observe/judge/contract.h"
 
+/* Appends why the broker may not be unfenced. The caller has established that it may not. */
 static void append_why_not_ready(const struct controller_view *view, uint32_t broker,
                                  struct text *text)
 {

@@ -12,7 +12,7 @@ struct voters {
 
 /* Checks that a starting node restores the vote that its disk holds. A vote that the disk lost is
  * not the node's mistake. This function and the next are not inlined, to keep the check of each
- * write cheap. */
+ * write cheap. Also resets `voter` to the term and vote on disk. */
 __attribute__((noinline)) static void
 check_vote_restored_at_start(struct voter *voter, const struct cluster_state *cluster,
                              const struct record *record)
@@ -28,6 +28,8 @@ check_vote_restored_at_start(struct voter *voter, const struct cluster_state *cl
                       node_name(cluster, voter->vote));
 }
 
+/* Handles a record that shows no vote. Reports a violation if the node had voted in that term, in
+ * memory or on disk. */
 __attribute__((noinline)) static void check_vote_not_cleared(const struct voter *voter,
                                                              const struct cluster_state *cluster,
                                                              const struct record *record)

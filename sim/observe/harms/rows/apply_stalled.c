@@ -1,6 +1,8 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/metrics/waits.h"
 
+/* Counts the long state machine stalls, and returns the node and length of the longest. Finds none
+ * unless the scenario stalls a state machine. */
 static struct harm_sign detect_apply_stall(const struct harm_view *view)
 {
     if (!view->cluster->scenario->stalls_apply)

@@ -128,6 +128,8 @@ static void check_unwritable_periods(struct search *search, const struct partiti
                                    .limit_ns = ordinary_failover_max_ns(search->view, true)});
 }
 
+/* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and
+ * keeps the worst case in search->worst. */
 static void check_coordinator_waits(struct search *search, const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;

@@ -117,6 +117,8 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
     return search.result;
 }
 
+/* Appends how long a consumer has received nothing, and the number of waiting groups if there are
+ * several. */
 static void describe_consumer_wait(const struct service *service, struct flow_id id,
                                    struct text *text)
 {

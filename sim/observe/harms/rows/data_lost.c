@@ -87,6 +87,8 @@ struct data_loss {
     bool erased;             /* all permanently failed nodes have lost their disks */
 };
 
+/* Counts the committed Raft entries and acknowledged records that are lost, or that exist only on
+ * permanently failed nodes or lost disks. */
 static struct data_loss count_data_loss(const struct harm_view *view)
 {
     const struct cluster_state *cluster = view->cluster;

@@ -80,6 +80,8 @@ static uint64_t impossible_message_kinds(const struct action_evidence *run,
     return kinds;
 }
 
+/* Returns why a network fault cannot affect any message in this scenario, or NULL if it can.
+ * `first` is the first occurrence of the scenario's action `entry`. */
 static const char *why_no_message_affected(const struct action_evidence *run,
                                            const struct item *entry, const struct deed *first)
 {
@@ -121,6 +123,8 @@ static bool was_already_down(const struct cluster_state *cluster, const struct d
     return false;
 }
 
+/* Returns why the action found no running process on the nodes that it names, or NULL if it found
+ * one or is not judged that way. `first` is the action's first occurrence. */
 static const char *why_no_node_affected(const struct action_evidence *run, const struct item *entry,
                                         const struct deed *first)
 {
@@ -155,7 +159,7 @@ static bool could_stop_a_producer(const struct scenario *scenario, const struct 
     return false;
 }
 
-static bool has_reader(const struct scenario *scenario)
+static bool has_reading_client(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
         if (scenario->clients[i].kind == CLIENT_READS)
@@ -176,6 +180,8 @@ static bool could_act_with_another_seed(const struct action_evidence *run, const
     return random && (scenario->client_count || run->traffic.effects & ~passive);
 }
 
+/* Returns why the action at `index` had no membership to change, entry to apply or disk write to
+ * affect. Returns NULL if it had one, or could have with another seed. */
 static const char *why_nothing_to_act_on(const struct action_evidence *run,
                                          const struct item *entry, uint32_t index)
 {
@@ -190,7 +196,7 @@ static const char *why_nothing_to_act_on(const struct action_evidence *run,
     /* A state machine stall with nothing to apply still has an effect if a client reads, or if the
      * stall is long enough to be a harm. */
     if (action_does(entry->action, EFFECT(STALLS_APPLY)))
-        return has_reader(run->cluster->scenario) ||
+        return has_reading_client(run->cluster->scenario) ||
                        harm_detect(HARM_apply_stalled, run->view).count
                    ? NULL
                    : "there was nothing to apply while it lasted";

@@ -3,6 +3,7 @@
 #include "sim/observe/measure/catch_up.h"
 #include "sim/observe/metrics/waits.h"
 
+/* Returns true if there is a working leader, and its links to and from the node are both down. */
 static bool is_cut_off_from_leader(const struct cluster_state *cluster, uint32_t id)
 {
     uint32_t leader = health_of(cluster)->serving;

@@ -8,6 +8,8 @@ static bool any_voter_reaches_quorum(const struct cluster_state *cluster)
     return false;
 }
 
+/* Returns the length of the current leader outage, if there is one. The result is `stuck` if no
+ * running voter can reach a quorum. */
 static struct harm_sign detect_missing_leader(const struct harm_view *view)
 {
     const struct episode *outages;

@@ -66,6 +66,8 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
     return false;
 }
 
+/* Returns true if some voter could work with a quorum that no fault impaired at the start of
+ * `interval`. is_peer_impaired decides which faults count. */
 static bool has_unaffected_quorum(const struct cluster_state *cluster, struct interval interval)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -191,6 +193,8 @@ static void check_client_stalls(const struct harm_view *view, struct harm_sign *
     }
 }
 
+/* Returns the longest outage in which the cluster, a partition or a client waited too long for a
+ * fault to end instead of failing over. */
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
     struct harm_sign result = {0};

@@ -1,5 +1,6 @@
 #include "sim/observe/harms/outages.h"
 
+/* Counts the records that producers gave up on. */
 static struct harm_sign detect_dropped_records(const struct harm_view *view)
 {
     const struct scenario *scenario = view->cluster->scenario;

@@ -2,6 +2,7 @@
 
 #include "sim/observe/harms/harm.h"
 
+/* Counts the first violation of a safety rule and those that followed it. */
 static struct harm_sign detect_safety_violation(const struct harm_view *view)
 {
     const struct stream *stream = view->cluster->stream;

@@ -28,6 +28,8 @@ static bool has_exact_count_check(const struct scenario *scenario, const struct 
     return false;
 }
 
+/* Returns true if an operator action is still in progress or gave up. Optional and random actions
+ * do not count, nor do those for which the scenario expects an exact number of completions. */
 static bool is_action_unfinished(const struct harm_view *view, const struct deed *operation)
 {
     const struct scenario *scenario = view->cluster->scenario;
