@@ -6,7 +6,7 @@
 
 /* ---- the offsets topic ---- */
 
-static const cJSON *first_consumer(const cJSON *root)
+static const cJSON *first_consume_object(const cJSON *root)
 {
     const cJSON *clients = json_member(root, "clients");
     for (const cJSON *one = cJSON_IsArray(clients) ? clients->child : NULL; one; one = one->next)
@@ -44,9 +44,11 @@ static cJSON *find_offsets_topic(const cJSON *topics)
  * the pointer tells it apart from a topic that the user declared. */
 static const char added_name[] = OFFSETS_TOPIC;
 
+/* Returns the scenario's __consumer_offsets topic, adding it to "topics" if it is missing. Returns
+ * NULL if the scenario has no consumer or no list of topics. */
 cJSON *offsets_topic_find_or_add(struct json *json)
 {
-    const cJSON *consumer = first_consumer(json->root);
+    const cJSON *consumer = first_consume_object(json->root);
     cJSON *topics = json_member(json->root, "topics");
     if (!consumer || !cJSON_IsArray(topics))
         return NULL;
@@ -62,6 +64,8 @@ cJSON *offsets_topic_find_or_add(struct json *json)
     return topic;
 }
 
+/* Gives the offsets topic Kafka's default partition count and replication factor where they are
+ * missing. Also adds the topic if a consumer needs it, and removes an added one if none does. */
 void offsets_topic_fill_defaults(struct json *json)
 {
     static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};

@@ -109,6 +109,7 @@ struct histogram {
     struct map seen;     /* the (series, bound) pairs read so far */
 };
 
+/* Parses a bucket's upper bound, given in seconds or with a unit. "+Inf" gives UINT64_MAX. */
 bool parse_bucket_bound(const char *text, uint64_t *ns)
 {
     const char *end;
@@ -119,6 +120,7 @@ bool parse_bucket_bound(const char *text, uint64_t *ns)
             *ns <= NS_MAX);
 }
 
+/* Parses a count, which may have a fraction, into units of 1 / BUCKET_COUNT_ONE. */
 bool parse_bucket_count(const char *text, uint64_t *count)
 {
     const char *end;
@@ -126,7 +128,7 @@ bool parse_bucket_count(const char *text, uint64_t *count)
     return decimal_parse(text, &end, &number) && decimal_units(&number, BUCKET_COUNT_ONE, count);
 }
 
-static int by_bound(const void *a, const void *b)
+static int compare_bucket_bounds(const void *a, const void *b)
 {
     uint64_t left = ((const struct bucket *)a)->bound_ns;
     uint64_t right = ((const struct bucket *)b)->bound_ns;
@@ -203,6 +205,7 @@ static void write_buckets(const struct bucket *buckets, size_t count, struct tex
     text_add(text, "}");
 }
 
+/* Sums and validates the buckets of the histogram `name`, and appends them to `written` as JSON. */
 static bool read_buckets(const char *file, const struct bucket_samples *samples, const char *name,
                          struct text *written, struct error *error)
 {
@@ -212,7 +215,8 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
     for (size_t i = 0; ok && i < samples->count; i++)
         if (strcmp(samples->items[i].name, name) == 0)
             ok = add_to_bucket(&histogram, &samples->items[i], error);
-    stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets, by_bound);
+    stable_sort(histogram.buckets, histogram.count, sizeof *histogram.buckets,
+                compare_bucket_bounds);
     ok = ok && check_buckets(&histogram, error);
     if (ok)
         write_buckets(histogram.buckets, histogram.count, written);
@@ -221,6 +225,7 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
     return ok;
 }
 
+/* Reads a file of Prometheus metrics into `samples`. */
 bool metrics_read(const char *file, struct bucket_samples *samples, struct error *error)
 {
     struct text text = {0};
@@ -230,6 +235,7 @@ bool metrics_read(const char *file, struct bucket_samples *samples, struct error
     return ok;
 }
 
+/* Reads one histogram from a file of Prometheus metrics, and appends it to `buckets` as JSON. */
 bool histogram_read(const char *file, const struct histogram_name *name, struct text *buckets,
                     struct error *error)
 {

@@ -155,6 +155,8 @@ static void store_layout(struct scenario *scenario, const uint16_t *broker_lists
     layout->targets = scenario->targets;
 }
 
+/* Chooses each partition's brokers, initially and after each reassignment, and stores them in the
+ * scenario. Returns false if a reassignment is refused. */
 static bool place_all_replicas(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;

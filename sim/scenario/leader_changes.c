@@ -66,6 +66,8 @@ static uint64_t http_date_ns(const char *text)
     return stamp_parse_user_time(iso, &stamp) ? stamp.at_ns : 0;
 }
 
+/* Stores the sample in its scrape, which is created if needed. Ignores metrics that are not in
+ * `etcd_metrics`, and histogram buckets other than "+Inf". */
 static void add_sample_to_scrape(struct scrapes *scrapes, const struct bucket_sample *sample)
 {
     enum etcd_metric metric = 0;
@@ -140,6 +142,8 @@ static bool is_more_informative(const struct leader_changes *a, const struct lea
     return a->count != b->count ? a->count > b->count : a->over_ns > b->over_ns;
 }
 
+/* Reads the count of leader changes, and the period it covers, from a file of etcd metrics. If the
+ * file has several members or scrapes, keeps the most informative observation. */
 bool leader_changes_read(const char *file, struct leader_changes *changes, struct error *error)
 {
     struct bucket_samples samples = {0};

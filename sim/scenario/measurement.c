@@ -22,6 +22,8 @@ static bool is_same_measurement(const struct measurement *a, const struct measur
            (a->file && b->file ? !strcmp(a->file, b->file) : a->file == b->file);
 }
 
+/* Lists a set of measured samples in the scenario, unless it is already listed. `what` is the key
+ * that uses them, such as "rtt". Their file, column and warning are taken from `value`. */
 void measurement_add(struct scenario *scenario, const char *what, const cJSON *value,
                      struct measurement one)
 {

@@ -12,6 +12,8 @@
 
 #include "raft/chance.h"
 
+/* Adds a rack with those of `brokers` that are in `zone`, unless there are none. A placer that does
+ * not shuffle ignores zones, and puts all of `brokers` into the rack. */
 static void add_rack(struct placer *placer, const struct scenario *scenario,
                      const struct raft_set *brokers, uint32_t zone)
 {

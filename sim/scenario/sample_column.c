@@ -86,11 +86,13 @@ static uint64_t unit_in_column_name(struct sample_cell name)
     return has_word(name, TIMESTAMPS " per every each") ? 0 : ns;
 }
 
+/* Returns true if the column name ends in a time unit, or is a plain name such as "latency". */
 bool header_suggests_durations(struct sample_cell cell)
 {
     return unit_in_column_name(cell) || is_any_of_words(cell, PLAIN_NAMES);
 }
 
+/* Returns whether the column's name suggests disk times, network times or neither. */
 static enum sample_subject subject_in_column_name(struct sample_cell name)
 {
     if (has_word(name, SYNCS " disk wal"))
@@ -98,7 +100,7 @@ static enum sample_subject subject_in_column_name(struct sample_cell name)
     return has_word(name, ROUND_TRIPS " network net") ? SAMPLES_OF_NETWORK : SAMPLES_OF_ANYTHING;
 }
 
-static bool is_statistic(const struct sample_column *column)
+static bool is_named_like_statistic(const struct sample_column *column)
 {
     return has_word(column->name, STATISTICS);
 }
@@ -139,6 +141,7 @@ static struct error quoted_name(const struct sample_column *column)
 
 /* ---- values ---- */
 
+/* Counts one cell into the column's statistics, which are later used to guess what it holds. */
 static void update_column_statistics(struct sample_column *column, struct sample_cell cell)
 {
     double number;
@@ -214,6 +217,7 @@ static bool holds_timestamps(const struct sample_column *column)
 
 /* ---- the choice ---- */
 
+/* Rates how likely the column is to hold the wanted samples, judging by its name and values. */
 static enum column_fit score_column_match(const struct sample_file *file,
                                           const struct sample_column *column)
 {
@@ -243,7 +247,7 @@ static enum column_fit score_column_match(const struct sample_file *file,
  * A summary such as "rtt_max" scores just below a plain "rtt". */
 static int column_rank(const struct sample_column *column)
 {
-    return column->fit ? 2 * (int)column->fit - is_statistic(column) : 0;
+    return column->fit ? 2 * (int)column->fit - is_named_like_statistic(column) : 0;
 }
 
 /* Returns true if it is unclear whether column `best` or column `other` holds the measured
@@ -261,7 +265,8 @@ static bool is_competing_column(const struct sample_column *best, const struct s
         return has_unit(other) || !has_unit(best) || is_any_of_words(other->name, PLAIN_NAMES);
     /* Even though `best` has the better name, it may hold a summary, a counter or timestamps. The
      * next two checks treat those cases as ambiguous. */
-    if (is_statistic(best) && (other_is_duration || (!has_unit(other) && is_statistic(other))))
+    if (is_named_like_statistic(best) &&
+        (other_is_duration || (!has_unit(other) && is_named_like_statistic(other))))
         return true;
     if (other_is_duration && !may_be_timestamps(other))
         return !has_unit(best) || has_unknown_word(best->name, key);
@@ -273,6 +278,8 @@ static bool is_competing_column(const struct sample_column *best, const struct s
            !has_unit(other) && may_hold_measurements(other);
 }
 
+/* Sets file->column to the column most likely to hold the samples. Refuses the file if the choice
+ * is ambiguous or no column fits, but accepts a sole column without a unit. */
 static bool find_best_column(struct sample_file *file, struct sample_column *columns)
 {
     const struct sample_column *best = columns, *end = columns + file->columns;
@@ -300,6 +307,7 @@ static bool find_best_column(struct sample_file *file, struct sample_column *col
     return true;
 }
 
+/* Sets file->column to the column that the scenario names. Fails unless exactly one matches. */
 static bool find_named_column(struct sample_file *file, const struct sample_column *columns)
 {
     struct suggestion suggestion = {.word = file->wanted.column};
@@ -362,6 +370,8 @@ static bool check_rows_are_samples(struct sample_file *file, const struct sample
     return true;
 }
 
+/* Stores the chosen column's name, its unit and what it measures in `file`. Fails if its numbers
+ * have no unit, or if the unit in its name contradicts the scenario's. */
 static bool select_column_and_unit(struct sample_file *file, const struct sample_column *column)
 {
     if (column->name.size)
@@ -382,6 +392,8 @@ static bool select_column_and_unit(struct sample_file *file, const struct sample
                file->column_name);
 }
 
+/* Chooses the table's column of samples, by the scenario's "column" or else by guessing, and stores
+ * it and its unit in `file`. `body` is the first line after the header. */
 bool sample_column_choose(struct sample_file *file, struct sample_cell header, const char *body)
 {
     if (file->wanted.position > file->columns)

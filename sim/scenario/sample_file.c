@@ -8,6 +8,7 @@
 
 #define DIGITS "0123456789"
 
+/* Returns the line after `line`, in a text whose newlines were replaced with NULs. */
 const char *sample_next_line(const char *line)
 {
     must(line != NULL);
@@ -31,6 +32,7 @@ bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char
     return false;
 }
 
+/* In a table, a "#" directly followed by a letter or digit is data, not a comment. */
 bool sample_is_blank_or_comment(const char *line, bool in_table)
 {
     line += strspn(line, " \t");
@@ -58,6 +60,8 @@ static bool is_cell_boundary(const char *at, char separator)
     return at[1] && at[1] != ' ' && (at[1] == 'S' || !sample_unit(word, strcspn(word, " )]")));
 }
 
+/* Returns the cell at `*rest`, without surrounding blanks and quotes. Advances `*rest` to the next
+ * cell, or sets it to NULL after the last one. */
 struct sample_cell sample_next_cell(const char *line, const char **rest, char separator)
 {
     const char *at = *rest + strspn(*rest, " "), *end = at;
@@ -71,6 +75,7 @@ struct sample_cell sample_next_cell(const char *line, const char **rest, char se
     return (struct sample_cell){line, at, (size_t)(end - at)};
 }
 
+/* Returns true if the cell is empty or holds a placeholder such as "NaN" or "-". */
 bool sample_is_missing(struct sample_cell cell)
 {
     return !cell.size || is_among("nan -nan na <na> n/a null none -", cell.at, cell.size);

@@ -81,6 +81,7 @@ struct ping {
     uint16_t highest;     /* highest sequence number so far; it wraps around */
 };
 
+/* Returns the packets sent minus the replies, or the failures if the number sent is unknown. */
 static uint64_t lost_packets(const struct ping *ping)
 {
     uint64_t sent = max_u64(ping->transmitted, ping->span);
@@ -108,6 +109,7 @@ static void count_requests(struct ping *ping, const char *line)
     }
 }
 
+/* Adds the time of each ping reply to the samples, and counts lost and duplicate packets. */
 static bool read_ping(struct sample_file *file)
 {
     struct ping ping = {0};
@@ -172,6 +174,8 @@ static bool is_fping_line(const char *line)
     return is_fping_reply(line) || is_fping_list(line) || strstr(line, " : xmt/rcv/");
 }
 
+/* Adds the times on the summary lines of fping -C to the samples, and counts each "-" as a lost
+ * packet. Fails if there are no times. */
 static bool read_fping_lists(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line))
@@ -191,6 +195,7 @@ static bool read_fping_lists(struct sample_file *file)
                   file->name);
 }
 
+/* Adds the time of each fping reply to the samples, and counts lost and duplicate packets. */
 static bool read_fping_replies(struct sample_file *file)
 {
     struct ping ping = {0};
@@ -221,6 +226,7 @@ static bool is_ioping_line(const char *line)
     return strstr(line, "): request=") != NULL;
 }
 
+/* Adds the time of each ioping request to the samples, and counts warm-up and read requests. */
 static bool read_ioping(struct sample_file *file)
 {
     for (const char *line = file->text; line < file->end; line = sample_next_line(line)) {
@@ -240,11 +246,14 @@ static bool read_ioping(struct sample_file *file)
 
 /* ---- choosing the format ---- */
 
+/* Returns true if any line looks like the output of ping, fping or ioping. */
 bool sample_file_is_ping_output(const struct sample_file *file)
 {
     return any_line_matches(file, is_ping_reply) || any_line_matches(file, is_fping_line);
 }
 
+/* Reads the samples from the output of ping, fping or ioping. Fails if the scenario gives a
+ * "column", or a "unit" other than ms. */
 bool sample_ping_read(struct sample_file *file)
 {
     if (file->wanted.column || file->wanted.position ||

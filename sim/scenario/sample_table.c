@@ -30,6 +30,7 @@ struct line_cells {
     size_t words, duration_names;
 };
 
+/* Counts the line's cells, both in total and by kind: numbers, durations and words. */
 static struct line_cells count_line_cells(const char *line, char separator)
 {
     struct line_cells cells = {0};
@@ -127,6 +128,8 @@ static bool is_summary_label(struct sample_cell cell)
     return is_one_of("total totals sum mean average avg median min max", word);
 }
 
+/* Validates one row, and adds its cell in the chosen column to the samples. A missing value is
+ * counted in file->empty instead. */
 static bool read_row(struct sample_file *file, const char *line)
 {
     struct sample_cell sample = {line, line + strlen(line), 0};
@@ -167,6 +170,7 @@ static bool check_commented_header(struct sample_file *file, struct sample_cell 
            sample_refuse(file, comment, "this header differs from the first one");
 }
 
+/* Reads the samples from one column of a table, or from a list with one duration per line. */
 bool sample_table_read(struct sample_file *file)
 {
     struct sample_cell header;

@@ -81,6 +81,8 @@ bool system_can_change(const char *preset, const struct node_options *from,
            system_start_verdict(preset, to, NULL) != SYSTEM_REFUSES;
 }
 
+/* Returns true if the real system's settings let its users turn the Raft options `from` into
+ * `to`. */
 bool system_can_change_raft_options(const char *preset, const struct raft_options *from,
                                     const struct raft_options *to)
 {
@@ -258,6 +260,8 @@ static void append_in_config_syntax(const struct setting *setting, double value,
                  setting->unit == UNIT_OF_MS ? "" : "ms");
 }
 
+/* Appends the real system's settings that turn `from` into `to`, or its timer settings if `from` is
+ * NULL. Omits values that cannot be recommended. `for_file` selects configuration file syntax. */
 static void append_setting_changes(const char *preset, const struct node_options *from,
                                    const struct node_options *to, bool for_file, struct text *text)
 {
@@ -310,6 +314,8 @@ void system_timers_as_config_text(const char *preset, const struct raft_options 
     append_setting_changes(preset, NULL, &options, true, text);
 }
 
+/* Appends the real system's settings that change the Raft options `from` into `to`. If `from` is
+ * NULL, appends all timer settings. */
 void system_describe_raft_changes(const char *preset, const struct raft_options *from,
                                   const struct raft_options *to, struct text *text)
 {

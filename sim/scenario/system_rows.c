@@ -45,6 +45,7 @@ size_t setting_position(const struct setting *setting)
     return (size_t)(setting - settings);
 }
 
+/* Returns a named set of timers, such as OpenShift's "Slower", or NULL past the last one. */
 const struct profile *profile_at(size_t position)
 {
     return position < countof(profiles) ? &profiles[position] : NULL;
@@ -87,8 +88,8 @@ const struct setting *resolve_setting_alias(const struct setting *setting, const
 
 /* Returns the setting that advice should name for changing the option `option_bit`, such as
  * ELECTION, or NULL. This is the system's first setting that controls the option and was verified
- * against a source. A BUILT_IN system's users cannot change inherited settings, so those are
- * skipped. */
+ * against a source. A system can inherit settings from the one it is built on, as OpenShift does
+ * from etcd. Those are skipped if its users cannot change them (a BUILT_IN row in systems/). */
 const struct setting *recommended_setting_for(const char *preset, uint32_t option_bit)
 {
     bool own_only = preset_is_of(built_in_systems, preset);

@@ -25,6 +25,7 @@ static const struct system_remedies remedies[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
+/* Returns the table of all known server programs, for recognising them in deployment files. */
 struct program_table system_programs(void)
 {
     return (struct program_table){programs, countof(programs)};
@@ -55,7 +56,8 @@ struct system_commands system_commands(const char *preset)
     return all;
 }
 
-/* Returns the description of the system that writes logs of this format and program. */
+/* Returns the description of the system that writes logs of this format and program. An unknown
+ * system is described as "paper", the plain Raft preset. */
 const struct system_logs *system_logs(const char *format, const char *program)
 {
     static const struct system_logs unknown = {.system = "paper", .preset = "paper"};
@@ -65,6 +67,7 @@ const struct system_logs *system_logs(const char *format, const char *program)
     return &unknown;
 }
 
+/* Returns true if the advice has no version limit, or `version` is older than row->before. */
 static bool remedy_applies_to_version(const struct system_remedies *row, const char *version)
 {
     char *end;

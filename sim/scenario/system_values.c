@@ -117,6 +117,8 @@ bool system_setting_is_switch(size_t position)
            setting_at(position)->unit == UNIT_OF_OFF_SWITCH;
 }
 
+/* Parses `text` as a value of the setting at `position`: a boolean, the name of a set of timers, or
+ * a number. Times are stored in ms. Returns false if the text is invalid. */
 bool system_value_parse(size_t position, const char *text, struct system_value *value)
 {
     const struct setting *setting = setting_at(position);
@@ -205,6 +207,7 @@ static void set_timers_from_setting(const struct setting *setting,
 
 /* ---- all values ---- */
 
+/* Appends an option's key and formatted value to the list of scenario options in `setup`. */
 __attribute__((format(printf, 3, 4))) static void
 add_option_text(struct system_setup *setup, const char *key, const char *format, ...)
 {
@@ -217,12 +220,15 @@ add_option_text(struct system_setup *setup, const char *key, const char *format,
     va_end(arguments);
 }
 
+/* Sets `*option`, and also records it as text under `key` in `setup`. */
 static void set_boolean_option(struct system_setup *setup, const char *key, bool *option, bool on)
 {
     *option = on;
     add_option_text(setup, key, "%s", on ? "true" : "false");
 }
 
+/* Applies the setting's value to each option that it controls, other than the Raft timers. Most of
+ * them are also recorded as text in `setup`. */
 static void set_non_timer_option(const struct setting *setting, double value,
                                  struct system_setup *setup)
 {

@@ -73,6 +73,8 @@ static uint64_t client_messages_on_link(const struct scenario *scenario, uint32_
     return kinds;
 }
 
+/* Returns the kinds of replication and broker-controller message that can travel from node `from`
+ * to node `to`, as a set of RAFT_MSG_BIT. */
 static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const struct scenario *scenario = traffic->scenario;

@@ -142,6 +142,7 @@ static bool is_action_key(const char *key)
     return field_find(timeline_fields, key) != NULL;
 }
 
+/* Appends a hint that `key` is a real system's setting, and how to pass it to raftsim. */
 static void add_setting_hint(struct text *text, const struct reader *reader, const char *key)
 {
     const cJSON *raft = json_member(json_member(reader->json->root, "cluster"), "raft");
@@ -201,6 +202,8 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     return true;
 }
 
+/* Reports the object's keys that are not in `keys`, and corrects misspelt or misplaced ones in the
+ * JSON. Returns false if an unknown key remains. */
 bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
 {
     struct json_mark *mark = &reader->json->marks[object->valueint];

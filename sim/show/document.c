@@ -12,6 +12,7 @@ struct doc doc_terminal(void)
     return (struct doc){.columns = terminal_columns()};
 }
 
+/* Returns true for terminal text with fewer than COLUMNS_USUAL columns. */
 bool doc_is_narrow(const struct doc *doc)
 {
     return doc->format == DOC_TEXT && doc->columns < COLUMNS_USUAL;
@@ -79,6 +80,8 @@ static size_t right_aligned_start(size_t end, const struct text *words)
     return end > width ? end - width : 0;
 }
 
+/* Writes the current cell at its column's position in terminal text, unless the column is hidden.
+ * The cell's confidence interval is saved for a line below the row. */
 static void write_text_cell(struct doc *doc, const struct doc_column *column)
 {
     const struct doc_piece *cell = &doc->piece;
@@ -115,6 +118,7 @@ static void write_markdown_cell(struct doc *doc, const struct doc_column *column
     text_add(&doc->text, "%s %s", code ? "</code>" : "", text_of(&doc->piece.interval));
 }
 
+/* Writes the current cell with its link and interval. The first cell also opens the row's <tr>. */
 static void write_html_cell(struct doc *doc, const struct doc_column *column)
 {
     const struct doc_piece *cell = &doc->piece;
@@ -167,12 +171,14 @@ static void add_escaped_between_tags(struct doc *doc, const char *const marks[2]
     text_add(&doc->text, "%s", marks[1]);
 }
 
-static void lay_out_cell(struct doc *doc)
+static void write_cell_in_next_column(struct doc *doc)
 {
     must(doc->table.cells < doc->table.column_count);
     markups[doc->format].cell(doc, &doc->table.columns[doc->table.cells++]);
 }
 
+/* Finishes the pending cell or paragraph. If a table row is open, ends it, and writes the line of
+ * confidence intervals below it, if any. */
 static void end_row(struct doc *doc)
 {
     finish_paragraph_or_cell(doc);
@@ -229,7 +235,7 @@ struct text *doc_row(struct doc *doc, const char *words)
 struct text *doc_cell(struct doc *doc, const char *words)
 {
     finish_paragraph_or_cell(doc);
-    doc->piece.lay_out = lay_out_cell;
+    doc->piece.lay_out = write_cell_in_next_column;
     text_add(&doc->piece.words, "%s", words);
     return &doc->piece.words;
 }
@@ -289,6 +295,8 @@ void add_command(struct text *text, const char *label, const char *command, size
     text_add(text, "%s\n", command);
 }
 
+/* Writes the pending paragraph or command: labelled and wrapped for a terminal, or else escaped and
+ * enclosed in markup. */
 static void lay_out_paragraph(struct doc *doc)
 {
     const struct doc_piece *piece = &doc->piece;
@@ -378,6 +386,7 @@ char *doc_take(struct doc *doc)
     return all;
 }
 
+/* Writes the document's content to `out`, and empties the document. */
 void doc_write(struct doc *doc, FILE *out)
 {
     char *all = doc_take(doc);

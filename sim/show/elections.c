@@ -132,6 +132,8 @@ static void print_campaign(struct campaign_table *table, const struct campaign_r
     table->prevotes |= row->prevote;
 }
 
+/* Prints the campaigns that were held back as repeats of the previous row: several as one summary
+ * line, and a single one as a row. The single one is dropped if the table is full. */
 static void flush_repeated_campaigns(struct campaign_table *table)
 {
     if (table->repeats == 1 && table->rows == table->rows_max)

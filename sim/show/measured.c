@@ -33,6 +33,8 @@ static bool is_far_below(struct change_rate a, struct change_rate b)
     return FACTOR * rate_per_day(a) < rate_per_day(b);
 }
 
+/* Classifies the simulated rate of leader changes against the measured one. FEWER and MORE need a
+ * ratio above FACTOR and confidence intervals that do not overlap. */
 static enum agreement compare_rates(const struct change_rates *rates)
 {
     struct change_rate measured = rates->measured, simulated = rates->simulated;

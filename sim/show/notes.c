@@ -41,6 +41,7 @@ static void warn_if_quorum_needs_one_zone(const struct scenario *scenario, struc
     }
 }
 
+/* Appends a warning if the scenario has Kafka-style topics, but its system has many Raft groups. */
 static void describe_unsupported_topics(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? preset_group_unit(scenario->preset) : NULL;
@@ -52,6 +53,8 @@ static void describe_unsupported_topics(const struct scenario *scenario, struct 
                  scenario->preset, unit, unit);
 }
 
+/* If the system has many Raft groups and there are no topics, notes that the results are for
+ * one. */
 static void describe_multi_raft_caveat(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);
@@ -82,6 +85,8 @@ static void describe_sample_file_warnings(const struct scenario *scenario, struc
     }
 }
 
+/* Appends the list of rules whose violations the scenario accepts without failing, if it has
+ * any. */
 static void describe_accepted_rules(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->accept.count; i++)
@@ -139,6 +144,8 @@ bool scenario_has_notes(const struct scenario *scenario)
     return first && first->write != describe_accepted_rules;
 }
 
+/* Prints the caveats that apply to the scenario, such as nodes without a zone. `whose` is the
+ * scenario's label, or NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
 {
     struct text text = {0};
@@ -149,6 +156,8 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
     }
 }
 
+/* Prints each kind of caveat once, for the first scenario that has it, and names the other
+ * scenarios that have it too. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc)
 {
@@ -184,6 +193,8 @@ static void add_note(cJSON *list, const char *name, const char *text)
     cJSON_AddItemToArray(list, item);
 }
 
+/* Adds the JSON list "notes", with the name and text of each caveat that applies to the
+ * scenario. */
 void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
     struct text text = {0};

@@ -59,6 +59,7 @@ static void print_objective_line(const struct objective_answer *answer, const ch
     text_close(&label);
 }
 
+/* Adds each objective's result: as a line in terminal text, or else as a row of a new table. */
 void objectives_write(const struct objective_answers *answers, const char *scenario_label,
                       struct doc *doc)
 {
@@ -69,6 +70,7 @@ void objectives_write(const struct objective_answers *answers, const char *scena
     objectives_append_rows(answers, scenario_label, doc);
 }
 
+/* Adds each objective's result: as a line in terminal text, or else as a row of the open table. */
 void objectives_append_rows(const struct objective_answers *answers, const char *scenario_label,
                             struct doc *doc)
 {
@@ -87,6 +89,7 @@ void objectives_append_rows(const struct objective_answers *answers, const char 
     }
 }
 
+/* Returns the first missed objective, or else the first undecided one, or NULL. */
 const struct objective_answer *first_unmet_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);

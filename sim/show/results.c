@@ -110,11 +110,12 @@ static struct text *begin_cause_line(struct lines *lines, const char *whose, con
     return text;
 }
 
-static bool has_convergence(const struct leader_results *leaders)
+static bool has_convergence_data(const struct leader_results *leaders)
 {
     return leaders->convergence.count + leaders->unconverged > 0;
 }
 
+/* Appends a summary of the convergence times without the p99, if there are any. */
 static void add_convergence_times(const struct leader_results *leaders, struct text *text)
 {
     struct result_times times = leaders->convergence;
@@ -123,6 +124,7 @@ static void add_convergence_times(const struct leader_results *leaders, struct t
         add_time_summary(&times, text);
 }
 
+/* Appends how many elections did not converge, if any. `follows` puts a semicolon first. */
 static void add_unconverged_count(const struct leader_results *leaders, bool follows,
                                   struct text *text)
 {
@@ -131,6 +133,7 @@ static void add_unconverged_count(const struct leader_results *leaders, bool fol
                  short_counted(leaders->unconverged, "election").text);
 }
 
+/* Appends how many elections were won in their first term; for several runs, as a percentage. */
 static void add_first_term_wins(const struct results *results, struct first_terms first,
                                 struct text *text)
 {
@@ -160,16 +163,18 @@ static bool has_unexplained_failed_terms(const struct results *results)
            results->failed_terms.total > retried * TERMS_PER_RETRIED_ELECTION;
 }
 
+/* Adds the lines of the Convergence result: times and failures for partitions and Raft, the share
+ * of first-term wins, and the cold start with its client wait. */
 static void add_convergence_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *partitions = &results->partitions, *raft = &results->raft;
     struct text *text;
-    if (has_convergence(partitions)) {
+    if (has_convergence_data(partitions)) {
         add_convergence_times(partitions,
                               text = begin_line(lines, leader_prefix(results, partitions)));
         add_unconverged_count(partitions, partitions->convergence.count, text);
     }
-    bool untimed = raft->elections.total && !has_convergence(raft);
+    bool untimed = raft->elections.total && !has_convergence_data(raft);
     text = results->only_cold_starts && !untimed
                ? begin_cause_line(lines, leader_prefix(results, raft), "cold start")
                : begin_line(lines, leader_prefix(results, raft));
@@ -197,6 +202,7 @@ static void add_convergence_lines(const struct results *results, struct lines *l
                  result_time_text(results->cold_waits.p50).text);
 }
 
+/* Appends the partitions' leader changes and re-elections per run. */
 static void add_partition_churn(const struct results *results, struct text *text)
 {
     struct result_count changes = results->partitions.changes;
@@ -224,6 +230,8 @@ static void add_term_churn_details(const struct results *results, struct text *t
     add_mean_per_run(results, results->raft.changes, "leader change", text);
 }
 
+/* Adds the lines of the Term churn result: partition leader changes if there are topics, then
+ * Raft's terms and leader changes. */
 static void add_churn_lines(const struct results *results, struct lines *lines)
 {
     if (results->topics)
@@ -284,6 +292,8 @@ static const char *why_no_failover(const struct results *results)
     return results->raft.elections.total ? "no leader was replaced" : "no leader was elected";
 }
 
+/* Adds the lines of the Failover result: the times by cause and, where they apply, a stuck leader,
+ * client waits, the share of time without a leader, and failovers that a check skipped. */
 static void add_failover_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
@@ -349,6 +359,8 @@ static void print_wrapped_result_line(const char *label, const char *line, struc
     }
 }
 
+/* Prints convergence, term churn and failover. If the scenario gives a real cluster's rate of
+ * leader changes, also compares the simulated rate with it. */
 void results_print(const struct results *results, struct doc *doc)
 {
     for (enum result_kind kind = 0; results->runs && kind < RESULT_KINDS; kind++) {
@@ -383,7 +395,7 @@ const struct result_cause *results_main_failover(const struct results *results)
  * they have convergence data, or else the results of the Raft leader. */
 const struct leader_results *results_leaders_for_convergence(const struct results *results)
 {
-    return has_convergence(&results->partitions) ? &results->partitions : &results->raft;
+    return has_convergence_data(&results->partitions) ? &results->partitions : &results->raft;
 }
 
 /* Returns the 95 % interval of a count's mean per run. Most runs have exactly the minimum count, so

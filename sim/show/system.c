@@ -75,11 +75,14 @@ static bool has_instant_rolling_restart(const struct scenario *scenario)
     return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
 }
 
+/* Appends the sentence, after a space if `text` has grown beyond the length `before`. */
 static void add_sentence(struct text *text, size_t before, const char *sentence)
 {
     text_add(text, "%s%s", text->count > before ? " " : "", sentence);
 }
 
+/* Appends warnings about what the preset does not simulate, and about rolling restarts of brokers
+ * that start instantly. `before` is the length of `text` before any warning was added. */
 static void add_model_limitations(const struct scenario *scenario, size_t before, struct text *text)
 {
     const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;

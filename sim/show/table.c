@@ -61,13 +61,14 @@ static void set_p50_and_p99(struct table_statistic statistics[TABLE_STATISTICS],
     statistics[STATISTIC_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
-/* Sets the p50 and p99 of the convergence time. */
+/* Sets the p50 and p99 of the convergence time, marked as lower bounds if many elections did not
+ * converge. Sets nothing if there were failovers but only the cold start converged. */
 static void set_convergence(struct table_statistic statistics[TABLE_STATISTICS],
                             const struct results *results, bool has_failover)
 {
     const struct leader_results *leaders = results_leaders_for_convergence(results);
     struct result_times times = leaders->convergence;
-    /* If there were failovers but only the cold start converged, leave both unknown. */
+    /* If there were failovers but only the cold start converged, leave p50 and p99 unknown. */
     if (has_failover && leaders == &results->raft && results->only_cold_starts)
         return;
     /* Elections that never converged have no time, so the percentiles are too low. Mark p50 as a
@@ -207,6 +208,8 @@ static void join_row_keys(const struct results_table *table, const struct table_
                  row ? text_of(&row->keys[i]) : table_key_title(table, i));
 }
 
+/* Decides which optional columns the rows from `first` up to `end` need, and measures the widths of
+ * their labels and verdicts. */
 static struct layout compute_layout(const struct results_table *table, size_t first, size_t end,
                                     const struct doc *doc)
 {
@@ -292,6 +295,7 @@ static void print_row(const struct results_table *table, const struct layout *la
     text_close(&keys);
 }
 
+/* Prints the rows from `first` up to, but excluding, `end` as a table. Prints nothing if empty. */
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc)
 {
     must(first <= end && end <= table->count);
@@ -335,6 +339,7 @@ static struct marks find_what_legend_must_explain(const struct results_table *ta
     return marks;
 }
 
+/* Appends a space unless `text` is empty, and returns `text`. */
 static struct text *begin_sentence(struct text *text)
 {
     text_add(text, "%s", text->count ? " " : "");
@@ -389,6 +394,8 @@ static void write_statistic_headers(enum quantity quantity, int statistic, struc
     text_close(&name);
 }
 
+/* Writes four CSV cells: the value, the two ends of its interval, and whether it is a lower
+ * bound. */
 static void write_statistic_cells(const struct table_statistic *statistic, struct csv *csv)
 {
     bool bounded = statistic->known && statistic->bounds.known;

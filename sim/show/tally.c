@@ -64,6 +64,7 @@ static void collect_total_ms_limits(struct results_tally *tally, const struct ex
     }
 }
 
+/* Returns an empty accumulator for the convergence, churn and failover results of many runs. */
 struct results_tally *results_tally_new(const struct scenario *scenario)
 {
     struct results_tally *tally = allocate(1, sizeof *tally);
@@ -105,6 +106,8 @@ const char *tallied_metric(enum tallied_count count)
 
 /* ---- one run ---- */
 
+/* Adds the current run's count, `in_run`, to the total, the sum of squares, the minimum and the
+ * maximum. Remembers the seed of the run with the maximum. */
 static void add_per_run_count(struct results_tally *tally, struct result_count *count,
                               uint64_t in_run)
 {
@@ -125,6 +128,7 @@ static uint64_t round_to_count(double number)
     return number > 0 && number < 0x1p63 ? (uint64_t)(int64_t)(number + 0.5) : 0;
 }
 
+/* Moves the latest run's counts of finished and unfinished samples into times->sizes. */
 static void flush_run_counts(struct results_tally *tally, struct times *times)
 {
     for (int i = 0; i < 2 && times->run; i++) {
@@ -133,6 +137,8 @@ static void flush_run_counts(struct results_tally *tally, struct times *times)
     }
 }
 
+/* Records a duration for the current run, unless it is NaN. `unended` means that it was still going
+ * on when the run ended. */
 static void add_time_sample(struct results_tally *tally, struct times *times, double ms,
                             bool unended)
 {
@@ -145,6 +151,8 @@ static void add_time_sample(struct results_tally *tally, struct times *times, do
     spool_add(unended ? &times->unended : &times->ended, &tally->file, ms);
 }
 
+/* Begins a run in the tally, and adds its whole-run figures, such as term counts and client waits.
+ * The caller then adds its outages, and calls results_end_run. */
 void results_begin_run(struct results_tally *tally, const struct tallied_run *run)
 {
     struct results *results = &tally->results;
@@ -179,6 +187,8 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
     }
 }
 
+/* Records the outage's length under its cause. An `open` outage lasts until the end of the run, and
+ * is recorded as unfinished. */
 static void add_failover(struct results_tally *tally, struct leaders *leaders,
                          const struct tallied_outage *outage, bool open)
 {
@@ -219,6 +229,7 @@ void results_add_partition_outage(struct results_tally *tally, const struct tall
     add_time_sample(tally, &tally->partitions.convergence, outage->convergence_ms, false);
 }
 
+/* Adds the current run's counts of Raft elections and leader changes to the tally. */
 void results_end_run(struct results_tally *tally)
 {
     run_hits_add(&tally->changes, tally->elections ? tally->elections - 1 : 0, 1);
@@ -240,6 +251,7 @@ static struct metric_ref resolve_builtin_metric(const char *name)
     return ref;
 }
 
+/* Returns the metric's value in the run, or NaN if it was not measured or has no value. */
 static double metric_value_or_nan(const struct run *run, const struct metric_ref *ref)
 {
     bool seen =
@@ -285,6 +297,7 @@ static struct tallied_run read_run_metrics(const struct run *run)
     return metrics;
 }
 
+/* Adds a finished run to the tally: its whole-run metrics, and its Raft and partition outages. */
 void results_add_run(struct results_tally *tally, const struct run *run)
 {
     const struct metric_ref outage = resolve_builtin_metric("failover.outage_ms");
@@ -378,11 +391,15 @@ static uint64_t effective_sample_size(const struct results_tally *tally, const s
     return effective_size_finish(&size_estimator);
 }
 
+/* Returns the value at the 1-based `rank`, or infinity if the rank is beyond the finished
+ * values. */
 static double value_at_rank(struct sorted_values sorted, uint64_t rank)
 {
     return rank <= sorted.count ? sorted.items[rank - 1] : (double)INFINITY;
 }
 
+/* Returns a percentile's confidence interval, which is unknown if too few values are finished.
+ * `independent` is the effective sample size. */
 struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
                                             uint64_t percent)
 {
@@ -431,6 +448,7 @@ static struct result_times summarise_times(struct results_tally *tally, struct t
     return result;
 }
 
+/* Orders causes of failover: unplanned first, then the most frequent, the longest, and by name. */
 static int compare_causes(const void *a, const void *b)
 {
     const struct result_cause *x = a, *y = b;
@@ -443,6 +461,8 @@ static int compare_causes(const void *a, const void *b)
     return strcmp(x->name, y->name);
 }
 
+/* Computes the percentiles of convergence and of each cause's failovers, sorts the causes, and
+ * frees the samples in `leaders`. */
 static void summarise_leader_results(struct results_tally *tally, struct leaders *leaders,
                                      struct leader_results *results)
 {
@@ -477,6 +497,8 @@ static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct r
                 results->waits.count > 0;
 }
 
+/* Returns the real cluster's rate of leader changes (the scenario's "measured") and the simulated
+ * one, for comparison. */
 static struct change_rates leader_change_rates(const struct results_tally *tally,
                                                const struct results *results)
 {

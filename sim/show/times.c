@@ -87,6 +87,8 @@ void times_print(const struct process_times *times, struct doc *doc)
     text_close(&flags);
 }
 
+/* Adds the JSON object "times": the count and median of real processes' step, startup and shutdown
+ * times, and the --set arguments that simulate them. */
 void times_add_json(const struct process_times *times, cJSON *object)
 {
     cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();

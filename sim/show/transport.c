@@ -18,6 +18,7 @@ static uint64_t min_nonzero(uint64_t a, uint64_t b)
     return a && b ? min_u64(a, b) : max_u64(a, b);
 }
 
+/* Returns the lowest bandwidth limit of any node or link in bit/s, or 0 if there is no limit. */
 uint64_t least_bandwidth(const struct scenario *scenario)
 {
     uint64_t least = 0;
@@ -132,6 +133,8 @@ static const char *find_fault_that_differs_on_tcp(const struct scenario *scenari
     return fault;
 }
 
+/* Returns true if an action separates nodes or affects some links, or if the scenario has heavy
+ * loss or a one-way cut. */
 static bool can_stall_connections(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -140,6 +143,8 @@ static bool can_stall_connections(const struct scenario *scenario)
     return find_fault_that_differs_on_tcp(scenario) != NULL;
 }
 
+/* Appends a warning if some versions of the system reconnect slowly and the scenario can stall
+ * connections. `flag` is the command-line flag to suggest, such as --set. */
 static void warn_of_slow_reconnects(const struct scenario *scenario, const char *flag,
                                     struct text *text)
 {

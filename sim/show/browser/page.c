@@ -66,6 +66,7 @@ static void append_to_columns(struct text columns[COLUMNS], const uint64_t numbe
         add_varint(&columns[column], numbers[column]);
 }
 
+/* Appends the columns to `bytes`, one after another, and frees them. */
 static void flush_columns(struct text columns[COLUMNS], struct text *bytes)
 {
     for (size_t column = 0; column < COLUMNS; column++) {
@@ -163,6 +164,7 @@ static void add_compressed_base64(struct text *html, const struct text *bytes)
     free(packed);
 }
 
+/* Appends the run's JSON facts, trace events and node states, compressed and in base64. */
 static void add_encoded_run_data(const struct picture_page *page, struct text *html)
 {
     struct text bytes = {0}, states[COLUMNS] = {{0}};

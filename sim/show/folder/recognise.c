@@ -53,7 +53,7 @@ static const struct {
     {".tsv", "unix_time\trun_time\tevent\taction\tnodes\tlinks\n*"},
 };
 
-static bool matches_pattern(const struct file_head *file, const char *pattern)
+static bool start_matches_pattern(const struct file_head *file, const char *pattern)
 {
     char start[2048];
     snprintf(start, sizeof start, "%s", file->text);
@@ -97,7 +97,8 @@ static bool has_raftsim_signature(const char *path, const struct file_head *file
     if (has_valid_checksum(file->text))
         return ends_with(path, ".gp");
     for (size_t i = 0; i < countof(signatures); i++)
-        if (ends_with(path, signatures[i].ending) && matches_pattern(file, signatures[i].start))
+        if (ends_with(path, signatures[i].ending) &&
+            start_matches_pattern(file, signatures[i].start))
             return true;
     return false;
 }
@@ -132,20 +133,23 @@ static bool script_sets_size(const char *script, const char *terminal, struct pi
     return false;
 }
 
+/* Returns true if the file begins with the comment header of a chart's .dat file. */
 static bool is_chart_data(const struct file_head *file, const char *script)
 {
     (void)script;
-    return matches_pattern(file, "# *\n# x: *; y: *") ||
-           matches_pattern(file, "# *: from s, to s, *");
+    return start_matches_pattern(file, "# *\n# x: *; y: *") ||
+           start_matches_pattern(file, "# *: from s, to s, *");
 }
 
+/* Returns true if gnuplot produced the SVG, and its size is one that `script` sets. */
 static bool is_chart_svg(const struct file_head *file, const char *script)
 {
-    return matches_pattern(file, "<?xml*<desc>Produced by GNUPLOT*") &&
+    return start_matches_pattern(file, "<?xml*<desc>Produced by GNUPLOT*") &&
            script_sets_size(script, "terminal svg size ",
                             parse_size_after(file->text, "viewBox=\"0 0 "), 1);
 }
 
+/* Returns true if the file is a PNG whose size is one that the gnuplot `script` sets. */
 static bool is_chart_png(const struct file_head *file, const char *script)
 {
     enum { WIDTH_AT = 16, HEIGHT_AT = 20, HEADER_SIZE = 24 };
@@ -171,10 +175,11 @@ static bool is_chart_pdf(const struct file_head *file, const char *script)
            (size.width == 0 || script_sets_size(script, terminal, size, POINTS_PER_INCH));
 }
 
+/* Returns true if the file begins like the JSON Lines trace of `raftsim live`. */
 static bool is_live_trace(const struct file_head *file, const char *faults)
 {
     (void)faults;
-    return matches_pattern(file, "{\"at_ns\":*,\"record\":*");
+    return start_matches_pattern(file, "{\"at_ns\":*,\"record\":*");
 }
 
 /* Recognises the log of a node from `raftsim live`. A built-in node's log begins with a
@@ -182,7 +187,8 @@ static bool is_live_trace(const struct file_head *file, const char *faults)
 static bool is_live_log(const struct file_head *file, const char *faults)
 {
     (void)faults;
-    return matches_pattern(file, "[0-9]*.[0-9][0-9][0-9] s  *") || strstr(file->text, "10.77.0.");
+    return start_matches_pattern(file, "[0-9]*.[0-9][0-9][0-9] s  *") ||
+           strstr(file->text, "10.77.0.");
 }
 
 /* The kinds of file that have no signature of their own. Each is recognised through a companion: a
@@ -217,6 +223,8 @@ static bool matches_companion_file(const char *path, const struct file_head *fil
     return fits;
 }
 
+/* Returns true if the file's content shows that raftsim wrote it, either by its own signature or by
+ * fitting a signed file in the same folder. */
 bool is_raftsim_output(const char *path)
 {
     struct file_head file = read_file_head(path);

@@ -61,6 +61,8 @@ bool out_folder_is_name_reserved(const struct out_folder *folder, const char *na
     return false;
 }
 
+/* Classifies a file of the output folder: used by the command line, absent, raftsim's own, edited
+ * since raftsim wrote it (OWNER_EDITOR), or the user's. */
 static enum owner owner_of(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
@@ -76,6 +78,7 @@ static enum owner owner_of(const struct out_folder *folder, const char *name)
     return is_raftsim_output(path.text) ? OWNER_RAFTSIM : OWNER_USER;
 }
 
+/* Returns true if the command line does not use the file, and it is absent or raftsim's own. */
 static bool may_replace(const struct out_folder *folder, const char *name)
 {
     enum owner owner = owner_of(folder, name);
@@ -93,6 +96,7 @@ bool out_folder_accepts(const struct out_folder *folder, const char *name)
             manifest_hash_file(staged_path(folder, name).text, &new_hash) && old_hash == new_hash);
 }
 
+/* Stores in `error` why the file may not be replaced, and returns false. */
 static bool refuse_to_overwrite(const struct out_folder *folder, const char *name,
                                 struct error *error)
 {
@@ -127,6 +131,7 @@ static void add_matching_names(const struct out_folder *folder, const char *patt
     paths_close(&files);
 }
 
+/* Stores a message with the file's path and errno in `error`, and returns false. */
 static bool report_write_error(const struct out_folder *folder, const char *name,
                                struct error *error)
 {

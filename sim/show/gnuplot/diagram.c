@@ -65,6 +65,7 @@ void series_add_row(struct series *series, const double *numbers, size_t count)
     text_add(&series->data, "\n");
 }
 
+/* Adds a data row that draws `words` at the coordinates `place` (x, y). */
 void series_add_label(struct series *series, const double place[2], const char *words)
 {
     text_add(&series->data, "%.10g %.10g ", place[0], place[1]);
@@ -110,6 +111,7 @@ void diagram_close(struct diagram *diagram)
 
 /* ---- data ---- */
 
+/* Writes the diagram's gnuplot data file, with one block per series. `of` is a struct layout. */
 static void write_data_file(const void *of, FILE *out)
 {
     static const char *const columns[] = {[SERIES_LINE] = "x, y",
@@ -156,6 +158,7 @@ double tick_step(double length)
     return power * (digit >= 5 ? 5 : digit >= 2 ? 2 : 1);
 }
 
+/* Returns where `value` lies on the axis, from 0 at its start to 1 at its end. */
 double axis_relative_position(const struct axis *axis, double value)
 {
     return axis->log ? log(fmax(value, axis->from) / axis->from) / log(axis->to / axis->from)
@@ -179,6 +182,7 @@ static struct text axis_label(const struct axis *axis)
     return label;
 }
 
+/* Appends a labelled tick at `at` to a gnuplot tick list, unless it lies outside the axis. */
 static void add_tick(const struct axis *axis, double at, struct text *ticks)
 {
     double shown = is_shown_in_seconds(axis) ? at / 1000 : at;
@@ -216,6 +220,7 @@ static void add_linear_ticks(const struct axis *axis, double most, struct text *
         add_tick(axis, (ceil(axis->from / step) + i) * step + 0.0, ticks);
 }
 
+/* Writes the gnuplot commands for the scale, range, grid and ticks of axis `name` ("x" or "y"). */
 static void write_axis(const struct axis *axis, const char *name, double most_ticks, FILE *out)
 {
     struct text ticks = {0};
@@ -266,6 +271,7 @@ struct words {
     int points;
 };
 
+/* Writes a gnuplot label at `x` in the current row. Writes nothing if layout->out is NULL. */
 static void write_label(const struct layout *layout, double x, struct words words)
 {
     struct text quoted = {0};
@@ -394,6 +400,8 @@ static size_t write_mark_labels(struct layout *layout, size_t first)
     return end;
 }
 
+/* Writes the title, note, legend, y axis label and marker labels above the plot area, and advances
+ * layout->y past them. If layout->out is NULL, only measures their height. */
 static void write_header(struct layout *layout)
 {
     const struct diagram *diagram = layout->diagram;
@@ -414,6 +422,8 @@ static void write_header(struct layout *layout)
 
 /* ---- script ---- */
 
+/* Writes the series' clause of the gnuplot "plot" command. `index` is its position among the
+ * series, and `block` is its block in the data file. */
 static void write_series(const struct series *series, size_t index, size_t block, FILE *out)
 {
     /* The plot clause for each kind; the series' colour is appended to it. A dot is drawn as a
@@ -455,6 +465,7 @@ static bool has_many_data_points(const struct diagram *diagram)
     return bytes > CROWD_BYTES;
 }
 
+/* Writes the gnuplot commands that draw the diagram. `of` is a struct layout. */
 static void write_script(const void *of, FILE *out)
 {
     struct layout layout = *(const struct layout *)of;
@@ -527,6 +538,7 @@ static struct layout compute_layout(const struct diagram *diagram, uint32_t widt
     return layout;
 }
 
+/* Draws the diagram with gnuplot, in a wide and a narrow layout, as files `name`.* in `folder`. */
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error)
 {

@@ -10,6 +10,8 @@
 /* The minimum distance between tooltip points of a dense curve, as a share of the plot area. */
 #define LEAST_DISTANCE .012
 
+/* Appends the value as a time, a percentage or a plain number, or "unknown" if it is infinite. On
+ * an axis of tail percentiles, the value counts nines, so 2 is shown as 99. */
 static void format_axis_value(const struct axis *axis, double value, struct text *text)
 {
     if (isinf(value))
@@ -51,6 +53,8 @@ static bool is_inside_plot_area(double share)
     return share > -1e-6 && share < 1 + 1e-6;
 }
 
+/* Appends a line with the position and tooltip of each point inside the plot area. On a line or
+ * step curve, skips points that are very close to the previous one. */
 static void add_series_tooltips(const struct diagram *diagram, const struct series *series,
                                 struct text *xml)
 {

@@ -37,6 +37,7 @@ static void fill_placeholder(const struct web_page *page, const char *at, const 
         text_add(html, "<script>%s</script>", report_script);
 }
 
+/* Writes the HTML report to page->path, with `body` inside the template. Empties `body`. */
 bool web_write(const struct web_page *page, struct doc *body, struct error *error)
 {
     struct text html = {0};
@@ -57,6 +58,7 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
     return ok;
 }
 
+/* Prints "Open FOLDER/index.html" on stdout. */
 void web_print_path(const char *folder)
 {
     struct text path = {0};
@@ -65,6 +67,7 @@ void web_print_path(const char *folder)
     text_close(&path);
 }
 
+/* Writes `table` to results.csv and `json` to results.json in `folder`. Frees `json`. */
 bool web_write_table(const char *folder, const struct results_table *table, cJSON *json,
                      struct error *error)
 {

@@ -27,8 +27,8 @@ void tree_add_live_changes(cJSON *object, const struct settings *changes)
         cJSON_AddItemToArray(list, cJSON_CreateString(changes->items[i]));
 }
 
-static cJSON *process_event_to_json(const struct cluster_state *cluster,
-                                    const struct unexpected_event *event)
+static cJSON *unexpected_event_to_json(const struct cluster_state *cluster,
+                                       const struct unexpected_event *event)
 {
     struct record refused = {.kind = RECORD_DISCONNECTED, .detail = event->refusal};
     cJSON *object = cJSON_CreateObject();
@@ -59,6 +59,6 @@ void tree_add_live(cJSON *object, const struct run *run, const struct live_facts
     tree_add_unchecked_harms(live, harms_not_checked(run->cluster));
     list = cJSON_AddArrayToObject(live, "incidents");
     for (size_t i = 0; i < details->unexpected_count; i++)
-        cJSON_AddItemToArray(list,
-                             process_event_to_json(run->cluster, &details->unexpected_events[i]));
+        cJSON_AddItemToArray(
+            list, unexpected_event_to_json(run->cluster, &details->unexpected_events[i]));
 }

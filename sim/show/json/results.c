@@ -1,5 +1,6 @@
 #include "sim/show/json/tree.h"
 
+/* Adds NAME_ms to the JSON object, and also NAME_at_least if the time is a lower bound. */
 static void add_time(cJSON *object, const char *name, struct result_time time)
 {
     struct text key = {0};
@@ -66,6 +67,8 @@ static void add_leader_results(cJSON *parent, const struct leader_results *leade
     }
 }
 
+/* Adds an object with a count of leader changes, its period, and the daily rate with its
+ * interval. */
 static void add_rate(cJSON *parent, const char *name, struct change_rate rate)
 {
     cJSON *object = cJSON_AddObjectToObject(parent, name);
@@ -78,6 +81,7 @@ static void add_rate(cJSON *parent, const char *name, struct change_rate rate)
     tree_add_value(object, "high", (struct value){known, interval.high});
 }
 
+/* Adds "leader_change_rate": the measured and the simulated rate, and whether they agree. */
 static void add_rates(cJSON *parent, const struct change_rates *rates)
 {
     struct text words = {0};
@@ -90,6 +94,7 @@ static void add_rates(cJSON *parent, const struct change_rates *rates)
     text_close(&words);
 }
 
+/* Adds the number of elections won, and the number and share of those won in their first term. */
 static void add_first_term_wins(cJSON *object, struct first_terms first)
 {
     bool any = first.elections > 0;

@@ -155,6 +155,7 @@ static uint64_t clamp_to_run_end(const struct trace *trace, uint64_t end_ns)
     return end_ns < last_ns ? end_ns : last_ns;
 }
 
+/* Adds a slice for the outage. If it ended in an election, adds a nested slice for each phase. */
 static void add_outage(struct trace *trace, struct track *track, const struct episode *outage)
 {
     struct text name = {0};
@@ -171,7 +172,7 @@ static void add_outage(struct trace *trace, struct track *track, const struct ep
     text_close(&name);
 }
 
-static void add_faults(struct trace *trace, struct track *track)
+static void add_fault_slices(struct trace *trace, struct track *track)
 {
     const struct span *spans;
     size_t count = strip_spans(trace->report->strip, &spans);
@@ -202,7 +203,7 @@ static void add_scenario_tracks(struct trace *trace)
                            trace->scenario->name);
     for (uint32_t i = 0; i < count; i++)
         add_outage(trace, &outages, &all_outages[i]);
-    add_faults(trace, &faults);
+    add_fault_slices(trace, &faults);
     if (judge->broken)
         add_instant_event(trace, &broken, judge->rule, judge->at_ns);
     free(outages.threads);
@@ -225,7 +226,7 @@ static void add_role_slices(struct trace *trace, struct track *track, uint32_t n
     }
 }
 
-static void add_campaigns(struct trace *trace, struct track *track, uint32_t node)
+static void add_campaign_slices(struct trace *trace, struct track *track, uint32_t node)
 {
     const struct campaign *campaigns;
     uint32_t count = measures_campaigns(trace->report->run->measures, &campaigns);
@@ -272,6 +273,8 @@ static bool is_message(const struct recorded_event *recorded_event)
            recorded_event->record.kind == RECORD_DELIVERED;
 }
 
+/* Returns the event's rank for naming its step's slice; higher wins. Returns 0 for an event that is
+ * not shown, including a message without an arrow. */
 static uint8_t event_importance(const struct recorded_event *recorded_event)
 {
     return is_message(recorded_event) && !(recorded_event->flags & RECORDED_ARROW)
@@ -378,6 +381,8 @@ static void add_lost_messages(struct trace *trace, struct track *track, uint32_t
     }
 }
 
+/* Adds a slice for each of the node's stalls, and an instant event for each connect or
+ * disconnect. */
 static void add_connection_events(struct trace *trace, struct track *track, uint32_t node)
 {
     const uint8_t *kinds = KINDS(RECORD_STALLED, RECORD_DISCONNECTED, RECORD_CONNECTED);
@@ -396,7 +401,7 @@ static void add_connection_events(struct trace *trace, struct track *track, uint
     }
 }
 
-static void add_disk_writes(struct trace *trace, struct track *track, uint32_t node)
+static void add_disk_write_slices(struct trace *trace, struct track *track, uint32_t node)
 {
     for (size_t i = 0; i < trace->recording->count; i++) {
         const struct recorded_event *recorded_event = &trace->recording->recorded_events[i];
@@ -417,11 +422,11 @@ static void add_node_tracks(struct trace *trace, uint32_t node)
         struct short_text name;
         void (*add)(struct trace *trace, struct track *track, uint32_t node);
     } tracks[] = {{{"role"}, add_role_slices},
-                  {{"campaigns"}, add_campaigns},
+                  {{"campaigns"}, add_campaign_slices},
                   {{"messages"}, add_node_step_slices},
                   {{"lost messages"}, add_lost_messages},
                   {{"connections"}, add_connection_events},
-                  {{"disk"}, add_disk_writes}};
+                  {{"disk"}, add_disk_write_slices}};
     uint32_t process = SCENARIO_PROCESS + node;
     name_thread_or_process(trace, &(struct thread){.process = process},
                            trace->scenario->nodes[node].name);
@@ -447,6 +452,7 @@ static void add_leader_slice(struct trace *trace, struct track *track,
     text_close(&name);
 }
 
+/* Adds a track for each partition, with slices for its leaders and for the outages between them. */
 static void add_partition_tracks(struct trace *trace)
 {
     const struct partition_episode *all_outages;
