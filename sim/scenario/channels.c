@@ -96,6 +96,8 @@ static struct channel_rule apply_scenario_timeouts(const struct scenario *scenar
     return rule;
 }
 
+/* Appends a TCP channel, with defaults for its queue size and longest retry delay. Also updates the
+ * bit masks of reply messages, streaming channels and channels with heartbeats. */
 static void add_channel(struct connections *connections, struct channel_rule rule)
 {
     rule.queue = rule.queue ? rule.queue : QUEUE_DEFAULT;
@@ -137,7 +139,9 @@ static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
            (kinds & RAFT_MSG_BIT(METADATA_FETCH_REPLY) ? RAFT_MSG_BIT(SNAPSHOT) : 0);
 }
 
-/* Builds the scenario's list of TCP channels, and assigns each kind of message to one. */
+/* Builds the scenario's list of TCP channels, and assigns each kind of message to one. Also works
+ * out how long connections take to recover and which messages may have to wait, and sets the
+ * default limit on entries per append. */
 void connections_build_channels(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;

@@ -124,6 +124,9 @@ static bool is_broker_setting_relevant(const struct deployment *deployment,
            (deployment->caller_sizes_cluster && strcmp(setting->key, "replication_factor") == 0);
 }
 
+/* Lists the preset's settings and cluster size keys to look for in a configuration file. If the
+ * scenario has topics, also lists them and the broker settings, and adds the offsets topic to the
+ * scenario if it is needed. */
 static void list_settings_to_search(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;
@@ -201,6 +204,8 @@ static struct hit *slot_for_found_setting(struct deployment *deployment,
     return NULL;
 }
 
+/* Parses and stores the value of a setting found in the file, unless the setting does not apply.
+ * Returns false, with an error, if the value is invalid or contradicts an earlier line. */
 static bool store_found_value(struct deployment *deployment, const struct found_setting *finding,
                               struct error *error)
 {
@@ -309,6 +314,9 @@ static void set_option(struct deployment *deployment, const struct option_text *
                                   option->value.text);
 }
 
+/* Converts a broker setting's `number` to a duration, count or boolean, and sets its scenario key
+ * in `object` unless that is overridden. A switch for a periodic task writes "0s" if off, and
+ * nothing if on. */
 static void write_broker_setting_as_key(struct deployment *deployment, cJSON *object,
                                         const struct broker_setting *setting, double number)
 {
@@ -396,6 +404,9 @@ static bool summarise_found_settings(const struct deployment *deployment, struct
     return false;
 }
 
+/* Reads the real system's configuration file, applies its settings to the scenario, and summarises
+ * them in `found` (which may be NULL). A file without any known setting is refused, unless the
+ * command line names it. */
 static bool read_settings_file(struct deployment *deployment, struct deployed_file *found,
                                struct error *error)
 {
@@ -450,6 +461,8 @@ bool check_preset_is_known(const struct json *json, struct error *error)
            refuse_preset(&(struct reader){.json = json, .error = error}, preset);
 }
 
+/* Replaces cluster.raft.settings, the path of a real system's configuration file, with the scenario
+ * keys that the file sets. Does nothing if the scenario names no file. */
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error)
 {
     return settings_file_apply_and_extract(json, NULL, found, error);
@@ -509,6 +522,7 @@ struct assignment {
     const struct broker_setting *broker; /* the broker setting with this name, or NULL */
 };
 
+/* Returns the name of the scenario's preset, or NULL if it has none or an unknown one. */
 static const char *preset_of(const struct json *json)
 {
     const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
@@ -538,6 +552,8 @@ static bool names_setting_exactly(const char *preset, size_t position, const cha
            system_setting_matches(preset, position, name, strlen(name));
 }
 
+/* Splits a --set argument into NAME and VALUE, and looks NAME up among the preset's system and
+ * broker settings. The result's value is NULL if the argument is not of the form NAME=VALUE. */
 static struct assignment parse_assignment(const char *preset, const char *argument)
 {
     static const char path[] = "cluster.raft.";
@@ -596,7 +612,9 @@ static bool refuse_unknown_setting(const struct deployment *deployment,
     return false;
 }
 
-/* Parses and stores a --set value, replacing any earlier value of the setting or its aliases. */
+/* Parses and stores a --set value, replacing any earlier value of the setting or its aliases. A
+ * broker setting is written to the scenario at once. Returns false for an unknown setting, an
+ * invalid value, or a broker setting that the scenario cannot use. */
 static bool store_assignment(struct deployment *deployment, const struct assignment *assignment,
                              struct error *error)
 {
@@ -737,6 +755,8 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
            write_options_to_scenario(deployment, (overridden_bits & TIMERS) != 0, error);
 }
 
+/* Applies the --set arguments that name a real system's settings, such as election-timeout, to the
+ * scenario. `positions` are their indexes in json->settings. */
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
                                     struct error *error)
 {

@@ -37,6 +37,9 @@ static uint32_t read_count(const cJSON *object, const char *key, uint32_t otherw
     return (uint32_t)min_u64(strtoull(json_number(value), NULL, 10), RAFT_NODES_MAX);
 }
 
+/* Adds the settings file's number of nodes to the scenario's `cluster`, and its brokers,
+ * controllers and zones unless the scenario sets those. Adds nothing if the scenario has topics but
+ * the file gives no number of brokers. */
 static void add_node_and_zone_counts(struct json *json, struct json_mark mark, cJSON *cluster,
                                      const struct shape_count *file_counts)
 {
@@ -87,6 +90,8 @@ static uint32_t max_replicas(const cJSON *root)
     return METADATA_REPLICAS_MAX;
 }
 
+/* Gives the settings file's replication factor, capped at what is possible, to each topic that has
+ * none, except the offsets topic. Flags `factor` as overridden if the scenario contradicts it. */
 static void add_replication_factors(struct json *json, struct json_mark mark, uint32_t brokers,
                                     struct shape_count *factor)
 {
@@ -108,6 +113,8 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
         mark_if_overridden(factor, 0);
 }
 
+/* Fills in the numbers of nodes, zones and replicas that the scenario omits from `shape`, the sizes
+ * in the settings file. Flags in `shape` the numbers that the scenario contradicts. */
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape)
 {

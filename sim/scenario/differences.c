@@ -106,6 +106,8 @@ static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const
     walk->path = outer;
 }
 
+/* Returns the keys in "cluster", "elector" and "topics" whose JSON differs between the
+ * scenarios. */
 struct differences differences_find(const struct scenario *first, const struct scenario *second)
 {
     static const struct {
@@ -220,6 +222,8 @@ static bool have_same_topic_options(const struct metadata_topic *a, const struct
            SAME(flushes);
 }
 
+/* Returns true if the scenarios have the same elector and the same node, elector and topic options.
+ * Other parts, such as the network, clients and timeline, are not compared. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second)
 {
     bool same = first->node_count == second->node_count && first->elector == second->elector &&

@@ -121,7 +121,7 @@ struct key_edits {
     size_t count, room;
 };
 
-static void add_unquoted(const char *json, struct text *text)
+static void append_without_quotes(const char *json, struct text *text)
 {
     for (; *json; json++)
         if (*json != '"')
@@ -133,11 +133,12 @@ static struct text unquoted_json_or_default(const cJSON *value, const char *othe
 {
     struct text text = {0};
     char *json = value ? json_text(value) : NULL;
-    add_unquoted(json ? json : otherwise, &text);
+    append_without_quotes(json ? json : otherwise, &text);
     free(json);
     return text;
 }
 
+/* Returns true if the two texts are equal, or are equal durations such as "1s" and "1000ms". */
 static bool is_same_value(const struct text values[2])
 {
     uint64_t ns[2];
@@ -153,6 +154,8 @@ static void close_edit(struct key_edit *edit)
     text_close(&edit->values[1]);
 }
 
+/* Adds an edit for `path` if the two values differ. A NULL value stands for the value in effect in
+ * its scenario, or for "not set" if that is unknown. */
 static void add_edit_if_different(struct key_edits *edits, const char *path, const cJSON *old,
                                   const cJSON *now)
 {
@@ -185,6 +188,7 @@ static bool should_compare_by_key(const cJSON *value, const char *path)
                       (is_section || !cJSON_IsArray(value->child) || value->child->next));
 }
 
+/* Returns true if the values have the same text without quotes, or are equal durations. */
 static bool is_same_json(const cJSON *old, const cJSON *now)
 {
     struct text values[2] = {unquoted_json_or_default(old, ""), unquoted_json_or_default(now, "")};
@@ -245,6 +249,8 @@ static void compare_values(struct key_edits *edits, const char *path, const cJSO
         }
 }
 
+/* Returns the keys whose values differ between the scenarios, ignoring "$schema", "name",
+ * "description" and "strict". */
 static struct key_edits find_edits(const struct scenario *before, const struct scenario *after)
 {
     static const char *const no_settings[] = {"$schema", "name", "description", STRICT_KEY};
@@ -304,6 +310,8 @@ static const char *kafka_name_of(const struct key_edits *edits, const char *path
     return strcmp(names[0], REBALANCE_SWITCH) == 0 ? names[0] : names[1];
 }
 
+/* Appends the value as Kafka's setting `kafka_name` takes it: in ms, as a boolean or as a version
+ * number. Any other value, also with an empty `kafka_name`, is appended escaped and shortened. */
 static void append_value_in_kafka_format(const char *kafka_name, const char *value,
                                          struct text *lines)
 {
@@ -322,6 +330,8 @@ static void append_value_in_kafka_format(const char *kafka_name, const char *val
     text_close(&safe);
 }
 
+/* Appends a line "KEY: OLD → NEW". Uses Kafka's name for the key if it has one, unless the user's
+ * --set overrides, `typed`, name the key by its path. */
 static void describe_changed_key(const struct key_edits *edits, const struct key_edit *edit,
                                  const struct settings *typed, struct text *lines)
 {
@@ -403,6 +413,8 @@ static bool describe_and_apply_settings(const struct key_edits *edits, struct sc
     return ok;
 }
 
+/* Appends a line "NAME: OLD → NEW" for each change between the scenarios. Prefers the real system's
+ * setting names, except for keys that the user's --set overrides, `typed`, name by path. */
 void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
                                const struct settings *typed, struct text *lines)
 {

@@ -13,6 +13,8 @@ static const struct {
     {"terms", "epochs"},
 };
 
+/* Returns true if a word ends before `at`: at the end of the text, a space or closing punctuation.
+ * A dot counts only at the end of a sentence. */
 static bool is_word_boundary(const char *at)
 {
     return strchr(" ,;:)'", *at) || (*at == '.' && strchr(" ", at[1]));
@@ -32,6 +34,8 @@ static size_t find_phrase_at(const char *at)
     return i;
 }
 
+/* Returns `words` with Raft's "term" replaced by Kafka's "epoch" if the scenario uses KRaft, and
+ * otherwise unchanged. */
 struct wording translate_raft_terms(const struct scenario *scenario, const char *words)
 {
     struct wording wording;
@@ -54,6 +58,8 @@ struct wording translate_raft_terms(const struct scenario *scenario, const char 
     return wording;
 }
 
+/* Appends printf-style text. For KRaft, "term" becomes "epoch" in `format`, but not in the
+ * arguments. */
 void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
                          ...)
 {

@@ -67,6 +67,8 @@ static void list_search_roots(struct paths *roots)
     text_close(&root);
 }
 
+/* Returns true if the path exists, on disk or embedded in the program. Also returns true if that
+ * cannot be told, for example for lack of permission. */
 static bool may_exist(const char *path)
 {
     struct stat status;
@@ -253,6 +255,8 @@ bool scenario_find_by_name(const char *name, char **path, struct error *error)
     return search_scenarios(name, true, path, error);
 }
 
+/* Finds a scenario or folder, first as a path and then by name in the scenarios/ folders. Stores
+ * its path in `*path`, which the caller frees. */
 bool scenario_find(const char *name, char **path, struct error *error)
 {
     *path = scenario_find_by_path(name);

@@ -31,6 +31,8 @@ static bool text_has_key(const char *text, const char *key, bool outer)
     return false;
 }
 
+/* Returns true if the text has the key "cluster" and another typical key, such as "nodes" or
+ * "timeline". */
 static bool has_scenario_keys(const char *text)
 {
     static const char *const keys[] = {"duration", "timeline", "chaos",
@@ -66,6 +68,7 @@ static bool is_misnamed_scenario(const char *path)
     return misnamed;
 }
 
+/* Returns a sentence that says which name a skipped file needs in order to run as a scenario. */
 struct error scenario_rename_hint(const char *path)
 {
     char *stem = copy_text(path_basename(path));
@@ -151,6 +154,8 @@ struct survey {
     struct paths certain; /* files with cluster.nodes, which are scenarios even if used as inputs */
 };
 
+/* Adds raftsim's output files, and the files that these scenarios read, to survey->others. Adds the
+ * files that have cluster.nodes to survey->certain. */
 static void classify_files(struct survey *survey, const struct paths *files)
 {
     for (size_t i = 0; i < files->count; i++) {
@@ -184,6 +189,8 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
     files->count = kept;
 }
 
+/* Lists the scenarios below `folder`, and in `misnamed` the files that look like scenarios but have
+ * the wrong extension. Leaves out raftsim's output, and files that scenarios or `settings` read. */
 bool list_folder_scenarios(const char *folder, const struct settings *settings,
                            struct paths *scenarios, struct paths *misnamed, struct error *error)
 {

@@ -74,6 +74,8 @@ static void check_candidate_is_up_to_date(const struct candidacy *candidacy,
                   (unsigned long long)own.term);
 }
 
+/* Handles a vote. A node's vote for itself is a campaign, so the end of its log is remembered. A
+ * vote for another node is checked against that candidate's campaign in the same term. */
 static void track_campaign_or_check_vote(void *state, const struct cluster_state *cluster,
                                          const struct record *record)
 {

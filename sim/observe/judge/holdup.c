@@ -9,6 +9,7 @@
 /* TCP's minimum retransmission timeout, which doubles with each loss. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
+/* Returns what reports call this kind of message, such as "vote request". */
 struct short_text message_noun(uint8_t kind)
 {
     static const char *const nouns[RAFT_MSG_KINDS] = {

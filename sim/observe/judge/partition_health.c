@@ -122,6 +122,7 @@ struct silence_cause broker_silence_cause(const struct partition_health *health,
 
 /* ---- trace events ---- */
 
+/* Notes for each node when it lost or regained its two-way link to the controller. */
 static void update_controller_reachability(struct partition_health *health,
                                            const struct cluster_state *cluster)
 {

@@ -30,6 +30,8 @@ static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, ui
     return false;
 }
 
+/* Returns true if a quorum has this node's entry at `index` on disk. A quorum of the members from
+ * before a recent membership change also counts (see save_replicated_index). */
 bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     const struct log_chain *log = &chains_of(cluster)->logs[node];
@@ -56,6 +58,8 @@ static void save_replicated_index(struct log_chain *log, const struct cluster_st
     }
 }
 
+/* Notes the index of the node's current configuration. If a leader that runs a user's library
+ * changes its members, also saves the last entry that a quorum of the old members holds. */
 static void track_configuration_change(void *state, const struct cluster_state *cluster,
                                        const struct record *record)
 {

@@ -12,6 +12,7 @@ static uint64_t max_election_timeout_ns(const struct scenario *scenario, uint32_
     return raft_longest_timeout(options) * timer_unit_ns(options);
 }
 
+/* Returns the longest election timeout of any node. */
 uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
@@ -191,7 +192,7 @@ static uint64_t half_unanswered_since_ns(const struct cluster_state *cluster,
 
 /* Returns true if replies to the leader can be recognized. A user's library need not label its
  * messages by kind. Without labels, stalls are detected from commits alone. */
-static bool replies_are_labelled(const struct cluster_state *cluster)
+static bool can_recognize_replies(const struct cluster_state *cluster)
 {
     const uint64_t *fates = cluster->stream->fates;
     return fates[RAFT_MSG_APPEND_REPLY * MESSAGE_RECORDS + RECORD_SENT] > 0 ||
@@ -203,7 +204,7 @@ static bool replies_are_labelled(const struct cluster_state *cluster)
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {
-    if (!replies_are_labelled(cluster))
+    if (!can_recognize_replies(cluster))
         return NS_MAX;
     uint64_t since_ns = min_u64(half_unanswered_since_ns(cluster, &members->voters),
                                 half_unanswered_since_ns(cluster, &members->outgoing));

@@ -17,6 +17,7 @@ void catch_ups_close(struct catch_ups *all)
     free(all->open);
 }
 
+/* Returns the highest commit index among the running nodes. */
 static uint64_t highest_commit(const struct cluster_state *cluster)
 {
     uint64_t commit = 0;
@@ -36,6 +37,8 @@ static struct catch_up *ongoing_catch_up_of(const struct catch_ups *all, uint32_
     return all->open[node] ? &all->items[all->open[node] - 1] : NULL;
 }
 
+/* Ends the latest snapshot transfer of this catch-up, unless it has ended already. Also stores how
+ * many entries were committed during the transfer. */
 static void end_snapshot_transfer(struct catch_ups *all, const struct cluster_state *cluster,
                                   const struct catch_up *one)
 {
@@ -77,6 +80,8 @@ static void advance_catch_up_round(struct catch_ups *all, const struct cluster_s
         end_catch_up(all, cluster, one, CATCH_UP_DONE);
 }
 
+/* Ends the follower's snapshot transfer if `index` covers that snapshot, and advances its catch-up.
+ * If the logs cannot be observed, the restore alone completes the catch-up. */
 static void on_snapshot_restored(struct catch_ups *all, const struct cluster_state *cluster,
                                  struct catch_up *one, uint64_t index)
 {

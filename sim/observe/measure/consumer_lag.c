@@ -4,6 +4,7 @@
 
 #include "sim/cluster/brokers/state.h"
 
+/* Appends record `number` to the consumer's list of unread records. */
 void lag_on_record_produced(struct consumer_lag *lag, uint32_t number, uint64_t produced_ns)
 {
     if (lag->first > lag->end / 2) {
@@ -36,6 +37,8 @@ static struct unread_record *find_record(const struct consumer_lag *lag, uint32_
                                                                         : NULL;
 }
 
+/* Stores the log offset of record `number` in the consumer's unread list, and adds the record to
+ * that list if it is missing. */
 void lag_on_record_stored(struct consumer_lag *lag, uint32_t number, uint64_t offset)
 {
     lag->highest_stored = (uint32_t)max_u64(lag->highest_stored, number);

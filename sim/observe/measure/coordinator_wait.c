@@ -22,6 +22,8 @@ void end_coordinator_wait(struct coordinator_wait *wait, uint64_t at_ns)
     wait->since_ns = NS_MAX;
 }
 
+/* Starts a consumer's wait at a request to its group coordinator. Ends the wait when a successful
+ * reply arrives and the coordinator has been found. Waits of a second or more are also listed. */
 static void track_coordinator_wait(void *state, const struct cluster_state *cluster,
                                    const struct record *record)
 {

@@ -11,6 +11,8 @@ static uint64_t overlap_ns(const struct partition_outage *a, const struct partit
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
+/* Returns true if the partition was without a working leader during the failover: the failover is
+ * unfinished, there was no old leader, or the old leader stopped before the failover ended. */
 static bool has_downtime(const struct partition_episode *failover)
 {
     return failover->outcome == PARTITION_OPEN || !failover->lost ||
@@ -49,6 +51,8 @@ static bool is_same_outage(const struct partition_outage *a, const struct partit
     return 2 * overlap_ns(a, b) > a->length_ns && 2 * overlap_ns(a, b) > b->length_ns;
 }
 
+/* Returns true if outage `a` is longer than `b`. With `open_first`, an unfinished outage is worse
+ * than a finished one, whatever their lengths. */
 static bool is_worse(const struct partition_outage *a, const struct partition_outage *b,
                      bool open_first)
 {
@@ -96,6 +100,8 @@ static struct partition_outage outage_from_failover(const struct measures *measu
                                      .episode = failover};
 }
 
+/* Returns an outage for a period in which the partition acknowledged none of its waiting
+ * records. */
 static struct partition_outage outage_from_stall(struct stall stall, uint32_t partition)
 {
     return (struct partition_outage){.from_ns = stall.from_ns,
@@ -105,6 +111,8 @@ static struct partition_outage outage_from_stall(struct stall stall, uint32_t pa
                                      .open = stall.open};
 }
 
+/* Returns false if the partition kept its leader, or if this is its first election, at startup, and
+ * that election has ended. Any other failover counts as an outage. */
 static bool is_outage(const struct partition_episode *failover)
 {
     return failover->outcome != PARTITION_KEPT &&

@@ -93,6 +93,7 @@ void service_close(void *state)
 
 /* ---- shared by clients, partitions and consumers ---- */
 
+/* Counts a request as pending, and starts a wait for a success unless one is already running. */
 static void begin_request(struct service *service, struct flow *requests, enum flow_kind kind,
                           uint64_t at_ns)
 {
@@ -107,6 +108,8 @@ static void keep_longest_duration(uint64_t *longest_ns, uint64_t from_ns, uint64
         *longest_ns = to_ns - from_ns;
 }
 
+/* Updates the longest wait of this kind in the whole run, and in each of the scenario's time
+ * windows. A window counts the part of the wait that lies within it. */
 static void update_longest_waits(struct service *service, enum flow_kind kind, struct interval wait)
 {
     const struct scenario *scenario = service->cluster->scenario;
@@ -134,6 +137,8 @@ static void add_wait_to_statistics(struct service *service, struct service_wait 
     service->waits[service->wait_count++] = wait;
 }
 
+/* Counts one more failure or slow request in the period, and widens the period to include
+ * `at_ns`. */
 static void extend_period_to(struct stretch *stretch, uint64_t at_ns)
 {
     stretch->from_ns = stretch->count++ ? min_u64(stretch->from_ns, at_ns) : at_ns;
@@ -170,6 +175,7 @@ static void update_backlog(struct service *service, struct slow_stretch *slow, s
 
 /* ---- a client: it waits from a request until any of its requests succeeds ---- */
 
+/* Returns the wait and failure statistics of one client's commands or reads. */
 static struct client_flow *mutable_client_flow(struct service *service, struct flow_id id)
 {
     return &service->clients[id.number - 1][id.kind];
@@ -182,6 +188,7 @@ static void on_client_request(struct service *service, struct flow_id id)
     begin_request(service, &client->flow, id.kind, client->asked_ns);
 }
 
+/* Counts a successful request. Ends the client's current wait, and adds it to the statistics. */
 static void on_client_success(struct service *service, struct flow_id id)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -200,6 +207,8 @@ static void on_client_success(struct service *service, struct flow_id id)
     client->failing_credit -= client->failing_credit > 0;
 }
 
+/* Adds a successful request's latency to the tracking of periods of slow requests. Also updates the
+ * run's highest latency, unless the request was sent before the client's first success. */
 static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
@@ -209,6 +218,7 @@ static void record_client_latency(struct service *service, struct flow_id id, ui
     update_backlog(service, &client->flow.slow, id, took_ns);
 }
 
+/* Counts a successful reply and its latency, and notes whether it skipped a sequence number. */
 static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
                             uint64_t sent_ns)
 {
@@ -273,14 +283,14 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
 /* Ends the partition's wait for an acknowledgement. The wait for its very first acknowledgement may
  * be added to service->waits. But that wait does not count toward the longest wait, because it only
  * measures the election of the first leader. */
-static void end_partition_wait(struct service *service, uint32_t number, bool acked)
+static void end_partition_wait(struct service *service, uint32_t partition_id, bool acked)
 {
-    struct partition_flow *partition = &service->partitions[number];
+    struct partition_flow *partition = &service->partitions[partition_id];
     struct interval wait = {partition->flow.since_ns, service->cluster->now_ns};
     bool first = acked && !partition->flow.served;
     add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
                                                           wait.to_ns,
-                                                          {number, FLOW_PARTITION},
+                                                          {partition_id, FLOW_PARTITION},
                                                           .open = !acked && partition->flow.pending,
                                                           .first = first});
     if (first)
@@ -316,6 +326,8 @@ static void track_single_copy_acks(struct service *service, const struct produce
         raise_ack_risk(service, produced, ACK_BY_LAST_REPLICA);
 }
 
+/* Starts the waits of a new record's producer and partition. With acks=0, the partition does not
+ * wait, and the producer is marked as risking data loss. */
 static void on_produced(struct service *service, const struct produced *produced)
 {
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
@@ -339,6 +351,8 @@ static void observe_record_stored(void *state, const struct cluster_state *clust
         on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS});
 }
 
+/* Updates the waits, failures and latencies of a record's partition and producer, when the record
+ * is acknowledged or given up. Records with acks=0 are ignored. */
 static void on_produce_outcome(struct service *service, const struct produced *produced, bool acked)
 {
     struct flow_id client = {produced->client, FLOW_COMMANDS};
@@ -373,20 +387,25 @@ static uint64_t counted_wait_start_ns(const struct consumer_flow *consumer, uint
 /* Counts the age of a consumed record as its latency, because a consumer can receive constantly and
  * still fall behind. Records produced before the consumer joined are skipped: their age is not the
  * cluster's fault. */
-static void record_consumed_age(struct service *service, uint32_t number, uint64_t produced_ns)
+static void record_consumed_age(struct service *service, uint32_t consumer_index,
+                                uint64_t produced_ns)
 {
-    struct consumer_flow *consumer = &service->consumers[number];
+    struct consumer_flow *consumer = &service->consumers[consumer_index];
     uint64_t age_ns = service->cluster->now_ns - produced_ns;
     if (produced_ns < consumer->joined_ns)
         return;
     service->slowest_ns = max_u64(service->slowest_ns, age_ns);
-    update_backlog(service, &consumer->slow, (struct flow_id){number, FLOW_CONSUMER}, age_ns);
+    update_backlog(service, &consumer->slow, (struct flow_id){consumer_index, FLOW_CONSUMER},
+                   age_ns);
 }
 
-static void on_consumed(struct service *service, uint32_t number, const struct record *record)
+/* Ends a consumer's wait for one partition, and counts the received record's age as a latency. Also
+ * marks the consumer as at risk if the offsets topic is unreplicated. */
+static void on_consumed(struct service *service, uint32_t consumer_index,
+                        const struct record *record)
 {
     const struct cluster_state *cluster = service->cluster;
-    struct consumer_flow *consumer = &service->consumers[number];
+    struct consumer_flow *consumer = &service->consumers[consumer_index];
     struct client_flow *client = &service->clients[consumer->client - 1][FLOW_COMMANDS];
     struct interval wait = {
         counted_wait_start_ns(
@@ -397,10 +416,10 @@ static void on_consumed(struct service *service, uint32_t number, const struct r
     if (wait.from_ns < wait.to_ns)
         add_wait_to_statistics(service, (struct service_wait){wait.from_ns,
                                                               wait.to_ns,
-                                                              {number, FLOW_CONSUMER},
+                                                              {consumer_index, FLOW_CONSUMER},
                                                               .first = !consumer->served});
     if (wait.from_ns != NS_MAX)
-        record_consumed_age(service, number,
+        record_consumed_age(service, consumer_index,
                             produced_at(cluster->brokers, (uint32_t)record->value)->first_ns);
     consumer->received_ns = cluster->now_ns;
     consumer->broker = record->node;
@@ -409,6 +428,8 @@ static void on_consumed(struct service *service, uint32_t number, const struct r
         client->risk = ACK_OFFSETS_UNREPLICATED;
 }
 
+/* Handles a produced, stored, acknowledged or consumed record. Updates the unread records and waits
+ * of each consumer of its partition that has not stopped. */
 static void observe_consumers(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -471,10 +492,10 @@ static void start_tracking_consumers(struct service *service)
 /* Stores the wait of a consumer that is still missing records at the end of the run. Records that
  * the producer is still trying to send count as missing too. Otherwise an outage that never ends
  * would look shorter than an outage that ends. */
-static void store_final_consumer_wait(struct service *service, uint32_t number)
+static void store_final_consumer_wait(struct service *service, uint32_t consumer_index)
 {
     const struct cluster_state *cluster = service->cluster;
-    const struct consumer_flow *consumer = &service->consumers[number];
+    const struct consumer_flow *consumer = &service->consumers[consumer_index];
     uint64_t oldest_ns = min_u64(oldest_stored_produce_time_ns(&consumer->lag, cluster),
                                  oldest_unacked_produce_time_ns(&consumer->lag, cluster));
     struct interval wait = {
@@ -486,10 +507,11 @@ static void store_final_consumer_wait(struct service *service, uint32_t number)
         return;
     service->any[FLOW_CONSUMER] = true;
     update_longest_waits(service, FLOW_CONSUMER, wait);
-    bool open = wait.to_ns == cluster->now_ns || consumer_wait_start_ns(service, number) != NS_MAX;
+    bool open =
+        wait.to_ns == cluster->now_ns || consumer_wait_start_ns(service, consumer_index) != NS_MAX;
     add_wait_to_statistics(
-        service,
-        (struct service_wait){wait.from_ns, wait.to_ns, {number, FLOW_CONSUMER}, .open = open});
+        service, (struct service_wait){
+                     wait.from_ns, wait.to_ns, {consumer_index, FLOW_CONSUMER}, .open = open});
 }
 
 static void free_consumer_statistics(struct service *service)
@@ -516,11 +538,14 @@ static void on_call_answered(struct service *service, const struct call *call, b
         on_client_failure(service, id, sent_ns);
 }
 
-static void on_proposed(struct service *service, uint32_t number, uint64_t command)
+/* Remembers which client proposed the command; `client_id` is that client, or 0 for none. Starts
+ * the client's wait, and times this command unless another of the client's commands is being timed.
+ */
+static void on_proposed(struct service *service, uint32_t client_id, uint64_t command)
 {
-    struct flow_id id = {number, FLOW_COMMANDS};
-    *(uint32_t *)packed_at_or_grow(&service->owners, &owner_type, command - 1) = number;
-    if (!number)
+    struct flow_id id = {client_id, FLOW_COMMANDS};
+    *(uint32_t *)packed_at_or_grow(&service->owners, &owner_type, command - 1) = client_id;
+    if (!client_id)
         return;
     on_client_request(service, id);
     struct client_flow *client = mutable_client_flow(service, id);
@@ -530,6 +555,8 @@ static void on_proposed(struct service *service, uint32_t number, uint64_t comma
     }
 }
 
+/* Counts each newly committed command as a success of the client that proposed it. Also records the
+ * latency of the command that is being timed. */
 static void on_committed(struct service *service, const struct record *record)
 {
     const struct node_state *node = service->cluster->nodes[record->node];
@@ -732,6 +759,8 @@ struct stopped_groups stopped_groups(const struct service *service)
     return groups;
 }
 
+/* Returns the partition's longest wait for an acknowledgement, not counting the wait for its
+ * first. */
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)
 {
     const struct partition_flow *stats = &measures_service(measures)->partitions[partition];
@@ -739,6 +768,8 @@ struct stall partition_longest_wait(const struct measures *measures, uint32_t pa
                           stats->flow.pending && stats->longest.to_ns == measures_end_ns(measures)};
 }
 
+/* Returns the longest period in which a client sent commands or records without a success. A
+ * client's wait for its first success counts from `from_ns` on. */
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns)
 {
     const struct service *service = measures_service(measures);

@@ -184,13 +184,15 @@ bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
 uint64_t client_stop_time_ns(const struct client_plan *plan);
 
+/* Returns the wait and failure statistics of one client's commands or reads. */
 static inline const struct client_flow *client_flow_at(const struct service *service,
                                                        struct flow_id id)
 {
     return &service->clients[id.number - 1][id.kind];
 }
 
-/* Returns true if any request of the client has succeeded, or if it has consumed a record. */
+/* Returns true if the client has had any success: a command, read or produced record succeeded, or,
+ * for a consumer, a record arrived. A consumer's success is stored under FLOW_COMMANDS. */
 static inline bool client_was_served(const struct service *service, uint32_t client)
 {
     return service->clients[client - 1][FLOW_COMMANDS].flow.served ||

@@ -81,6 +81,8 @@ struct silence_watch {
     } early;
 };
 
+/* Adds the time since the last update to the node's idle time, if the node is running, is not
+ * paused and has no write pending. */
 static void advance_idle_time(struct watched_node *node, uint64_t now_ns)
 {
     if (node->runs && !node->paused && node->durable >= node->issued)
@@ -88,6 +90,8 @@ static void advance_idle_time(struct watched_node *node, uint64_t now_ns)
     node->at_ns = now_ns;
 }
 
+/* Counts one more occasion on which Raft requires this action of the node, and starts timing the
+ * wait for it unless a wait is already open. */
 static void begin_wait_for_action(struct watched_node *node, enum required_action action)
 {
     struct occasions *one = &node->actions[action];
@@ -114,6 +118,8 @@ static void restart_wait_for_campaign(struct watched_node *node, const struct no
         begin_wait_for_action(node, TIMER);
 }
 
+/* Starts the wait for the reply that an append, heartbeat or pre-vote requires. A leader's message
+ * or a vote request also restarts the wait for a campaign. Messages of older terms are ignored. */
 static void on_delivery(struct watched_node *node, const struct node_state *state,
                         const struct record *record)
 {
@@ -129,6 +135,7 @@ static void on_delivery(struct watched_node *node, const struct node_state *stat
         restart_wait_for_campaign(node, state);
 }
 
+/* Returns true if the node's configuration has more than one voter. */
 static bool has_peers(const struct node_state *state)
 {
     return raft_set_count(&state->view->members->voters) > 1;

@@ -19,6 +19,8 @@ struct silent_node {
  * allocated only when a run uses a user's library. */
 void silence_watch_open(struct silence_watch **watch, const struct cluster_state *cluster);
 void silence_watch_free(struct silence_watch *watch);
+/* Returns true if the finding is about a node that failed to send a required message or to
+ * campaign, rather than one that campaigned too early. */
 static inline bool node_was_silent(struct silent_node found)
 {
     return found.text[0] && !found.early;

@@ -9,6 +9,8 @@ struct failovers {
     uint32_t *next;  /* per failover: the link to the next one */
 };
 
+/* Links each partition's failovers into a list, oldest first, skipping those in which the partition
+ * kept its leader. The caller frees `first` and `next`. */
 static struct failovers list_failovers(const struct partition_episodes *all)
 {
     struct failovers lists = {all->items, allocate(all->partition_count, sizeof(uint32_t)),

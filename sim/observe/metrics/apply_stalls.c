@@ -32,6 +32,8 @@ struct stalls {
     struct apply_stalls ended;
 };
 
+/* Adds a stall to the summary: remembers it if it is the longest so far. A stall of more than
+ * LONG_WAIT_NS also adds to the count and total time of long stalls. */
 static void add_stall(struct apply_stalls *all, uint32_t node, uint64_t from_ns, uint64_t to_ns)
 {
     if (to_ns - from_ns > LONG_WAIT_NS) {
@@ -47,6 +49,8 @@ static void add_stall(struct apply_stalls *all, uint32_t node, uint64_t from_ns,
     }
 }
 
+/* Stops timing the stall of the node's state machine, if any, and updates the longest stall of the
+ * run and of each time window. */
 static void end_stall(struct stalls *stalls, uint32_t node, uint64_t now_ns)
 {
     uint64_t since_ns = stalls->nodes[node].since_ns;
@@ -126,6 +130,7 @@ static void end_ongoing_stalls(void *state, const struct cluster_state *cluster)
         end_stall(stalls, node, cluster->now_ns);
 }
 
+/* Returns a summary of the state machine stalls that affected clients, including ongoing ones. */
 struct apply_stalls apply_stalls_of(const struct measures *measures,
                                     const struct cluster_state *cluster)
 {

@@ -18,7 +18,7 @@ static const struct metric metrics[] = {
                  UNIT_COUNT, METRIC_RUN, WORSE_HIGHER},
 };
 
-static void track_offsets_topic_leaders(void *state, const struct cluster_state *cluster)
+static void start_tracking_offsets_leaders(void *state, const struct cluster_state *cluster)
 {
     ((struct partition_episodes *)state)->of_offsets = true;
     partition_episodes_open(state, cluster);
@@ -45,7 +45,7 @@ const struct family family_consume = {
     .kinds = KINDS(RECORD_PARTITION_DECIDED, RECORD_PARTITION_CHANGED, RECORD_PARTITION_LED,
                    RECORD_PARTITION_LEFT, PARTITION_HEALTH_RECORDS),
     .state_size = sizeof(struct partition_episodes),
-    .open = track_offsets_topic_leaders,
+    .open = start_tracking_offsets_leaders,
     .observe = partition_episodes_observe,
     .value = consumer_metric_value,
     .close = partition_episodes_close,

@@ -101,6 +101,8 @@ static void restart_lag_measurement(struct followers *followers,
         followers->first_round_ns = first_round_ns;
 }
 
+/* Updates the highest applied index. If a lagging member has reached the index it had to apply,
+ * records its lag. Once no member lags, starts timing the catch-up to the new highest index. */
 static void on_applied(struct followers *followers, const struct cluster_state *cluster,
                        const struct record *record)
 {
@@ -173,6 +175,8 @@ struct lag followers_lag(const struct measures *measures, const struct cluster_s
     return (struct lag){0};
 }
 
+/* Saves the longest follower lag since the last fault, including a lag that has not ended. `mark`
+ * identifies the start or end of a time window, or the end of the run. */
 static void save_lag_at_window_edge(void *state, const struct cluster_state *cluster, uint32_t mark)
 {
     struct followers *followers = state;

@@ -173,7 +173,8 @@ static void on_write_lost(struct action_outcomes *all, const struct cluster_stat
 
 /* Returns true if the reassignment changes any partition's replicas. A new order counts as a
  * change, because the order decides the preferred leader. */
-static bool changes_replicas(const struct cluster_state *cluster, const struct deed *operation)
+static bool reassignment_changes_replicas(const struct cluster_state *cluster,
+                                          const struct deed *operation)
 {
     const struct metadata_layout *layout = &cluster->scenario->layout;
     const struct metadata_partition *partitions = newest_metadata(cluster)->partitions;
@@ -199,7 +200,8 @@ static bool asks_for_change(const struct action_outcomes *all, const struct clus
         return raft_set_count(&started->hit) > 1 ||
                !raft_set_has(&started->hit, cluster_leader(cluster));
     if (action_does(started->action, EFFECT(REASSIGNS)))
-        return !cluster_knows(cluster, KNOWS_REPLICAS) || changes_replicas(cluster, started);
+        return !cluster_knows(cluster, KNOWS_REPLICAS) ||
+               reassignment_changes_replicas(cluster, started);
     /* Blocking new connections matters before the first leader is elected, while the nodes still
      * connect. Later it matters only if a connection fails, which mark_connection_blocks_effective
      * notes. If not everything can be observed, assume that it matters. */
@@ -219,6 +221,9 @@ static void mark_connection_blocks_effective(struct action_outcomes *all,
             all->items[i].changed |= all->items[i].began;
 }
 
+/* Notes that a scenario's action began, whether it asks for any change, and its activity baseline.
+ * Unless the action is random, also notes the leader changes that it requests and that are
+ * pending. */
 static void on_action_begin(struct action_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *started)
 {
@@ -271,6 +276,8 @@ static void mark_shutdown_if_timed_out(struct action_outcomes *all,
         all->items[shutdown->item].unfinished = 1;
 }
 
+/* Tracks for each of the scenario's actions whether it began, could take effect and finished. Also
+ * notes the times of the first leader's election and of the latest campaign after it. */
 static void track_action_outcomes(void *state, const struct cluster_state *cluster,
                                   const struct record *record)
 {

@@ -44,6 +44,8 @@ static void reset_produce_latencies(void *state, const struct cluster_state *clu
     waits->pending = 0;
 }
 
+/* Adds the time from `sent_ns` until now to the latencies of the whole run, and of each time window
+ * in which the record was sent. A record sent at or after the run's end is ignored. */
 static void add_latency(struct produce_waits *waits, const struct cluster_state *cluster,
                         uint64_t sent_ns)
 {

@@ -43,6 +43,8 @@ struct longest {
     bool of_start; /* only the cold start was measured */
 };
 
+/* Counts a duration, and keeps it if it is the longest. An `end_ns` of UINT64_MAX counts as unended
+ * instead. */
 static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t end_ns)
 {
     longest->count++;
@@ -52,6 +54,9 @@ static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t en
         longest->ns = max_u64(longest->ns, end_ns - begin_ns);
 }
 
+/* Returns the longest Raft failover in the period if `row` is FAILOVER, and otherwise the longest
+ * time to converge on a new leader. That is the cold start's time if `row` is COLD_START or there
+ * was no later election. */
 static struct longest longest_raft_election(const struct measures *measures, enum row row,
                                             const struct period *period)
 {

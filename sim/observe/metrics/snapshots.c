@@ -44,6 +44,8 @@ static bool counts_toward_period(const struct period *period, uint64_t at_ns)
     return period->window == 0 || period_has(period, at_ns);
 }
 
+/* Counts the snapshots sent in the period: all if `row` is SENT, and otherwise the outdated
+ * ones. */
 static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
                                     const struct period *period)
 {
@@ -54,6 +56,7 @@ static struct value count_snapshots(const struct catch_ups *all, uint32_t row,
     return value_of(count);
 }
 
+/* Counts the followers that were still catching up from a snapshot at the end of the period. */
 static struct value count_followers_behind(const struct catch_ups *all, const struct period *period)
 {
     uint32_t count = 0;
@@ -65,6 +68,8 @@ static struct value count_followers_behind(const struct catch_ups *all, const st
     return value_of(count);
 }
 
+/* Returns the length of the longest catch-up that began in the period. If `row` is DELIVERY, a
+ * catch-up counts only until the follower first restored a snapshot. */
 static struct value longest_catch_up(const struct catch_ups *all, uint32_t row,
                                      const struct period *period)
 {

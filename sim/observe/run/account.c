@@ -183,6 +183,8 @@ static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
            seen >= share || (finding->bound->number >= share && seen >= share / 2);
 }
 
+/* Returns a bit mask of the harms that the scenario names as expected, plus the outage harms that
+ * those imply. */
 static uint32_t harms_expected_by_name(const struct scenario *scenario)
 {
     uint32_t named = 0;

@@ -27,6 +27,8 @@ static bool is_partition_still_down(struct begun_elections *begun, const struct 
     return false;
 }
 
+/* Returns true if a Raft or partition failover that belongs to the original run is still unfinished
+ * in `continued`. Advances the positions in `begun` past the finished ones. */
 static bool has_unfinished_failover(struct begun_elections *begun, const struct run *continued)
 {
     if (measures_awaits_leader(continued->measures, begun->raft))

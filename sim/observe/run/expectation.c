@@ -51,11 +51,13 @@ bool miss_is_final(const struct expectation *expectation, const struct bound *bo
     return ref.metric->unit == UNIT_COUNT;
 }
 
+/* Returns the metric's unit, or UNIT_COUNT if the statistic is "count". */
 static enum unit unit_of(const struct metric *metric, const char *statistic)
 {
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
 }
 
+/* Formats a metric's value into `text`, with "ms" for a time, or as "null" if it is unknown. */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value)
 {
@@ -200,6 +202,9 @@ static struct hint hint_for_unknown_metric(const struct expectation *expectation
                : suggest_hint(nearest);
 }
 
+/* Returns false, with an error, if the metric or statistic is unknown, or a bound has the wrong
+ * unit. Also refuses an objective that judges only the best runs, and an expectation that the runs
+ * stop too early to measure. */
 static bool validate_metric_expectation(const struct scenario *scenario,
                                         const struct expectation *expectation, bool is_objective,
                                         struct error *error)

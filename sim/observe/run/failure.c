@@ -19,7 +19,7 @@ static size_t number_length(const char *at)
     return prefix || is_id ? hex : strspn(at, "0123456789");
 }
 
-static bool is_source_file(const char *path, size_t length)
+static bool has_source_file_extension(const char *path, size_t length)
 {
     static const char *const endings[] = {".c",   ".h",  ".cc", ".hh", ".cpp", ".hpp",
                                           ".cxx", ".rs", ".go", ".py", ".zig", ".java",
@@ -37,7 +37,7 @@ static bool is_source_file(const char *path, size_t length)
 static size_t source_location_length(const char *at)
 {
     size_t word = strcspn(at, " :");
-    bool is_place = at[word] == ':' ? is_source_file(at, word) && !number_length(at)
+    bool is_place = at[word] == ':' ? has_source_file_extension(at, word) && !number_length(at)
                                     : strncmp(at, "line ", 5) == 0;
     return is_place && number_length(at + word + 1) ? word + 1 + number_length(at + word + 1) : 0;
 }

@@ -33,6 +33,9 @@ static void count_unfired_fault(struct objective_tally *tally, double action_ind
     tally->unfired[(size_t)action_index]++;
 }
 
+/* Adds one run's sample to its objective's pool, and tracks the seeds of the lowest and highest
+ * values. A sample that is only a marker sets a flag instead, or counts a fault that did not
+ * fire. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample)
 {
@@ -153,6 +156,8 @@ static void format_measured_value(struct objective_answer *result, const struct 
              text);
 }
 
+/* Returns true if the value misses its limit by being too high. An unknown value, such as that of a
+ * failover that never ended, counts as high. */
 static bool is_too_high(const struct objective_answer *result)
 {
     return result->beyond && !is_lower_bound(result->limit) && result->limit->op != BOUND_NE &&
@@ -242,6 +247,7 @@ static void mark_undecided_if_untested(struct objective_answer *result,
 
 /* ---- all objectives ---- */
 
+/* Returns one result for each limit of each objective: met, missed or undecided. */
 struct objective_answers objectives_judge(struct objective_tally *tally)
 {
     static const struct objective_pool none;
@@ -301,6 +307,8 @@ enum verdict run_verdict_with_objectives(const struct run *run)
     return objectives_verdict(&results, run->verdict);
 }
 
+/* Returns the limit that an objective sets on unnecessary elections per month, or 0 if there is no
+ * such objective. */
 double objectives_election_rate_limit(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
@@ -329,6 +337,7 @@ void objectives_judge_election_rate(struct objective_answers *results, struct va
     }
 }
 
+/* Returns the first result in this state, or NULL. Results that need a sweep are skipped. */
 const struct objective_answer *objectives_find(const struct objective_answers *results,
                                                enum objective_state state)
 {
@@ -359,6 +368,7 @@ enum verdict objectives_verdict(const struct objective_answers *results, enum ve
 
 /* ---- how many runs ---- */
 
+/* Returns how many samples the objective's percentile needs, or 1 if it has no percentile. */
 uint64_t objective_runs_needed(const struct expectation *objective)
 {
     uint64_t share, of;

@@ -88,6 +88,7 @@ static bool was_metric_still_growing_at_end(const struct run *run,
            harms_that_lengthen(ref->metric);
 }
 
+/* Returns true if the run has the harm partitions-down, and that harm was not seen to end. */
 static bool partitions_stay_down(const struct run *run)
 {
     return harms_have(run->account.harms & run->account.open, HARM_partitions_down);
@@ -147,6 +148,9 @@ static void keep_longest_sample(struct run *run, size_t first)
     }
 }
 
+/* Adds this run's values for the objective at `position` to run->objective_samples, with markers if
+ * it was unmeasurable or cut off. A failover metric may first make the simulation continue past the
+ * run's end, to finish the failovers in progress. */
 static void collect_objective_samples(struct run *run, uint32_t position,
                                       const struct metric_ref *ref)
 {

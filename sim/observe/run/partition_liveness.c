@@ -25,6 +25,7 @@ uint64_t partition_election_limit_ns(const struct scenario *scenario)
            scenario->connections.recovery_ns;
 }
 
+/* Remembers the partition's latest non-empty set of replicas that may lead: its ISR and ELR. */
 static void track_eligible_replicas(void *state, const struct cluster_state *cluster,
                                     const struct record *record)
 {
@@ -63,6 +64,7 @@ void partition_liveness_close(struct partition_liveness *state)
 
 /* ---- one partition ---- */
 
+/* Returns true if the broker is running and its link to the controller is up. */
 static bool reaches_controller(const struct cluster_state *cluster, uint32_t broker,
                                uint32_t controller)
 {

@@ -66,9 +66,9 @@ __attribute__((flatten)) static void subscribe_invariants(struct run *run)
     }
 }
 
-/* Subscribes the observers in order: each may depend on those before it. The health observer comes
- * late because it emits trace events of its own, which the others must see after the event that
- * caused them. */
+/* Resets the run for this cluster and seed, then subscribes the observers in order: each may depend
+ * on those before it. The health observer comes late because it emits trace events of its own,
+ * which the others must see after the event that caused them. */
 static void subscribe_observers(struct run *run, struct cluster_state *cluster, uint64_t seed,
                                 const struct run_options *options)
 {
@@ -134,6 +134,8 @@ static void rehearse_run(void *context)
     run_free(rehearsal->run);
 }
 
+/* Sets up the simulation and its observers for this seed. If a user's library runs in this process,
+ * the run may first be tried in a forked process, in case the library crashes. */
 void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
                  const struct run_options *options)
 {
@@ -176,7 +178,8 @@ static void show_progress(struct run *run)
                       run->cluster->end_ns / NS_PER_S);
 }
 
-/* Stops a run that makes no progress, unless the scenario sets max_events. */
+/* Stops a run in which simulated time hardly advances or events pile up, unless the scenario sets
+ * max_events. Also updates the progress display, and schedules the next such check. */
 static void stop_run_if_stuck(struct run *run)
 {
     struct cluster_state *cluster = &run->world->state;
@@ -217,11 +220,13 @@ bool run_events(struct run *run, uint64_t last)
     return true;
 }
 
+/* Simulates the next event. Returns false if the run is over. */
 bool run_step(struct run *run)
 {
     return run_events(run, run->cluster->popped);
 }
 
+/* Simulates until the time `at_ns`. Returns false if the run ended first. */
 bool run_until(struct run *run, uint64_t at_ns)
 {
     cluster_schedule_wakeup(run->cluster, at_ns);
@@ -233,6 +238,8 @@ bool run_until(struct run *run, uint64_t at_ns)
     return true;
 }
 
+/* Runs the scenario to its end with options->driver, which replaces the simulation, for example
+ * with real servers. */
 static void run_with_driver(struct run *run, const struct scenario *scenario, uint64_t seed,
                             const struct run_options *options)
 {
@@ -255,6 +262,8 @@ void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
     run_events(run, run->cluster->event_limit);
 }
 
+/* Lets a run that has stopped be simulated further, within the extra time and the event limit of
+ * `options`. The caller then simulates the events. */
 void run_resume(struct run *run, const struct run_options *options)
 {
     struct cluster_state *cluster = &run->world->state;

@@ -54,6 +54,8 @@ static void track_active_faults(struct pass *pass, uint32_t at)
         }
 }
 
+/* Returns the trace event (1 + its index) that began an active fault on the link at `at_ns`, or
+ * 0. */
 static uint32_t fault_of_link(const struct pass *pass, uint32_t from, uint32_t to, uint64_t at_ns)
 {
     const struct fault_query link = {.from = from, .to = to};
@@ -96,6 +98,8 @@ static void mark_leader_silent(struct pass *pass, uint32_t leader, uint32_t at)
             pass->nodes[id].silenced = at;
 }
 
+/* Notes trace event `at` as its node's latest start, crash, pause, campaign or received heartbeat.
+ * A leader's crash, pause or lost heartbeat is also noted as why its followers hear nothing. */
 static void update_node_history(struct pass *pass, uint32_t at)
 {
     const struct record *record = &pass->recording->recorded_events[at - 1].record;
@@ -188,6 +192,9 @@ static void link_to_refusal_reason(struct pass *pass, uint32_t at)
     recorded->besides = refusal ? (uint32_t)*refusal : 0;
 }
 
+/* Sets a campaign's cause to the first of these that exists: the node's previous campaign, the
+ * event that silenced its leader, or its last heartbeat or start. After a previous campaign, the
+ * silencing event becomes the second cause. */
 static void set_campaign_cause(struct pass *pass, struct recorded_event *recorded)
 {
     const struct node_history *node = &pass->nodes[recorded->record.node];
@@ -215,6 +222,8 @@ static uint32_t cause_within_event(const struct recording *recording,
     return event->trigger == at ? 0 : event->trigger;
 }
 
+/* Sets the `cause` and second cause (`besides`) of trace event `at`. Also remembers the event in
+ * `pass`, since it may be the cause of later ones. */
 static void set_event_cause(struct pass *pass, const struct event_range *event, uint32_t at)
 {
     struct recorded_event *recorded = &pass->recording->recorded_events[at - 1];

@@ -82,6 +82,7 @@ static void refresh_acting_leader(struct isr_history *history, const struct clus
     change->leader = leads && node_runs(cluster, last_leader) ? last_leader : 0;
 }
 
+/* Records that a broker began or ceased to lead a partition, and updates the acting leader. */
 static void observe_leadership(struct isr_history *history, const struct cluster_state *cluster,
                                const struct record *record)
 {
@@ -126,6 +127,8 @@ static void track_isr_changes(void *state, const struct cluster_state *cluster,
         observe_pause_or_resume(history, cluster, record->node);
 }
 
+/* Clears the history for a new run, and starts recording each partition's leader and ISR
+ * changes. */
 void isr_history_open(struct isr_history *history, const struct cluster_state *cluster)
 {
     uint32_t partitions = cluster->scenario->layout.partition_count;
@@ -143,6 +146,7 @@ void isr_history_open(struct isr_history *history, const struct cluster_state *c
                       (struct subscription){.observe = track_isr_changes, .state = history});
 }
 
+/* Returns the partition's latest change of leader or ISR at or before `at_ns`, or NULL. */
 const struct isr_change *isr_at(const struct isr_history *history, uint32_t partition,
                                 uint64_t at_ns)
 {

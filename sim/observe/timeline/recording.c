@@ -78,6 +78,8 @@ static void mark_state_changing_messages(struct recording *recording)
     }
 }
 
+/* Links each trace event to the event that caused it. Then flags the messages that the timeline
+ * diagram draws as arrows: election messages, and those that changed their receiver's state. */
 static void link_causes_and_mark_arrows(struct recording *recording)
 {
     recording_link_event_causes(recording);
@@ -219,7 +221,8 @@ static bool is_redundant_stall_event(const struct recording *recording, const st
     return false;
 }
 
-/* Stores one trace event. If the recording is full, first drops older routine traffic. */
+/* Stores one trace event, unless it is of an ignored kind or a redundant stall. If the recording is
+ * full, first drops older routine traffic. Partition changes also go into recording->moves. */
 static void store_trace_event(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
@@ -252,6 +255,7 @@ static void store_trace_event(void *state, const struct cluster_state *cluster,
     };
 }
 
+/* Starts recording the cluster's trace events in `state`, a struct recording. */
 void recording_open(void *state, const struct cluster_state *cluster)
 {
     struct recording *recording = state;
