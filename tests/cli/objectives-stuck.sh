@@ -72,7 +72,12 @@ done
 # Runs a scenario and prints its failover time in milliseconds. Arguments: scenario name.
 failover_of() { "$program" run "$1.json" --format json | jq -e '.metrics.failover_ms'; }
 holds "  its failover is as long as in a longer run" test "$(failover_of ending)" = "$(failover_of whole)" -a "$(failover_of whole)" != null
+expect "  a gate sees it get slower" 1 "$program" compare ending.json --runs 100 --set disk.fsync=300ms --strict
+"$program" run ending.json --format json >out
+holds "  the metrics of run have it" jq -e '.metrics["partition[isolate].total_ms"]' out
 holds "  and it is not shown as stuck" test -z "$(sweep ending | grep stuck)"
+jq '.timeline = [{"at": "12s", "do": "hold", "from": "b1", "both": true}]' ending.json >held.json
+expect "so does a leader whose messages are held while producers wait" 1 sweep held --objective 'failover_ms<=5s'
 
 write_variant late '.timeline = [{"at": "50s", "do": "disk-stall", "node": "b1"}, {"at": "58s", "do": "crash", "node": "b1"}]'
 expect "a stall that outlasts the run is followed up to the objective's limit" 0 sweep late

@@ -10,6 +10,7 @@
 static const struct criterion table[] = {
 #define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
 #include "sim/analysis/change/criteria.def"
+#include "sim/observe/run/complete.h"
 #undef CRITERION
 };
 _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit");
@@ -34,8 +35,10 @@ struct typical_failover_metrics typical_failover_metrics_find(const struct scena
         uint32_t count = measures_episodes(run->measures, &episodes);
         for (uint32_t at = 1; at < count; at++)
             losses[episodes[at].cause]++;
-        count =
-            scenario->layout.partition_count ? measures_partitions(run->measures, &partitions) : 0;
+        if (!scenario->layout.partition_count)
+            continue;
+        run_complete(run);
+        count = measures_completed_partitions(run->measures, &partitions);
         for (uint32_t at = 0; at < count; at++)
             moves[partitions[at].cause] += partitions[at].outcome != PARTITION_KEPT;
     }

@@ -313,13 +313,6 @@ bool measures_awaits_leader(const struct measures *measures, uint32_t count)
             episodes->announced_in && episodes->announced_in <= count);
 }
 
-bool measures_owns_late_failover(const struct measures *measures,
-                                 const struct partition_episode *failover)
-{
-    return failover->begin_ns < measures->end_ns &&
-           partition_open_gap(measures_state(measures, &family_partitions), failover->partition);
-}
-
 void measures_begin_completion(struct measures *measures)
 {
     struct completed *all = &measures->completed;
@@ -362,9 +355,10 @@ void measures_complete(struct measures *measures, struct measures *later)
             cut->outcome == PARTITION_OPEN && whole->lost && whole->leader != whole->lost;
         *cut = *whole;
     }
+    /* A leader that was cut off before the end is known to be lost only once it is replaced. */
     for (uint32_t i = all->partition_count; i < count; i++) {
         const struct partition_episode *late = &partitions[i];
-        if (!measures_owns_late_failover(measures, late))
+        if (late->begin_ns >= measures->end_ns)
             continue;
         all->partitions = make_room(all->partitions, &all->partition_room, all->partition_count + 1,
                                     sizeof *late);

@@ -242,11 +242,6 @@ uint32_t measures_completed_partitions(const struct measures *measures,
 uint32_t measures_late_changes(const struct measures *measures);
 /* Can one of the first `count` episodes still end or converge? */
 bool measures_awaits_leader(const struct measures *measures, uint32_t count);
-/* Returns true if a failover that was found after the run's end belongs to the run: the
- * partition was already down when the run ended. A leader that is cut off, for example, is known
- * to be lost only once the controller replaces it. */
-bool measures_owns_late_failover(const struct measures *measures,
-                                 const struct partition_episode *failover);
 /* Copies the episodes of a finished run, so that measures_complete can change them. */
 void measures_begin_completion(struct measures *measures);
 /* Takes the missing ends from `later`, which has observed the same run for longer. It may be

@@ -223,7 +223,7 @@ static bool is_said(const struct measures *measures, const struct metric_ref *re
                 return true;
         return false;
     }
-    count = measures_partitions(measures, &partitions);
+    count = measures_completed_partitions(measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
         if (partition_counts(ref, &partitions[i]))
             return true;

@@ -5,15 +5,33 @@
 #include "sim/observe/run/sequel.h"
 #include "sim/observe/run/steps.h"
 
-/* How many Raft elections and partition elections began before the original run ended, including
- * those at startup. Only these elections are awaited when the simulation is continued, and those of
- * partitions that were already down. */
+/* The elections that began before the original run ended, including those at startup. Only these
+ * are awaited when the simulation is continued. A partition's failover may be noticed only later,
+ * when the controller replaces a leader that was cut off before the end. */
 struct begun_elections {
-    const struct measures *original;
-    uint32_t raft, partitions;
+    uint64_t end_ns;           /* of the original run */
+    uint32_t raft, partitions; /* the elections that the original run noticed */
+    uint32_t expected;  /* the continued run will notice at least this many partition elections */
     uint32_t converged; /* awaited partition elections below this index have converged */
     uint32_t recovered; /* partitions below this number are not down since the original run */
 };
+
+/* Counts the elections of a finished run. If it was already continued to see a wait end, that
+ * continuation may have shown more partition failovers that began before the end. */
+static struct begun_elections count_begun_elections(const struct run *run)
+{
+    const struct episode *elections;
+    const struct partition_episode *partitions;
+    struct begun_elections begun = {.end_ns = measures_end_ns(run->measures),
+                                    .raft = measures_episodes(run->measures, &elections),
+                                    .partitions = measures_partitions(run->measures, &partitions)};
+    uint32_t count =
+        run->account.ran_on_ns ? measures_partitions(run->sequel->measures, &partitions) : 0;
+    for (uint32_t i = begun.partitions; i < count; i++)
+        if (partitions[i].begin_ns < begun.end_ns)
+            begun.expected = i + 1;
+    return begun;
+}
 
 /* Returns true if a partition that was down when the original run ended is still down. */
 static bool is_partition_still_down(struct begun_elections *begun, const struct run *continued)
@@ -21,7 +39,7 @@ static bool is_partition_still_down(struct begun_elections *begun, const struct 
     const struct partition_episodes *all = measures_state(continued->measures, &family_partitions);
     for (; begun->recovered < all->partition_count; begun->recovered++) {
         const struct partition_gap *gap = partition_open_gap(all, begun->recovered);
-        if (gap && gap->from_ns < measures_end_ns(begun->original))
+        if (gap && gap->from_ns < begun->end_ns)
             return true;
     }
     return false;
@@ -39,11 +57,11 @@ static bool has_unfinished_failover(struct begun_elections *begun, const struct 
     uint32_t count = measures_partitions(continued->measures, &partitions);
     for (; begun->converged < count; begun->converged++) {
         const struct partition_episode *one = &partitions[begun->converged];
-        if (partition_is_unconverged(one) && (begun->converged < begun->partitions ||
-                                              measures_owns_late_failover(begun->original, one)))
+        if (partition_is_unconverged(one) &&
+            (begun->converged < begun->partitions || one->begin_ns < begun->end_ns))
             return true;
     }
-    return is_partition_still_down(begun, continued);
+    return count < begun->expected || is_partition_still_down(begun, continued);
 }
 
 /* Returns the time at which to stop waiting for unfinished failovers. It is the sum of:
@@ -116,8 +134,6 @@ static bool can_resume(const struct run *run)
  * replayed. */
 static bool finish_ongoing_failovers(struct run *run, bool in_place)
 {
-    const struct episode *elections;
-    const struct partition_episode *partitions;
     bool live = run->sequel_options.driver != NULL;
     if (run->completed)
         return false;
@@ -125,9 +141,7 @@ static bool finish_ongoing_failovers(struct run *run, bool in_place)
     if ((run->end != RUN_UNTIL && (run->end != RUN_DURATION || live)) ||
         run->account.expected & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)))
         return false;
-    struct begun_elections begun = {.original = run->measures,
-                                    .raft = measures_episodes(run->measures, &elections),
-                                    .partitions = measures_partitions(run->measures, &partitions)};
+    struct begun_elections begun = count_begun_elections(run);
     if (!has_unfinished_failover(&begun, run))
         return false;
     uint64_t until_ns = completion_limit_ns(&begun, run);
