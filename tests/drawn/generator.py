@@ -323,7 +323,7 @@ class ScenarioBuilder:
         return {"voters": voters, "learners": self.sometimes(0.5, lambda: self.random_subset(nodes[voters:]))}
 
     def random_cluster_settings(self, with_topics):
-        """Returns a random value for the scenario's key "cluster", and stores its nodes, zones and brokers."""
+        """Returns a random value for the scenario's key "cluster", and stores its zones and brokers."""
         if self.large == "zones":
             self.nodes = self.brokers = self.make_names("n", LARGE["zones"], 31)
         zones = self.make_names("z", min(self.random_count("zones", [0, 0, 2, 3]), len(self.nodes)), 31)

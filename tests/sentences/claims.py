@@ -245,8 +245,8 @@ def was_paused(ctx, at, node):
 
 @checks_sentence("[Aa]t {t}:? {n} was blocked by slow processing")
 def was_blocked_by_slow_fault(ctx, at, node):
-    """Checks that a "slow" fault hit the node in the 5 s up to `at`, and that the node was blocked or sent nothing when
-    the outage was noticed."""
+    """Checks that a "slow" fault hit the node in the 5 s up to `at`. When the outage was noticed, the node must also
+    have been blocked, or silent for half an election timeout."""
     return (any(node in fault.nodes for fault in ctx.facts.faults_between(at.low - 5000 * MS, at.high, "slow"))
             and (node in ctx.states_at_loss()[-1].blocked or sent_nothing_lately(ctx, node)))
 
@@ -389,9 +389,9 @@ def dropped_count_matches(ctx, count):
 
 @checks_sentence("^n. had not heard from a quorum for (?:{d})?", "^n. had not received fetches from a majority for {d}")
 def stepped_down_without_quorum(ctx, waited):
-    """Checks that the lost leader stepped down when the outage was noticed, and that fewer than a quorum answered it in
-    the last 95 % of the time `waited` (by default, about an election timeout), unless the sentence cites its own
-    clock."""
+    """Checks that the lost leader stepped down when the outage was noticed. Unless the sentence cites the leader's own
+    clock, fewer than a quorum must also have answered it in the last 95 % of the time `waited`. That time defaults to
+    about an election timeout."""
     waited = waited.low if waited else ctx.facts.setting.shortest - ctx.facts.setting.tick
     answered = responding_nodes(ctx, ctx.lost, ctx.noticed - waited * 19 // 20, ctx.noticed - 1)
     return ctx.facts.find("stepped_down", ctx.noticed, ctx.noticed, node=ctx.lost) and (
@@ -1005,8 +1005,8 @@ def first_commit_time_matches(ctx, at):
 
 @checks_sentence("^The new leader needed {d} to commit", r"\+ {d} until the first commit")
 def commit_duration_matches(ctx, took):
-    """Checks that `took` is the time to the new leader's first commit, from its election or the outage's start if
-    later."""
+    """Checks that `took` is the time until the new leader's first commit. It counts from the election or from the start
+    of the outage, whichever is later."""
     elected, committed = election_and_first_commit_times(ctx)
     return took.contains(committed - max(elected, ctx.begin))
 

@@ -59,8 +59,8 @@ class Api(BaseHTTPRequestHandler):
         self.send_json(200, {"initialized": os.path.exists("data")})
 
     def do_PUT(self) -> None:
-        """Serves Vault's init, join and unseal requests. Any other request gets 204 with the root token, and 403
-        without."""
+        """Serves Vault's init, join and unseal requests. Any other request gets status 204 if it carries the root
+        token, and 403 if not."""
         body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         if self.path == "/v1/sys/init":
             record_cluster_entry("initialised")

@@ -25,7 +25,7 @@ ENDS = {
 
 
 def read_page_data(path):
-    """Returns the compressed JSON data that is embedded in a raftsim HTML page."""
+    """Unpacks and returns the JSON data that is embedded in a raftsim HTML page."""
     with open(path, encoding="utf-8") as file:
         packed = re.findall(r'id="data"[^>]*>([^<]*)<', file.read())[0]
     return json.loads(zlib.decompress(base64.b64decode(packed)).split(b"\n")[0])
