@@ -306,7 +306,7 @@ static const char *describe_child_exit(struct guard *guard, int status)
 
 /* Stores the last line that the forked child wrote to standard error. That line usually gives the
  * reason for the failure, such as "mine.c:12: Assertion `x' failed." The main process also prints
- * the first line that it stores. */
+ * the line, but only the first time. */
 static void store_and_echo_last_line(struct guard *guard, FILE *stderr_file)
 {
     char line[sizeof guard->last_output];

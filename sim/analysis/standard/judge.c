@@ -82,7 +82,8 @@ static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
 }
 
 /* Returns the verdict on one fault. A harm is a weakness of the system, and not a failure, if the
- * default cluster in `references` has it too and a larger cluster is not much faster. */
+ * default cluster in `references` has it about as often or more, and a larger cluster is not much
+ * faster. */
 static enum standard_verdict decide_verdict(const struct suite_case *test_case,
                                             struct reference_results references)
 {

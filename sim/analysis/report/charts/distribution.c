@@ -52,8 +52,7 @@ static void add_percentile_marks(struct diagram *diagram, const struct drawn_sam
     add_time_mark(diagram, "longest", sample_at(samples, 100), 100);
 }
 
-/* Adds the percentile curve of `latency`, and those of find_extra_curves, such as the client
- * wait. */
+/* Adds the percentile curve of `latency`, and related curves such as the client wait. */
 static void add_curves_and_fit_x_axis(const struct study *study, const struct latency *latency,
                                       struct diagram *diagram)
 {
