@@ -16,8 +16,8 @@ struct unanswered {
     uint64_t since_ns[RAFT_NODES_MAX + 1];
 };
 
-/* Updates, from one trace event, when the tracked leader last sent a message and since when it has
- * waited for the peer's answer. */
+/* Updates, from one trace event, when the tracked leader last showed that it is alive, and since
+ * when it has waited for the peer's answer. */
 __attribute__((always_inline)) static inline void
 track_unanswered_messages(struct unanswered *unanswered, const struct record *record)
 {

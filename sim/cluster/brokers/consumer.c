@@ -135,8 +135,9 @@ static void poll_once(struct world *world, struct consumer *consumer)
 
 /* ---- answers ---- */
 
-/* Handles a NOT_LEADER reply by requesting fresh metadata. Adopts the new leader and returns true
- * if a fetch reply names one (KIP-951). Otherwise backs off and returns false. */
+/* Handles a NOT_LEADER reply by requesting fresh metadata. If the reply names a newer leader,
+ * adopts it and returns true. Only a fetch reply can do so (KIP-951). Otherwise backs off and
+ * returns false. */
 static bool on_not_leader(struct world *world, struct consumer *consumer,
                           struct consumer_request *request, struct assigned_partition *assigned)
 {

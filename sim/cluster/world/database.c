@@ -131,7 +131,7 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
 }
 
 /* Starts a database commit, or ends one of its syncs. After the last sync, the node continues to
- * apply entries. A blocked node or stalled disk postpones the event. */
+ * apply entries. A blocked node postpones the event, and a stalled disk postpones a sync's end. */
 void database_handle_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];

@@ -463,7 +463,7 @@ static bool is_within_section(const char *section, const struct context *context
 }
 
 /* Returns true if `key` is a wanted setting that is outside the section, or the top level, where
- * the server reads it. A document without sections passes. */
+ * the server reads it. In a document without sections, a missing section does not count. */
 static bool is_in_wrong_section(const struct outline_walk *walk, const char *key,
                                 const struct context *map)
 {

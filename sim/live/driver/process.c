@@ -231,8 +231,7 @@ static void record_unexpected_exit(struct live *live, const struct lab_event *ev
 }
 
 /* Handles the process's last line and, unless raftsim killed it, its exit. The exit of a client, or
- * any exit before time 0, aborts the run. Otherwise the node's open requests end and the node goes
- * down. */
+ * any exit before time 0, aborts the run. Otherwise the node goes down. */
 static void handle_process_exit(struct live *live, const struct lab_event *event)
 {
     uint32_t host = event->host;
@@ -287,7 +286,7 @@ static void drain_output(struct live *live)
 }
 
 /* Sends SIGKILL to the node, and handles all output printed so far. Then forgets the node's
- * unsynced writes and ends the open requests to it. */
+ * unsynced writes. Open requests to a built-in node end, unless it has lost power. */
 void process_kill(void *self, uint32_t id)
 {
     struct live *live = self;
