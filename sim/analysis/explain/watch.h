@@ -238,7 +238,7 @@ struct watch {
     struct flights flights;
 };
 
-/* Returns true if the node is up, but is held by something other than its disk. */
+/* Returns true if the node is up but paused. Waiting for its disk does not count. */
 static inline bool node_is_paused(const struct node_state *node)
 {
     return node->running && node->holds > (node->disk.holds_node ? 1u : 0u);

@@ -84,9 +84,9 @@ static uint64_t without_rows_rated(const struct matrix *matrix, uint64_t rows, e
     return rows;
 }
 
-/* Returns the bit set of the parameter combinations that may be ranked. Leaves one out if all its
- * runs have a harm, and all those harms blame the scenario (HARMS_OF_SCENARIO), as when a fault
- * never fired. */
+/* Returns the bit set of the parameter combinations that may be ranked. A combination is left out
+ * if every run failed to test what it should (HARMS_OF_SCENARIO) and no other harm occurred. An
+ * example is a loss of 0 %, which never fires. */
 static uint64_t rankable_rows(const struct matrix *matrix)
 {
     uint64_t rows = 0;

@@ -622,9 +622,9 @@ static bool diagnose_as_leader_stall(const struct context *context)
     return false;
 }
 
-/* Records a pause as the likely cause, and returns true, if the old leader stepped down long after
- * its successor's election. If a connection to it closed, an exit or a shutdown stays possible
- * too. */
+/* Records a pause as the likely cause, and returns true, if the old leader was silent and stepped
+ * down more than an election timeout after its successor's election. If a connection to it closed,
+ * an exit or a shutdown stays possible too. */
 static bool diagnose_as_paused_leader(const struct context *context)
 {
     const struct fact *notice = find_late_step_down(context);

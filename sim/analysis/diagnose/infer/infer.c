@@ -243,7 +243,7 @@ static uint64_t estimate_exit_ns(const struct fact *before, const struct fact *s
 }
 
 /* Adds to incident->downs, for each restart of a member, the period from its estimated exit to that
- * restart. */
+ * restart. Skips starts with an empty Raft log. */
 static void find_down_periods(struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -440,7 +440,7 @@ static const struct fact *find_later_leader_mention(const struct incident *incid
 
 /* Works out the cause and times of the outage between two leaderships, and adds it to the incident.
  * `before` is NULL for the first election. `after` is NULL at the end of the logs; the outage is
- * then left out unless the logs show that the leader was lost. */
+ * then left out unless the logs show or suggest that the leader was lost. */
 static void infer_and_add_outage(struct incident *incident, const struct logged_leadership *before,
                                  const struct logged_leadership *after)
 {

@@ -103,7 +103,7 @@ static bool is_round_robin(const struct raft_set *zones, uint32_t zone_count, ui
 }
 
 /* Adds overrides to the fix that put the new nodes and the `moved` nodes into the least used
- * zones. */
+ * zones. Voters get a zone only if there are at least three zones. */
 static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
                                   const struct shape *shape, const struct raft_set *moved)
 {

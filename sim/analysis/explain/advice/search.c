@@ -209,7 +209,7 @@ static void plan_reruns_and_run_baseline(struct search *search)
 
 /* ---- screening ---- */
 
-/* Sorts the fixes so that the one to advise first comes first. */
+/* Sorts the fixes, best first. */
 static void sort_by_rank(struct fixes *fixes)
 {
     for (size_t i = 1; i < fixes->count; i++)
