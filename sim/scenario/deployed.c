@@ -125,8 +125,8 @@ static bool is_broker_setting_relevant(const struct deployment *deployment,
 }
 
 /* Lists the preset's settings and cluster size keys to look for in a configuration file. If the
- * scenario has topics, also lists them and the broker settings, and adds the offsets topic to the
- * scenario if it is needed. */
+ * scenario has topics, also lists the broker settings and the topics. Adds the offsets topic to the
+ * scenario if a consumer needs it. */
 static void list_settings_to_search(struct deployment *deployment)
 {
     struct lookup *lookup = &deployment->lookup;

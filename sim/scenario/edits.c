@@ -330,8 +330,8 @@ static void append_value_in_kafka_format(const char *kafka_name, const char *val
     text_close(&safe);
 }
 
-/* Appends a line "KEY: OLD → NEW". Uses Kafka's name for the key if it has one, unless the user's
- * --set overrides, `typed`, name the key by its path. */
+/* Appends a line "KEY: OLD → NEW". Uses Kafka's name for the key if it has one, unless the user
+ * named the key by its path in `typed`, the --set arguments. */
 static void describe_changed_key(const struct key_edits *edits, const struct key_edit *edit,
                                  const struct settings *typed, struct text *lines)
 {
@@ -414,7 +414,7 @@ static bool describe_and_apply_settings(const struct key_edits *edits, struct sc
 }
 
 /* Appends a line "NAME: OLD → NEW" for each change between the scenarios. Prefers the real system's
- * setting names, except for keys that the user's --set overrides, `typed`, name by path. */
+ * setting names, except for keys that the user named by path in `typed`, the --set arguments. */
 void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
                                const struct settings *typed, struct text *lines)
 {

@@ -10,8 +10,6 @@ static const char *const names[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* Returns true if `key` names a real system's setting, such as etcd's election-timeout, and is not
- * also the name of a Raft option. */
 bool is_setting_name(const char *key)
 {
     /* A Raft option takes precedence over a setting of the same name. */

@@ -53,8 +53,7 @@ static void describe_unsupported_topics(const struct scenario *scenario, struct 
                  scenario->preset, unit, unit);
 }
 
-/* If the system has many Raft groups and there are no topics, notes that the results are for
- * one. */
+/* Notes that the results are for one Raft group, if the system has many and there are no topics. */
 static void describe_multi_raft_caveat(const struct scenario *scenario, struct text *text)
 {
     const char *unit = scenario->elector ? NULL : preset_group_unit(scenario->preset);

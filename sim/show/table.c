@@ -61,8 +61,7 @@ static void set_p50_and_p99(struct table_statistic statistics[TABLE_STATISTICS],
     statistics[STATISTIC_TAIL] = statistic_from_time(times->p99, times->p99_bounds);
 }
 
-/* Sets the p50 and p99 of the convergence time, marked as lower bounds if many elections did not
- * converge. Sets nothing if there were failovers but only the cold start converged. */
+/* Sets the p50 and p99 of the convergence time. */
 static void set_convergence(struct table_statistic statistics[TABLE_STATISTICS],
                             const struct results *results, bool has_failover)
 {

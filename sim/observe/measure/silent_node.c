@@ -118,8 +118,9 @@ static void restart_wait_for_campaign(struct watched_node *node, const struct no
         begin_wait_for_action(node, TIMER);
 }
 
-/* Starts the wait for the reply that an append, heartbeat or pre-vote requires. A leader's message
- * or a vote request also restarts the wait for a campaign. Messages of older terms are ignored. */
+/* Starts the wait for a reply to an append or heartbeat, or to a pre-vote if the node knows no
+ * leader. A leader's message or a vote or pre-vote request also restarts the wait for a campaign.
+ * Messages of older terms are ignored. */
 static void on_delivery(struct watched_node *node, const struct node_state *state,
                         const struct record *record)
 {

@@ -222,8 +222,7 @@ static void mark_connection_blocks_effective(struct action_outcomes *all,
 }
 
 /* Notes that a scenario's action began, whether it asks for any change, and its activity baseline.
- * Unless the action is random, also notes the leader changes that it requests and that are
- * pending. */
+ * Unless the action is random, also marks the leader changes that it requests as unfinished. */
 static void on_action_begin(struct action_outcomes *all, const struct cluster_state *cluster,
                             const struct deed *started)
 {

@@ -262,8 +262,6 @@ void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
     run_events(run, run->cluster->event_limit);
 }
 
-/* Lets a run that has stopped be simulated further, within the extra time and the event limit of
- * `options`. The caller then simulates the events. */
 void run_resume(struct run *run, const struct run_options *options)
 {
     struct cluster_state *cluster = &run->world->state;

@@ -222,7 +222,8 @@ static bool is_redundant_stall_event(const struct recording *recording, const st
 }
 
 /* Stores one trace event, unless it is of an ignored kind or a redundant stall. If the recording is
- * full, first drops older routine traffic. Partition changes also go into recording->moves. */
+ * full, first drops older routine traffic. Partition changes also go into recording->moves, except
+ * those of the offsets topic. */
 static void store_trace_event(void *state, const struct cluster_state *cluster,
                               const struct record *record)
 {
