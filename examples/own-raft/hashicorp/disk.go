@@ -46,8 +46,8 @@ func openDisk(start *raftsim.Call, answer *raftsim.Answer) *disk {
 	return d
 }
 
-// loadLog fills the in-memory log from the Start call. Before those entries it puts a placeholder for
-// the snapshot, which it also restores, or else the initial members, which raises term 0 to 1.
+// loadLog restores the snapshot and the log from the Start call. The first entry is a placeholder for
+// the snapshot. Without a snapshot, it holds the initial members, and a term of 0 is raised to 1.
 func (d *disk) loadLog(start *raftsim.Call) {
 	var members raft.Configuration
 	for _, node := range start.Voters {

@@ -151,7 +151,7 @@ function assignFaultRows(scene) {
   scene.faultRows = ends.length;
 }
 
-/* Draws the visible faults as labelled bars above the lanes, and makes them clickable. Skips a fault whose row is not
+/* Draws the visible faults as labelled bars above the lanes, each with a tooltip. Skips a fault whose row is not
  * shown, or that ends too close to the previous one in its row. */
 function drawFaults(scene) {
   const {g, ink, size, run} = scene, next = [], past = [];

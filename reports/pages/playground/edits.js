@@ -33,7 +33,7 @@ function changesToRemoveChild(text, child) {
 
 export const valueAt = (text, key) => findNodeAtLocation(parseTree(text) ?? {}, [key])?.value;
 
-/* Returns the text changes that append an entry to the timeline. A timeline that is missing or no array is set anew. */
+/* Returns the text changes that append an entry to the timeline. If there is no timeline array, they create one. */
 export function changesToAddToTimeline(text, entry) {
   const root = parseTree(text), timeline = findNodeAtLocation(root, ['timeline']);
   if (timeline?.type === 'array') return [changeToAppendChild(text, timeline, toOneLineJson(entry))];

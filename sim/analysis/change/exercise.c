@@ -17,8 +17,7 @@ struct trial {
     bool differs;
 };
 
-/* In a worker process, runs one seed with the setting undone, and writes the run's fingerprint to
- * `result`. */
+/* Runs one seed with the setting undone, and writes the run's fingerprint to `result`. */
 static void run_with_setting_undone(void *context, struct run **worlds, uint64_t job,
                                     struct bytes *result)
 {
