@@ -92,8 +92,7 @@ static bool skip_pattern(const char **at, const char *shape)
 
 /* Each strip_* function returns the text inside its envelope, or NULL if the line is not in one. */
 
-/* Strips Docker Compose's prefix, such as "etcd1 | ". Stores the service in `entry`. Returns the
- * rest of the line, or NULL without such a prefix. */
+/* Strips Docker Compose's prefix, such as "etcd1 | ". Stores the service in `entry`. */
 static const char *strip_compose_prefix(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
@@ -125,7 +124,7 @@ static const char *strip_kubectl_prefix(const char *at, struct log_entry *entry)
 }
 
 /* Strips stern's "[NAMESPACE] POD CONTAINER ", the "STREAM " of aws logs tail, or grep's "FILE:".
- * Stores the names in `entry`. Returns the rest of the line, or NULL without such a prefix. */
+ * Stores the names in `entry`. */
 static const char *strip_name_prefix(const char *at, struct log_entry *entry,
                                      const struct date *today)
 {
@@ -150,8 +149,7 @@ static const char *strip_name_prefix(const char *at, struct log_entry *entry,
 }
 
 /* Strips syslog's "HOST PROGRAM[PID]: " after the time. Either the host or the PID may be missing,
- * and BusyBox has "FACILITY.LEVEL " before the program. Stores the host and program in `entry`.
- * Returns the rest of the line, or NULL without such a header. */
+ * and BusyBox has "FACILITY.LEVEL " before the program. Stores the host and program in `entry`. */
 static const char *strip_syslog_header(const char *at, struct log_entry *entry)
 {
     size_t host = name_length(at), address = strspn(at, "0123456789abcdefABCDEF:.");
@@ -178,7 +176,7 @@ static const char *strip_syslog_header(const char *at, struct log_entry *entry)
 }
 
 /* Strips RFC 5424's "HOST PROGRAM PID ID DATA " after the time. DATA is "-" or in brackets. Stores
- * the host and program in `entry`, and returns the rest of the line. */
+ * the host and program in `entry`. */
 static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
 {
     for (int i = 0; i < 4; i++) {
@@ -197,8 +195,7 @@ static const char *strip_rfc5424_header(const char *at, struct log_entry *entry)
     return at;
 }
 
-/* Strips a container runtime's "stdout F " after the time. P instead of F marks a partial line.
- * Returns the rest of the line, or NULL without these tags. */
+/* Strips a container runtime's "stdout F " after the time. P instead of F marks a partial line. */
 static const char *strip_cri_tags(const char *at)
 {
     bool is_one = (strncmp(at, "stdout ", 7) == 0 || strncmp(at, "stderr ", 7) == 0) &&
@@ -207,7 +204,7 @@ static const char *strip_cri_tags(const char *at)
 }
 
 /* Strips logcli's labels after the time, such as {pod="etcd-0", container="etcd"}. Stores the known
- * ones in `entry`. Returns the rest of the line, or NULL without well-formed labels. */
+ * ones in `entry`. */
 static const char *strip_logcli_labels(const char *at, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};
@@ -242,8 +239,8 @@ static void store_collector_time(struct log_entry *entry, const struct stamp *st
         entry->received = *stamp;
 }
 
-/* Strips a collector's prefix that begins with a timestamp, and stores that time. Also stores the
- * origin that it names. Returns the rest of the line, or NULL without such a prefix. */
+/* Strips a collector's prefix that begins with a timestamp. Stores that time and any origin in
+ * `entry`. */
 static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
                                         const struct date *today)
 {
@@ -267,8 +264,7 @@ static const char *strip_timed_envelope(const char *at, struct log_entry *entry,
 }
 
 /* Strips the prefix of journalctl -o short-full and -o with-unit: "Thu 2026-12-17 21:24:08 CET HOST
- * PROGRAM[PID]: ". Stores the time, host and program in `entry`. Returns the rest of the line, or
- * NULL without such a prefix. */
+ * PROGRAM[PID]: ". Stores the time, host and program in `entry`. */
 static const char *strip_journal_full_prefix(const char *at, struct log_entry *entry,
                                              const struct date *today)
 {
@@ -292,8 +288,8 @@ static const char *strip_journal_full_prefix(const char *at, struct log_entry *e
     return inner;
 }
 
-/* Strips the journalctl formats that have no usable date. Stores any host and program in `entry`.
- * Returns the rest of the line, or NULL for another format. */
+/* Strips the journalctl formats that have no usable date. Stores any host and program in
+ * `entry`. */
 static const char *strip_undated_journal_prefix(const char *at, struct log_entry *entry)
 {
     if (strncmp(at, "MESSAGE=", 8) == 0) /* -o export, -o verbose */
@@ -313,8 +309,8 @@ static const char *strip_undated_journal_prefix(const char *at, struct log_entry
     return strip_syslog_header(skip_blanks(at), entry);
 }
 
-/* Removes ANSI colour codes. rsyslog writes the escape character as #033 and a tab as #011. Each
- * #011 is turned back into a tab. */
+/* Removes ANSI colour codes and restores tabs. rsyslog writes the escape character as #033 and a
+ * tab as #011. */
 static void remove_colours(char *line)
 {
     char *to = strpbrk(line, "\033#");

@@ -259,8 +259,8 @@ static int by_name(const void *a, const void *b)
     return order ? order : (one->id > other->id) - (one->id < other->id);
 }
 
-/* Names each member, from a line that states its name or else after its log. Also adds the members
- * that are known only from those, sorts all members by name, and shortens the names for tables. */
+/* Names each member, from a line that states its name or else after its log. Adds any such member
+ * that is missing. Then sorts the members by name, and shortens the names for tables. */
 void members_assign_names(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++) {

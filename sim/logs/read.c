@@ -123,8 +123,8 @@ static void identify_program(struct log_reader *reader, bool settles)
 
 /* Detects the log format from a matched line. Returns false if the line belongs to another system
  * than the one detected. Only a distinctive line settles the format, because any program may log
- * "removed member" or a Java exception. If such a line contradicts an unsettled format, everything
- * parsed so far is discarded. Also updates logs->program. */
+ * "removed member" or a Java exception. If a distinctive line contradicts an unsettled format,
+ * everything parsed so far is discarded. Also updates logs->program. */
 static bool accept_format_of_match(struct log_reader *reader, const struct log_format *format,
                                    const struct fact *fact)
 {

@@ -41,7 +41,7 @@ static bool read_digits(const char **at, size_t count, uint32_t *number)
     return true;
 }
 
-/* Advances by one character and returns true if that character is in `characters`. */
+/* Skips the next character if it is in `characters`, and returns whether it did. */
 static bool skip_one_of(const char **at, const char *characters)
 {
     if (!**at || !strchr(characters, **at))

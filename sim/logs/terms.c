@@ -103,8 +103,8 @@ static void infer_terms_from_followers(struct logs *logs)
 }
 
 /* Gives each line without a term the latest term of its log. Adds 1 if the line shows a new
- * election after a known leader, or a leader that learns of a newer term. Marks the terms of
- * "follows" and "higher term" lines as lower bounds. */
+ * election after a known leader, or a leader that learns of a newer term. For "follows" and "higher
+ * term" lines, the inferred term is marked as a lower bound. */
 static void infer_terms_from_earlier_lines(struct logs *logs)
 {
     struct known *all = allocate_state_per_log(logs);

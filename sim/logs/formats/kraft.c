@@ -295,8 +295,8 @@ static bool applies_metadata(const struct fact *fact)
 
 /* Drops most lines of broker-only nodes, which fetch the metadata log but take no part in
  * elections. Keeps the lines about the leader, the voters, brokers, partitions and fatal errors.
- * Also keeps the connection failures since the broker last received metadata. Also removes the
- * members that have no log and are not controllers. */
+ * Also keeps the connection failures since the broker last received metadata. Members that have no
+ * log are removed, unless they are controllers. */
 static void filter_broker_only_lines(struct logs *logs)
 {
     struct map controllers = {0}, brokers = {0};

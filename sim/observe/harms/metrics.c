@@ -35,9 +35,9 @@ static const struct metric metrics[] = {
  * not reveal them, expectations on these two metrics are skipped. */
 static const uint32_t row_needs[ROWS] = {[DATA] = KNOWS_LOGS, [FOLLOWERS] = KNOWS_LOGS};
 
-/* Returns the count of the harm that metric `row` measures, or the length of the open outage. A
- * condition that is still of ordinary length counts as 0. There is no value for a time window, or
- * if the harm cannot be fully checked. */
+/* Returns the count of the harm that metric `row` measures, or 0 while the condition is still of
+ * ordinary length. The row OPEN instead gives the length of the current leader outage, however
+ * short. There is no value for a time window, or if the harm cannot be fully checked. */
 static struct value harm_metric_value(const void *state, const struct measures *measures,
                                       uint32_t row, const struct period *period)
 {

@@ -11,8 +11,8 @@ struct voters {
 };
 
 /* Checks that a starting node restores the vote that its disk holds. A vote that the disk lost is
- * not the node's mistake. This function and the next are not inlined, to keep the check of each
- * write cheap. Also resets `voter` to the term and vote on disk. */
+ * not the node's mistake. Also resets `voter` to the term and vote on disk. This function and the
+ * next are not inlined, to keep the check of each write cheap. */
 __attribute__((noinline)) static void
 check_vote_restored_at_start(struct voter *voter, const struct cluster_state *cluster,
                              const struct record *record)

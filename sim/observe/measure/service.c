@@ -327,7 +327,8 @@ static void track_single_copy_acks(struct service *service, const struct produce
 }
 
 /* Starts the waits of a new record's producer and partition. With acks=0, the partition does not
- * wait, and the producer is marked as risking data loss. */
+ * wait, and the producer waits only if the replicas can be observed. Such a producer is marked as
+ * risking data loss. */
 static void on_produced(struct service *service, const struct produced *produced)
 {
     if (produced->acks != ACKS_NONE || cluster_knows(service->cluster, KNOWS_REPLICAS))
