@@ -6,11 +6,11 @@
 
 #include "sim/analysis/change/clients.h"
 #include "sim/observe/measure/service.h"
+#include "sim/observe/run/complete.h"
 
 static const struct criterion table[] = {
 #define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
 #include "sim/analysis/change/criteria.def"
-#include "sim/observe/run/complete.h"
 #undef CRITERION
 };
 _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit");
