@@ -149,8 +149,10 @@ void data_disk_forget(struct world *world, uint32_t id)
 
 /* ---- the page cache ---- */
 
-/* Linux writes a page back when it has been dirty for 30 s (dirty_expire_centisecs). The age is
- * checked only when a record arrives, so a record is synced 30 to 60 s after it was stored. */
+/* Linux writes a page back when it has been dirty for 30 s (dirty_expire_centisecs). The model
+ * takes a checkpoint when a record arrives at least 30 s after the last checkpoint, and then syncs
+ * the log up to that last one. In a busy log, a record is thus synced 30 to 60 s after it was
+ * stored. */
 #define DIRTY_NS (30 * NS_PER_S)
 
 static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)

@@ -14,8 +14,9 @@ bool expectations_check(struct scenario *scenario, struct error *error);
 /* Returns false, with an error, if an objective cannot be measured because the scenario ends each
  * run as soon as its failover is over. */
 bool objectives_check_measurable(const struct scenario *scenario, struct error *error);
-/* Looks up the expectation's metric, and returns false if it is unknown. `*statistic` becomes NULL
- * if there is none, or if the suffix is part of the metric's name, as in "term.last". */
+/* Looks up the expectation's metric, and returns false if it is unknown. Sets `*statistic` to the
+ * statistic that follows the name, such as "p99". It is NULL if no statistic is given, or if the
+ * ending belongs to the metric's name, as in "term.last". */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic);
 /* Returns false if the expectation cannot be measured because the scenario ends each run as soon as

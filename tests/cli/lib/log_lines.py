@@ -99,7 +99,7 @@ def java_stack_trace(second: float, cause: str) -> list[str]:
             "\tat a.b.C.run(C.java:1)", f"Caused by: a.b.{cause}Exception: deep", "\t... 3 more"]
 
 
-def check_stack_traces() -> None:
+def check_how_errors_are_quoted() -> None:
     files: Files = {"n1.log": java_stack_trace(1, "One") + java_stack_trace(2, "One") + java_stack_trace(3, "Other")}
     ran, said = run_diagnose(files), diagnose_json(files)
     report_check("a stack trace belongs to its line, and its cause tells groups apart",
@@ -307,6 +307,6 @@ def check_kafka_ids() -> None:
         report_check(f"bootstrap servers are named by their hosts: {reason}", all(one in answer for one in ("q2", "q3", reason)), answer)
 
 
-for part in (check_known_warnings, check_reasons_and_unicode_spaces, check_kafka_ids, check_line_grouping, check_stack_traces,
+for part in (check_known_warnings, check_reasons_and_unicode_spaces, check_kafka_ids, check_line_grouping, check_how_errors_are_quoted,
              check_errors_cast_doubt, check_large_files, check_line_counts, check_collector_formats, check_archives):
     part()

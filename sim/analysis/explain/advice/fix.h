@@ -54,9 +54,11 @@ enum fix_trait {
 struct fix_kind {
     enum effort effort;
     uint32_t traits;
-    const char *does;      /* an instruction, and why it works */
-    const char *condition; /* the permanent condition that the fix removes, or NULL */
-    const char *price;     /* the drawback of the fix, or NULL if it is negligible */
+    const char *does; /* an instruction, and why it works */
+    /* The standing weakness of the cluster that the fix removes, such as "the lack of pre-vote", or
+     * NULL. */
+    const char *condition;
+    const char *price; /* the drawback of the fix, or NULL if it is negligible */
 };
 
 enum { FIX_TEXT = 280 };
