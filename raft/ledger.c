@@ -104,10 +104,9 @@ struct raft_entry ledger_entry(struct raft_ledger *ledger, uint64_t index)
     return load_page(ledger, index)->entries[(index - 1) % LEDGER_BLOCK];
 }
 
-/* Returns the chain hash at `index`: one hash of all entries from 1 to `index`. Hashes are computed
- * on demand and cached. */
 uint64_t ledger_hash_up_to(struct raft_ledger *ledger, uint64_t index)
 {
+    /* The chain hashes are computed on demand and cached. */
     if (index == 0)
         return 0;
     struct ledger_page *page = load_page(ledger, index);

@@ -81,9 +81,11 @@ struct choice {
     bool unclean;                  /* nobody in sync was left */
 };
 
-/* The replicas whose brokers live; of a new partition, those that it begins with. */
+/* Returns the partition's live replicas as a bit mask. Bit i is set if the broker of the i-th
+ * replica is registered and not fenced. For a new partition, considers its initial replicas. */
 uint16_t controller_live(const struct controller *controller, uint32_t partition);
-/* Answers. False: nothing changes. */
+/* Computes the partition's next leader, ISR and ELR into choice->change. Returns false if nothing
+ * changes. Removing a replica starts a new leader epoch, even if the leader stays. */
 bool controller_choose(const struct controller *controller, struct choice *choice);
 
 /* ---- controller_sweep.c: over many partitions ---- */

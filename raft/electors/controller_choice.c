@@ -1,8 +1,6 @@
 /* Chooses a partition's leader and in-sync replicas (ISR), like Kafka's PartitionChangeBuilder. */
 #include "raft/electors/controller.h"
 
-/* Returns the partition's live replicas as a bit mask. Bit i is set if the broker of the i-th
- * replica is registered and not fenced. */
 uint16_t controller_live(const struct controller *controller, uint32_t partition)
 {
     const struct metadata_layout *layout = controller->ahead.layout;
@@ -111,8 +109,6 @@ static bool changes_partition(const struct metadata_partition *is,
            change->isr != is->isr || change->elr != is->elr || change->recovering != is->recovering;
 }
 
-/* Computes the partition's next leader, ISR and ELR into choice->change, and returns true if
- * anything changes. Removing a replica starts a new leader epoch, even if the leader stays. */
 bool controller_choose(const struct controller *controller, struct choice *choice)
 {
     const struct metadata_layout *layout = controller->ahead.layout;

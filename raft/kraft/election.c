@@ -1,8 +1,6 @@
 /* The requests that begin and end an epoch: Vote, BeginQuorumEpoch and EndQuorumEpoch. */
 #include "raft/kraft/kraft.h"
 
-/* Sends the request that this node's state calls for: a pre-vote, Vote, BeginQuorumEpoch or
- * EndQuorumEpoch. */
 void kraft_send_voter_request(struct kraft *kraft, struct kraft_voter *voter)
 {
     static const enum raft_message_kind kinds[] = {[KRAFT_PROSPECTIVE] = RAFT_MSG_PREVOTE,

@@ -24,8 +24,6 @@ static uint32_t fetch_target(struct kraft *kraft)
     return random_voter(kraft);
 }
 
-/* Sends a Fetch or FetchSnapshot request if one is due. Returns the time at which the next request
- * is due, or KRAFT_NEVER if this node has no fetch to send. */
 uint64_t kraft_fetch_if_due(struct kraft *kraft)
 {
     if (kraft->state != KRAFT_FOLLOWER && kraft->state != KRAFT_UNATTACHED)

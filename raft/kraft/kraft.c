@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Reports a protocol event, such as a refused vote, by adding a struct raft_note to this step's
- * output. */
 void kraft_report_event(struct kraft *kraft, struct raft_note note)
 {
     raft_output_note(kraft->output, note);
@@ -56,7 +54,6 @@ void kraft_truncate(struct kraft *kraft, uint64_t last)
     kraft_log_changed(kraft, last + 1);
 }
 
-/* Returns the index of the last record whose epoch is at most `epoch`. */
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch)
 {
     uint64_t low = kraft->log.first - 1, high = kraft->log.last;

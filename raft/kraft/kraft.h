@@ -249,7 +249,7 @@ void kraft_on_snapshot_chunk(struct kraft *kraft, const struct raft_message *chu
 uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
                                     struct raft_members *members);
 struct kraft_voter *kraft_voter(const struct kraft *kraft, uint32_t id);
-/* Reloads the voters from the latest membership change in the log. */
+/* Reloads the voters from the latest membership change in the log, committed or not. */
 void kraft_reload_voters(struct kraft *kraft);
 bool kraft_allows_change(const struct kraft *kraft, uint64_t id);
 

@@ -204,7 +204,6 @@ void kraft_on_propose(struct kraft *kraft, uint64_t id)
 
 /* ---- starting and ending an epoch ---- */
 
-/* Initializes a newly elected leader, and appends the first record of its epoch. */
 void kraft_begin_epoch(struct kraft *kraft)
 {
     kraft->epoch_start = kraft->log.last + 1;
@@ -241,11 +240,10 @@ static void announce_epoch(struct kraft *kraft)
     kraft->begin_ns = kraft->now_ns + (kraft->options.election_min + 1) / 2;
 }
 
-/* Runs the leader's periodic work, and returns the time at which that work is next due. Like
- * Kafka's controller, the leader appends a no-op record every heartbeat interval. All parked
- * fetches are then answered with that record. */
 uint64_t kraft_poll_leader(struct kraft *kraft)
 {
+    /* Like Kafka's controller, the leader appends a no-op record every heartbeat interval. All
+     * parked fetches are then answered with that record. */
     if (kraft->now_ns >= kraft->idle_ns) {
         add_to_batch(kraft, 0);
         kraft->idle_ns = kraft->now_ns + kraft->options.heartbeat;

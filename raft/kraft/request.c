@@ -35,11 +35,11 @@ struct raft_message *kraft_new_reply(struct kraft *kraft, enum raft_message_kind
     return message;
 }
 
-/* Creates a request message, and stores its number and timeout in `*request`. Request numbers are
- * based on the clock, so that a restarted node ignores replies from before its restart. */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request)
 {
+    /* Request numbers are based on the clock, so that a restarted node ignores replies from before
+     * its restart. */
     if (++kraft->request_number < kraft->now_ns)
         kraft->request_number = kraft->now_ns;
     *request = (struct kraft_request){kraft->request_number, kraft->now_ns + RAFT_KRAFT_REQUEST_NS};

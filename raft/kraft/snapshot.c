@@ -21,7 +21,6 @@ static uint64_t max_chunk_bytes(const struct kraft *kraft)
     return kraft->options.protocol >= RAFT_KRAFT_4_3 ? 1 << 20 : INT32_MAX;
 }
 
-/* Drops the log's records up to `index`, which a snapshot now covers. */
 void kraft_compact(struct kraft *kraft, uint64_t index)
 {
     must(index >= kraft->log.first && index <= kraft->view.applied);

@@ -6,9 +6,9 @@
 
 /* ---- the timer ---- */
 
-/* Draws the next random number from the node's sequence for the current epoch. */
 uint64_t kraft_random_between(struct kraft *kraft, uint64_t low, uint64_t high)
 {
+    /* The node has a separate random sequence for each epoch. */
     uint64_t stream = chance_draw(kraft->input->chance_key, kraft->view.term);
     return chance_between(chance_draw(stream, kraft->draws++), low, high);
 }
@@ -132,7 +132,6 @@ static bool is_better_successor(const struct kraft_voter *a, const struct kraft_
     return a->match != b->match ? a->match > b->match : a->id < b->id;
 }
 
-/* Steps down as leader, and ranks the voters as successors: `first`, then by log length. */
 void kraft_resign(struct kraft *kraft, uint32_t first)
 {
     for (uint32_t i = 0; i < kraft->voter_count; i++) {
@@ -147,10 +146,10 @@ void kraft_resign(struct kraft *kraft, uint32_t first)
     kraft_set_election_timer(kraft);
 }
 
-/* Adopts the epoch and leader that a received message names. If the message names this node as the
- * leader, only the epoch is adopted. Such a message can arrive after the node has lost its disk. */
 void kraft_observe_epoch(struct kraft *kraft, uint64_t epoch, uint32_t leader)
 {
+    /* If the message names this node as the leader, only the epoch is adopted. Such a message can
+     * arrive after the node has lost its disk. */
     bool later = epoch > kraft->view.term;
     if (later)
         kraft_store_epoch_and_vote(kraft, epoch, RAFT_NONE);

@@ -29,8 +29,6 @@ static void sync_voter_table(struct kraft *kraft)
     kraft->votes = raft_set_has(ids, kraft->id);
 }
 
-/* Applies the log's voter changes up to `index` to `members`, which must hold the members at the
- * start of the log. Returns the index at which the resulting membership took effect. */
 uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
                                     struct raft_members *members)
 {
@@ -45,8 +43,6 @@ uint64_t kraft_replay_voter_changes(const struct kraft *kraft, uint64_t index,
     return from;
 }
 
-/* Recomputes the members and the voter table from all voter changes in the log, committed or
- * not. */
 void kraft_reload_voters(struct kraft *kraft)
 {
     kraft->members = kraft->base;

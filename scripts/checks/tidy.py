@@ -234,9 +234,29 @@ def guard(path, text, found):
         found.append(f"{path}: its include guard is not {name}")
 
 
+def exempt_files() -> set[str]:
+    return set(pathlib.Path("scripts/lint-exempt.txt").read_text().splitlines())
+
+
+def commented_functions(text: str) -> dict[str, int]:
+    """The line of each public function that has a comment directly above it."""
+    pattern = r"^/\*(?:[^*]|\*(?!/))*\*/\n(?!static\b|typedef\b)\w[\w\s*]*?[\s*](\w+)\("
+    return {match[1]: line_of(text, match.start()) for match in re.finditer(pattern, text, re.M)}
+
+
+def documented_twice(texts: dict[str, str]) -> list[str]:
+    """The header says what a function does. A comment on how it works belongs in its body."""
+    exempt = exempt_files()
+    header_of = {name: path for path, text in texts.items() if path.endswith(".h")
+                 for name in commented_functions(text)}
+    return [f"{path}:{line}: {name} is already documented in {header_of[name]}"
+            for path, text in texts.items() if path.endswith(".c") and path not in exempt
+            for name, line in commented_functions(text).items() if name in header_of]
+
+
 def shared_type_names(headers: dict[str, str]) -> list[str]:
     """A search for a type must find one definition. Files that lint exempts may share names among themselves."""
-    exempt = set(pathlib.Path("scripts/lint-exempt.txt").read_text().splitlines())
+    exempt = exempt_files()
     homes: dict[str, list[str]] = {}
     for path, code in headers.items():
         for name in re.findall(r"^(?:struct|enum|union) (\w+) \{", code, re.M):
@@ -284,7 +304,7 @@ def proofs(found):
 
 
 def main():
-    graph, headers, found = {}, {}, []
+    graph, headers, texts, found = {}, {}, {}, []
     files = [file for folder in ("raft", "sim", "tests") for kind in ("c", "h", "def")
              for file in sorted(pathlib.Path(folder).rglob(f"*.{kind}"))]
     for file in files:
@@ -297,6 +317,7 @@ def main():
         words(path, code, found)
         if file.suffix == ".def":
             continue
+        texts[path] = text
         product = not path.startswith("tests/")
         heads(path, lines, found)
         includes(path, text, graph, found)
@@ -308,6 +329,7 @@ def main():
             headers[path] = code
     found += unmatched_patterns([str(file) for file in files])
     found += shared_type_names(headers)
+    found += documented_twice(texts)
     rings(graph, found)
     tables(found)
     proofs(found)

@@ -27,7 +27,6 @@ struct piece {
 
 typedef const char *name_of(uint32_t number);
 
-/* Returns the JSON name of an input kind, such as "receive", or NULL if there is no such kind. */
 const char *call_name(uint32_t input)
 {
     static const char *const calls[] = {
@@ -754,8 +753,6 @@ static bool read_answer_field(struct cursor *cursor, uint32_t key, void *context
     }
 }
 
-/* Parses one JSON line from the user's Raft program into `answer`, and updates the fields of
- * `state` that the line contains. */
 bool answer_parse(struct program_answer *answer, const char *line, size_t size,
                   struct raftsim_state *state, struct error *error)
 {

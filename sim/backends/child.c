@@ -130,8 +130,6 @@ _Noreturn static void start_supervisor(const char *file, int control_socket, con
     run_supervisor(STDIN_FILENO, &(struct supervisor){.program = program, .errors = STDOUT_FILENO});
 }
 
-/* Starts the program `file` under a supervisor process, with pipes to its standard input and
- * output. Returns false and sets errno if the pipes or the supervisor cannot be created. */
 bool child_start(struct child *child, const char *file)
 {
     int in[2] = {-1, -1}, out[2] = {-1, -1}, control_socket[2] = {-1, -1};
@@ -159,8 +157,6 @@ bool child_start(struct child *child, const char *file)
     return false;
 }
 
-/* Copies the end of the child's standard error into `output`. If `exits` is set, first gives the
- * child time to exit. */
 void child_last_output(const struct child *child, bool exits, struct last_output *output)
 {
     char tail[TAIL_SIZE];
@@ -174,7 +170,6 @@ void child_last_output(const struct child *child, bool exits, struct last_output
     last_output_set(output, sent ? tail : "");
 }
 
-/* Kills the child immediately, by asking the process that supervises it to do so. */
 void child_kill(struct child *child)
 {
     ssize_t sent = child->owner == getpid() ? write(child->control_socket, &(char){KILL}, 1) : 0;
@@ -182,8 +177,6 @@ void child_kill(struct child *child)
     child_close_and_wait(child);
 }
 
-/* Closes the pipes to the child. If this process started the child, also waits until the child is
- * gone: its supervisor kills it unless it exits within GRACE_MS. */
 void child_close_and_wait(struct child *child)
 {
     if (!child->owner)

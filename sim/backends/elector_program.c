@@ -339,8 +339,6 @@ static void close_node(void *self)
 
 /* ---- opening and closing a program ---- */
 
-/* Starts a user's elector program, and returns rules that forward each step to it. `build` is the
- * hash of the file. Returns NULL and sets `error` on failure. */
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error)
 {
@@ -359,9 +357,6 @@ const struct elector_rules *elector_program_open(const char *file, uint64_t buil
     return rules;
 }
 
-/* Tells raftsim to give up on a broken elector program. After a hang, later runs fail without
- * calling the program. In a forked worker process, they also do so after RESTARTS_MAX restarts of
- * the program. */
 void elector_program_skip_after_hang(const struct elector_rules *rules)
 {
     struct program *program = (struct program *)(uintptr_t)rules;
@@ -369,7 +364,6 @@ void elector_program_skip_after_hang(const struct elector_rules *rules)
     program->main_pid = getpid();
 }
 
-/* Returns the buffer that receives the program's standard error when it fails. */
 struct last_output *elector_program_last_output(const struct elector_rules *rules)
 {
     return &((struct program *)(uintptr_t)rules)->last_output;

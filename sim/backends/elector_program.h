@@ -7,8 +7,9 @@
 #include "sim/base/base.h"
 #include "sim/base/last_output.h"
 
-/* Starts the program and sends it the "hello" call. Returns NULL and sets `error` on failure. One
- * process runs the electors of all nodes. */
+/* Starts the program, sends it the "hello" call, and returns rules that forward each step to it.
+ * `build` is the hash of the file. Returns NULL and sets `error` on failure. One process runs the
+ * electors of all nodes. */
 const struct elector_rules *elector_program_open(const char *file, uint64_t build,
                                                  struct error *error);
 /* Tells raftsim to give up on a broken elector program, so that a test suite does not take hours.

@@ -137,7 +137,6 @@ static void on_fork(void)
         abort_call(guard, FORKED);
 }
 
-/* Forks without the guard reporting it as a fork() by the user's code. */
 pid_t guard_fork(void)
 {
     struct guard *guard = current_guard();
@@ -200,7 +199,6 @@ void guard_add_resource(struct process_resource *kept)
     guard->kept = kept;
 }
 
-/* Returns the head of the list of resources that are closed at exit, or NULL. */
 struct process_resource *guard_resources(void)
 {
     struct guard *guard = current_guard();
@@ -362,16 +360,12 @@ static void call_action_under_guard(void *context)
     guard_call(attempt->guard, 1, attempt->act, attempt->context);
 }
 
-/* Calls `act` in a forked child process. Returns NULL, or a message about how the call failed. */
 const char *guard_call_in_fork(struct guard *guard, void (*act)(void *context), void *context)
 {
     return run_in_forked_child(guard, call_action_under_guard,
                                &(struct attempt){guard, act, context});
 }
 
-/* Tries the run in a forked child first, to find a call into user code that would kill this process
- * or change its state, such as by closing stderr. A worker process does this only for its first
- * FIRST_RUNS runs, unless user code has already crashed or changed some process. */
 void guard_try_run_in_fork(void (*run)(void *context), void *context)
 {
     struct guard *guard = current_guard();
@@ -404,8 +398,6 @@ _Noreturn static void restart_worker(struct guard *guard)
     _exit(WORKER_AGAIN);
 }
 
-/* Exits this worker process if the last run changed process-wide state, such as file descriptors.
- * Does nothing in the main process. */
 void guard_exit_if_state_changed(void)
 {
     struct guard *guard = current_guard();
@@ -417,8 +409,6 @@ void guard_exit_if_state_changed(void)
     _exit(1);
 }
 
-/* If the call into user code with this `id` killed the forked child of the trial run, returns the
- * child's last line of stderr. Otherwise returns "". */
 const char *guard_last_output(const struct guard *guard, uint64_t id)
 {
     const char *line = id == guard->fatal_call ? guard->last_output : "";
@@ -436,8 +426,6 @@ const char *guard_last_output(const struct guard *guard, uint64_t id)
 
 /* ---- a call ---- */
 
-/* Calls user code. Returns NULL if the call returned normally, or else a message about the crash,
- * exit or hang. */
 const char *guard_call(struct guard *guard, uint64_t id, void (*call)(void *context), void *context)
 {
     if (id == guard->fatal_call)

@@ -286,8 +286,6 @@ static void host_fail_at_library_request(void *sim, const char *why)
     mark_quoted_text(node->output, strlen(gave_up));
 }
 
-/* Fails the node for a mistake that raftsim found, such as an invalid answer from a user's program.
- * `what` is raftsim's own description of the mistake. */
 void host_mark_failed(void *sim, const char *what)
 {
     fail_node(sim, "%s", what);
@@ -300,7 +298,6 @@ void host_set_failure_callback(void *sim, void (*failed)(void *context), void *c
     node->failure_context = context;
 }
 
-/* Returns the library that the node `sim` runs. */
 const struct raftsim_library *host_library(const void *sim)
 {
     return ((const struct library_node *)sim)->library;
@@ -1110,7 +1107,6 @@ static const struct {
     {ABILITY_CHECK_QUORUM, RAFTSIM_CHECK_QUORUM, 2},
 };
 
-/* Wraps a user's library as a Raft backend, and marks the features that the library lacks. */
 struct raft_backend backend_from_library(const struct raftsim_library *library)
 {
     uint32_t lacks = 1u << RAFT_SET_TIMEOUT | 1u << RAFT_COMPACT | 1u << ABILITY_LATE_APPLY;

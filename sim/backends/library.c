@@ -96,8 +96,6 @@ static const struct raftsim_library *open_shared_object(const char *file, struct
     return NULL;
 }
 
-/* Loads a user's Raft backend from a shared library, or starts it as a program, and registers it
- * under `name` until raftsim exits. */
 bool library_load(const char *name, const char *file, struct error *error)
 {
     uint64_t build;
@@ -124,8 +122,6 @@ bool library_load(const char *name, const char *file, struct error *error)
     return true;
 }
 
-/* Returns true if user code may run inside raftsim's own process: this backend is user-supplied,
- * and at least one loaded backend, not necessarily this one, is a shared library. */
 bool library_shares_process(const struct raft_backend *backend)
 {
     for (struct process_resource *kept = backend->context ? guard_resources() : NULL; kept;
@@ -154,15 +150,12 @@ const struct raft_backend *library_find(const char *name)
     return loaded ? &loaded->backend : NULL;
 }
 
-/* Returns a copy of the backend's name that lasts until exit, or NULL if it is not loaded. */
 const char *library_name(const char *name)
 {
     const struct loaded *loaded = find_loaded_backend(name);
     return loaded ? loaded->name : NULL;
 }
 
-/* Starts the user's elector program and registers it until raftsim exits, unless it is already
- * loaded. */
 bool library_load_elector(const char *file, struct error *error)
 {
     uint64_t build;
@@ -192,7 +185,6 @@ const struct elector_rules *library_find_elector(const char *file)
     return NULL;
 }
 
-/* Moves the saved standard error of a user's program that has failed into `output`. */
 void library_take_last_output(struct last_output *output)
 {
     for (struct process_resource *kept = guard_resources(); kept; kept = kept->next) {

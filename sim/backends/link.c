@@ -50,8 +50,6 @@ static bool is_stray_line(const char *line)
     return (*line != '"' && *line != '}') || starts_with(line, "\"call\"");
 }
 
-/* If the answer contains accidental output, such as a debug print, quotes that output in
- * `error`. */
 void link_report_stray_line(const struct answer_line *answer, struct error *error)
 {
     for (size_t at = 0; at <= answer->size;) {
@@ -103,7 +101,6 @@ static bool read_answer_line(const struct program_link *link, struct answer_line
     }
 }
 
-/* Sends one line to the user's program over its pipe, and reads its one-line answer. */
 bool link_send_and_receive(const struct program_link *link, struct text *request,
                            struct answer_line *answer, struct error *error)
 {
@@ -122,15 +119,12 @@ bool link_send_and_receive(const struct program_link *link, struct text *request
     return true;
 }
 
-/* Marks the program's process as unusable, so that the next run starts a new one. */
 void link_mark_failed(const struct program_link *link)
 {
     if (link->lease)
         link->lease->unanswered = true;
 }
 
-/* Copies the end of the program's standard error into `output`. Does nothing if `output` already
- * holds text, or if the program is not reserved for this process. */
 void link_copy_stderr_tail(const struct program_link *link, struct last_output *output)
 {
     if (!output->text[0] && link->lease && link->lease->user == getpid())
@@ -157,14 +151,11 @@ void link_end(struct program_link *link)
     link->lease = NULL;
 }
 
-/* Reserves the user's program, so that no other raftsim process sends it requests. Returns false if
- * the program is not running, has failed, or is reserved by another process. */
 bool link_try_reserve(const struct program_link *link)
 {
     return link->lease && !link->lease->unanswered && acquire_lease(link);
 }
 
-/* Starts a new process of the program, after ending the previous one. */
 bool link_start(struct program_link *link, const char *file, struct error *error)
 {
     link_end(link);
@@ -177,7 +168,6 @@ bool link_start(struct program_link *link, const char *file, struct error *error
     return true;
 }
 
-/* Marks the lowest free node number as taken, and returns it. */
 size_t node_number_allocate(struct node_numbers *numbers)
 {
     size_t number = 0;

@@ -36,7 +36,7 @@ bool link_send_and_receive(const struct program_link *link, struct text *request
  * `error` with a message that quotes that line. */
 void link_report_stray_line(const struct answer_line *answer, struct error *error);
 /* Copies the end of the program's standard error into `output`, unless `output` already holds text
- * from an earlier failure. */
+ * from an earlier failure, or the program is not reserved for this process. */
 void link_copy_stderr_tail(const struct program_link *link, struct last_output *output);
 /* Marks the process as unusable after an invalid answer, so that the next run starts a new one. */
 void link_mark_failed(const struct program_link *link);

@@ -86,10 +86,9 @@ static void push_entry(struct library_log *log, struct raft_entry entry)
     log->changes[log->change_count++] = log->last;
 }
 
-/* Replaces the log with the entries on the node's disk. The entries' data is kept from before the
- * restart, unless the disk has no entries. */
 void library_log_load(struct library_log *log, const struct raft_durable *durable)
 {
+    /* The entries' data is kept from before the restart, unless the disk has no entries. */
     must(durable->first == 1);
     log->entries = make_room(log->entries, &log->room, 1, sizeof *log->entries);
     log->entries[0] = (struct raft_entry){0};
@@ -117,8 +116,6 @@ void library_log_truncate(struct library_log *log, uint64_t from)
         log->change_count--;
 }
 
-/* Converts a library's entry to the simulator's form, and appends it. Returns false if its kind or
- * data is invalid. */
 bool library_log_append(struct library_log *log, const struct raftsim_entry *from)
 {
     struct raft_entry entry = {.term = from->term};
@@ -162,8 +159,6 @@ struct raftsim_entry library_log_entry(const struct library_log *log, uint64_t i
     return (struct raftsim_entry){entry->term, kind, payload->size, payload->data};
 }
 
-/* Returns the membership as of entry `index`. Sets `from` to the index of the last membership
- * change at or before `index`, or to 0 if there is none. */
 struct raft_members library_log_members(const struct library_log *log,
                                         const struct raft_members *first, uint64_t index,
                                         uint64_t *from)
@@ -181,7 +176,6 @@ struct raft_members library_log_members(const struct library_log *log,
 
 /* ---- the log in a snapshot: all entries, then size and bytes of each payload ---- */
 
-/* Returns how many bytes library_log_pack writes for the log entries from 1 to `index`. */
 size_t library_log_packed_size(const struct library_log *log, uint64_t index)
 {
     size_t size = (size_t)index * sizeof *log->entries;
@@ -206,9 +200,6 @@ void library_log_pack(const struct library_log *log, uint64_t index, unsigned ch
     }
 }
 
-/* Replaces the log with the entries from 1 to `index`, which library_log_pack serialised into
- * `from`. Returns the first index at which the old log differed, or `index` + 1 if it already had
- * all those entries. */
 uint64_t library_log_unpack(struct library_log *log, uint64_t index, const unsigned char *from)
 {
     const unsigned char *payload = from + (size_t)index * sizeof *log->entries;

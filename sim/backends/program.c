@@ -359,8 +359,6 @@ static void start_first_process(void *context)
     first->ok = ensure_started(first->program, &first->program->shared);
 }
 
-/* Starts a user's Raft program, and returns a raftsim_library that forwards each step to that
- * program as JSON. Returns NULL and sets `error` on failure. */
 const struct raftsim_library *program_open(const char *file, struct error *error)
 {
     struct program *program = allocate(1, sizeof *program);
@@ -379,7 +377,6 @@ const struct raftsim_library *program_open(const char *file, struct error *error
     return NULL;
 }
 
-/* Returns the buffer that receives the program's standard error when it fails. */
 struct last_output *program_last_output(const struct raftsim_library *library)
 {
     return &((struct program *)(uintptr_t)library)->last_output;

@@ -5,8 +5,6 @@
 
 #include "sim/base/base.h"
 
-/* Resets the followers' recorded next and match indexes when a node starts. `nodes` is the highest
- * node id. */
 void library_progress_open(struct library_progress *progress, uint32_t nodes)
 {
     progress->shown =
@@ -23,11 +21,11 @@ void library_progress_close(struct library_progress *progress)
     free(progress->changed);
 }
 
-/* Lists in `view` the followers whose next or match index has changed. Lists all followers after a
- * new term or a membership change, because the leader may then have reset their progress. */
 void library_progress_update(struct library_progress *progress, const struct raftsim_state *state,
                              uint32_t leader, struct raft_view *view)
 {
+    /* List all followers after a new term or a membership change, because the leader may then have
+     * reset their progress. */
     bool anew = view->term != progress->term || view->configured != progress->configured;
     progress->step += anew ? 2 : 1;
     progress->term = view->term;

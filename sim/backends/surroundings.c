@@ -43,8 +43,6 @@ void capture_process_state(struct surroundings *now)
     snprintf(now->locale, sizeof now->locale, "%s", current_locale());
 }
 
-/* Describes the first change of a descriptor, the current directory, a signal handler or the locale
- * since `before`. Writes the text to `words` and returns it, or returns NULL if none changed. */
 const char *describe_process_state_change(const struct surroundings *before, char *words,
                                           size_t size)
 {

@@ -17,10 +17,11 @@ static unsigned char *align_up(void *address, size_t alignment)
     return (unsigned char *)address + -(uintptr_t)address % alignment;
 }
 
-/* Makes each block at least twice as large as the previous one; pages that stay untouched cost
- * nothing. Under AddressSanitizer each object gets its own block, so that overruns are detected. */
 void arena_grow(struct arena *arena, size_t bytes)
 {
+    /* Each block is at least twice as large as the previous one; pages that stay untouched cost
+     * nothing. Under AddressSanitizer each object gets its own block, so that overruns are
+     * detected. */
 #ifdef __SANITIZE_ADDRESS__
     const size_t alignment = 1;
 #else
@@ -34,7 +35,6 @@ void arena_grow(struct arena *arena, size_t bytes)
         system_prefer_huge_pages(arena->next, bytes / HUGE_PAGE * HUGE_PAGE);
 }
 
-/* Returns `array` if it can hold `need` elements, or else a larger copy in the arena. */
 void *arena_make_room(struct arena *arena, void *array, size_t *room, size_t need, size_t size)
 {
     if (__builtin_expect(need <= *room, 1))

@@ -10,7 +10,6 @@ static void begin_cell(struct csv *csv)
         fputc(',', csv->out);
 }
 
-/* Writes one text cell, quoted if needed. A leading apostrophe defuses spreadsheet formulas. */
 void csv_write_text(struct csv *csv, const char *words)
 {
     const char *quote = strpbrk(words, ",\"\r\n") ? "\"" : "";
@@ -25,8 +24,6 @@ void csv_write_text(struct csv *csv, const char *words)
     fputs(quote, csv->out);
 }
 
-/* Writes one cell that holds a number with up to six decimals. NaN and infinity give an empty
- * cell. */
 void csv_write_number(struct csv *csv, double number)
 {
     begin_cell(csv);

@@ -21,8 +21,6 @@ static const char *next_file(const char *name)
     return skip_string(skip_string(name));
 }
 
-/* Returns the content of a file that is compiled into raftsim, or NULL. Such a file's path begins
- * with "built-in:". */
 const char *embedded_text(const char *path)
 {
     const char *wanted = strip_built_in_prefix(path);
@@ -32,8 +30,6 @@ const char *embedded_text(const char *path)
     return NULL;
 }
 
-/* Iterates over the compiled-in files below `folder`. Returns the path that follows `previous`,
- * relative to `folder`, or NULL after the last. */
 const char *embedded_next(const char *folder, const char *previous)
 {
     const char *wanted = strip_built_in_prefix(folder);

@@ -10,7 +10,7 @@
  * it. */
 extern const char embedded_files[];
 
-/* Returns the text of the embedded file at this path, or NULL. */
+/* Returns the text of the embedded file at this path, which begins with "built-in:", or NULL. */
 const char *embedded_text(const char *path);
 /* Iterates over the embedded files below `folder`. Returns the next path relative to the folder, or
  * NULL after the last. Pass the last result as `previous`, or NULL to start. */

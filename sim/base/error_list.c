@@ -10,8 +10,6 @@ static bool is_same_error(const struct listed_error *a, const struct listed_erro
     return a->order == b->order && strcmp(a->sentence, b->sentence) == 0;
 }
 
-/* Counts a failure, and inserts its error in order of position unless it is a duplicate or
- * ERRORS_MAX are listed. The first error added is also copied to `first`. */
 void error_list_add(struct error_list *errors, const struct place *place, const struct error *error,
                     struct error *first)
 {
@@ -36,8 +34,6 @@ void error_list_add(struct error_list *errors, const struct place *place, const 
     errors->items[at] = added;
 }
 
-/* Appends the first ERRORS_SHOWN errors, one per line. If needed, a last line says how many more
- * there are, or that the rest of the file was not checked. */
 void error_list_write(const struct error_list *errors, const char *file, struct text *lines)
 {
     for (size_t i = 0; i < errors->count && i < ERRORS_SHOWN; i++)

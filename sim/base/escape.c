@@ -7,8 +7,6 @@
 
 #include "raft/must.h"
 
-/* Decodes the first character into `code`, and returns its length in bytes. An invalid byte has
- * length 1, and gives the surrogate 0xdc00 + byte. */
 size_t utf8_decode(const char *text, uint32_t *code)
 {
     static const struct {
@@ -47,8 +45,6 @@ static bool needs_escaping(uint32_t code)
            (code & ~0x7ffU) == 0xd800;
 }
 
-/* Returns the number of bytes before the first character that needs escaping, such as a control
- * character. */
 size_t safe_prefix_length(const char *text)
 {
     size_t at = 0;
@@ -62,7 +58,6 @@ size_t safe_prefix_length(const char *text)
     return at;
 }
 
-/* Writes the first character of `text` as a \uXXXX escape, and returns its length in `text`. */
 size_t escape_first_char(const char *text, char escape[ESCAPE_SIZE])
 {
     uint32_t code;
@@ -71,8 +66,6 @@ size_t escape_first_char(const char *text, char escape[ESCAPE_SIZE])
     return size;
 }
 
-/* Copies `text` to `shown`, with control and other unsafe characters as \uXXXX escapes. Truncates
- * the result to fit in `room` bytes. */
 void escape_into(char *shown, size_t room, const char *text)
 {
     size_t count = 0;

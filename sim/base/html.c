@@ -25,7 +25,6 @@ void html_add_escaped(struct text *html, const char *words)
     text_close(&safe);
 }
 
-/* Appends an element with `words` as its escaped content. `tag` may include attributes. */
 void html_element(struct text *html, const char *tag, const char *words)
 {
     text_add(html, "<%s>", tag);
@@ -33,7 +32,6 @@ void html_element(struct text *html, const char *tag, const char *words)
     text_add(html, "</%.*s>", (int)strcspn(tag, " "), tag);
 }
 
-/* Appends multi-line text to the page, HTML-escaped and with its newlines kept. */
 void html_lines(struct text *html, const char *lines)
 {
     struct text line = {0};

@@ -7,7 +7,8 @@
 void html_add_escaped(struct text *html, const char *words);
 /* Appends escaped text for a <pre> element, keeping its newlines. */
 void html_lines(struct text *html, const char *lines);
-/* Appends an element that contains `words`. `tag` may include attributes, as in "td class=wide". */
+/* Appends an element that contains `words`, escaped. `tag` may include attributes, as in "td
+ * class=wide". */
 void html_element(struct text *html, const char *tag, const char *words);
 
 #endif

@@ -72,7 +72,6 @@ static const char *blank_comments_and_commas(const char *at, const char *end, ch
     return at;
 }
 
-/* Parses JSON that may contain comments and trailing commas. */
 bool json_open_commented(struct json *json, const char *file, const char *text, size_t size,
                          struct error *error)
 {
@@ -104,7 +103,6 @@ static const char *skip_comments(const char *at, const char *end)
     return NULL;
 }
 
-/* Returns true if the text, after any comments, starts like a JSON object. */
 bool json_begins_object(const char *text, size_t size)
 {
     const char *first = skip_comments(text, text + size);

@@ -9,7 +9,6 @@
  * tail would miss the error. */
 enum { LINES_MAX = 20, LINE_SIZE = 240 };
 
-/* Stores the last non-blank lines of a program's output, escaped for display. */
 void last_output_set(struct last_output *output, const char *raw)
 {
     size_t used = 0, count = 0;

@@ -7,7 +7,7 @@ struct last_output {
     char text[2048];
 };
 
-/* Keeps the last lines of `raw` that are not blank. Long lines are cut. */
+/* Keeps the last lines of `raw` that are not blank, escaped for display. Long lines are cut. */
 void last_output_set(struct last_output *output, const char *raw);
 
 #endif

@@ -41,8 +41,6 @@ void latencies_add(struct latencies *latencies, uint64_t ns)
     latencies->count++;
 }
 
-/* Returns the latency with this rank, where rank 1 is the shortest. Once the latencies are in a
- * histogram, returns the longest latency in that rank's bucket. */
 uint64_t latencies_at(const struct latencies *latencies, uint64_t rank)
 {
     must(rank >= 1 && rank <= latencies->count);

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-/* Appends `words` to `text`, escaped for use inside an HTML <pre> block. */
 void markdown_escape_pre(struct text *text, const char *words)
 {
     struct text safe = {0};
@@ -20,7 +19,6 @@ void markdown_escape_pre(struct text *text, const char *words)
     text_close(&safe);
 }
 
-/* Appends `words` to `text`, with Markdown's special characters written as HTML entities. */
 void markdown_escape_inline(struct text *text, const char *words)
 {
     struct text safe = {0};

@@ -191,8 +191,6 @@ static void postpone_page_eviction(struct packed_pages *pages, size_t number)
     }
 }
 
-/* Returns the row at `index`, which is in the compressed part of the array. Decompresses the row's
- * page unless that page is already cached. */
 void *packed_access_compressed_row(const struct packed *array, const struct row_type *type,
                                    uint64_t index)
 {

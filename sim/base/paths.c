@@ -32,7 +32,6 @@ bool paths_contain(const struct paths *paths, const char *path)
     return false;
 }
 
-/* Returns true if both paths exist and lead to the same file or folder. */
 bool path_is_same(const char *one, const char *other)
 {
     struct stat first, second;
@@ -69,7 +68,6 @@ static struct joined_path folder_of(const char *path)
     return folder;
 }
 
-/* Returns true if writing to either path would write the same regular file, new or existing. */
 bool path_is_same_output(const char *one, const char *other)
 {
     struct stat file;
@@ -84,14 +82,12 @@ static int compare_paths(const void *a, const void *b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* Returns true for a folder on disk, or a "built-in:" folder that is compiled into raftsim. */
 bool path_is_folder(const char *path)
 {
     struct stat status;
     return embedded_next(path, NULL) || (stat(path, &status) == 0 && S_ISDIR(status.st_mode));
 }
 
-/* Appends the paths of the folder's entries, sorted and without hidden ones. */
 bool paths_add_entries(struct paths *paths, const char *folder, struct error *error)
 {
     DIR *stream = opendir(folder);
@@ -118,7 +114,6 @@ bool paths_add_entries(struct paths *paths, const char *folder, struct error *er
     return true;
 }
 
-/* Returns true if `text` ends with `ending` and is longer than it. */
 bool ends_with(const char *text, const char *ending)
 {
     size_t length = strlen(text), rest = strlen(ending);
@@ -145,8 +140,6 @@ static void add_built_in_files_below(struct paths *paths, const char *folder,
     text_close(&path);
 }
 
-/* Adds the files below `folder` that `is_wanted` accepts. Does not follow symbolic links to
- * folders, because they may form a cycle. */
 bool paths_add_recursively(struct paths *paths, const char *folder,
                            bool (*is_wanted)(const char *path), struct error *error)
 {

@@ -38,7 +38,8 @@ bool path_is_folder(const char *path);
 
 /* Adds the folder's entries except hidden ones, in the same order on every machine. */
 bool paths_add_entries(struct paths *paths, const char *folder, struct error *error);
-/* Recursively adds the files below `folder` that `is_wanted` accepts, including broken links. */
+/* Recursively adds the files below `folder` that `is_wanted` accepts, including broken links. Does
+ * not follow symbolic links to folders, because they may form a cycle. */
 bool paths_add_recursively(struct paths *paths, const char *folder,
                            bool (*is_wanted)(const char *path), struct error *error);
 

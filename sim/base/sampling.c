@@ -7,8 +7,6 @@
 #pragma STDC FP_CONTRACT OFF
 #endif
 
-/* Adds one run to the sums. Of the run's `count` observations, `hits` had the outcome of
- * interest. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count)
 {
     if (count == 0)
@@ -55,7 +53,6 @@ static double effective_size(const struct run_hits *sums)
     return fmin(fmax(effective, min_effective_size(sums)), count);
 }
 
-/* Returns the 95 % confidence interval for the fraction of observations that are hits. */
 struct confidence hit_rate_interval(const struct run_hits *sums)
 {
     if (sums->count == 0)
@@ -65,8 +62,6 @@ struct confidence hit_rate_interval(const struct run_hits *sums)
                          effective);
 }
 
-/* Returns the 95 % confidence interval for the total number of hits. If the hits cluster in a few
- * runs, they count as fewer independent events, which widens the interval. */
 struct confidence hit_total_interval(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);
@@ -112,11 +107,11 @@ void effective_size_add_value(struct size_estimator *size_estimator, size_t run,
         values->above[i] += value > size_estimator->limits[i];
 }
 
-/* Frees the state and returns the effective sample size. The size is estimated at p50, p90 and p99,
- * and the smallest estimate is used. The tail alone is not enough: it has so few values that it can
- * miss a correlation that shows at the median. */
 uint64_t effective_size_finish(struct size_estimator *size_estimator)
 {
+    /* The size is estimated at p50, p90 and p99, and the smallest estimate is used. The tail alone
+     * is not enough: it has so few values that it can miss a correlation that shows at the
+     * median. */
     struct run_hits sums[LIMITS] = {{0}};
     for (size_t run = 0; run < size_estimator->run_count; run++)
         for (size_t i = 0; i < LIMITS; i++)
@@ -132,9 +127,6 @@ uint64_t effective_size_finish(struct size_estimator *size_estimator)
     return max_u64((uint64_t)effective, 1);
 }
 
-/* Finds the two ranks among `all` values that bound the 95 % confidence interval of the quantile
- * numerator/denominator. `independent` is the effective sample size. Returns false if it is too
- * small. */
 bool quantile_interval_ranks(uint64_t all, uint64_t independent, uint64_t numerator,
                              uint64_t denominator, struct ranks *ranks)
 {

@@ -19,11 +19,11 @@ struct run_hits {
 /* Adds one run in which `hits` out of `count` observations had the outcome of interest. A run with
  * no observations is ignored. */
 void run_hits_add(struct run_hits *sums, uint64_t hits, uint64_t count);
-/* Returns the confidence interval for the fraction of observations that are hits. */
+/* Returns the 95 % confidence interval for the fraction of observations that are hits. */
 struct confidence hit_rate_interval(const struct run_hits *sums);
-/* Returns the confidence interval for the expected total number of hits. Each run must have been
- * added with a count of 1. This is the Poisson interval if there is only one run, or if runs differ
- * no more than chance explains. It is wider if the hits cluster in a few runs. */
+/* Returns the 95 % confidence interval for the expected total number of hits. Each run must have
+ * been added with a count of 1. This is the Poisson interval if there is only one run, or if runs
+ * differ no more than chance explains. It is wider if the hits cluster in a few runs. */
 struct confidence hit_total_interval(const struct run_hits *sums);
 
 /* ---- quantiles ---- */

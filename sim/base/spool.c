@@ -42,7 +42,6 @@ static bool are_all_values_equal(const void *block)
     return memcmp(block, (const char *)block + sizeof(double), BLOCK_SIZE - sizeof(double)) == 0;
 }
 
-/* Empties the full buffer by storing it as a block, or allocates the buffer on first use. */
 void spool_make_room(struct spool *spool, struct spool_file *file)
 {
     if (!spool->items) {

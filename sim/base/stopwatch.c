@@ -11,8 +11,6 @@ static uint64_t clock_ns(clockid_t clock)
     return (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec;
 }
 
-/* Returns elapsed real time, as opposed to simulated time, in nanoseconds. The clock is monotonic
- * and starts at an arbitrary instant, so it does not tell the time of day. */
 uint64_t wall_ns(void)
 {
     return clock_ns(CLOCK_MONOTONIC);
@@ -31,13 +29,11 @@ double wall_s(void)
     return (double)wall_ns() / 1e9;
 }
 
-/* Returns the current Unix time in seconds. */
 int64_t date_s(void)
 {
     return (int64_t)(clock_ns(CLOCK_REALTIME) / NS_PER_S);
 }
 
-/* Returns the CPU seconds that this process has used. */
 double processor_s(void)
 {
     return (double)clock_ns(CLOCK_PROCESS_CPUTIME_ID) / 1e9;

@@ -65,8 +65,6 @@ static uint64_t smallest_quota(const char *root, const char *cgroup, bool is_v2)
     return smallest;
 }
 
-/* Returns the CPU quota of this process's cgroups in whole CPUs, or UINT32_MAX if there is none.
- * `root` is prepended to the /proc and /sys paths. */
 uint32_t system_cpu_limit(const char *root)
 {
     struct text path = {0};
@@ -91,7 +89,6 @@ uint32_t system_cpu_limit(const char *root)
     return (uint32_t)limit;
 }
 
-/* Returns how many CPUs this process may use. */
 uint32_t system_processors(void)
 {
     long count = sysconf(_SC_NPROCESSORS_ONLN);
@@ -138,7 +135,6 @@ struct system_load system_load(void)
     return load;
 }
 
-/* Returns this process's peak resident memory (RSS), in bytes. */
 uint64_t process_peak_rss_bytes(void)
 {
     struct rusage usage;
@@ -159,8 +155,6 @@ static bool resolve_path(char *path, size_t size)
     return fits;
 }
 
-/* Stores the path of the running executable in `path`, or else that of the first raftsim in $PATH.
- * Returns false on failure. */
 bool system_program_path(char *path, size_t size)
 {
 #ifdef LINUX
@@ -220,7 +214,6 @@ void system_close_fds_from(int first)
         close(descriptor);
 }
 
-/* Asks Linux to kill this process when its parent exits. Does nothing on other systems. */
 void system_die_with_parent(void)
 {
 #ifdef LINUX
@@ -228,7 +221,6 @@ void system_die_with_parent(void)
 #endif
 }
 
-/* Starts a new session. On Linux, this process then also adopts its orphaned descendants. */
 void system_start_session_as_reaper(void)
 {
     setsid();
@@ -237,7 +229,6 @@ void system_start_session_as_reaper(void)
 #endif
 }
 
-/* Kills this process's descendants on Linux, or else its process group. Does not return. */
 void system_kill_session_and_exit(void)
 {
 #ifdef LINUX

@@ -5,9 +5,9 @@
 
 #include "sim/base/text.h"
 
-/* Uses mkstemp, because tmpfile() ignores TMPDIR. */
 FILE *open_temporary(void)
 {
+    /* Use mkstemp, because tmpfile() ignores TMPDIR. */
     const char *folder = getenv("TMPDIR");
     struct text path = {0};
     text_add(&path, "%s/raftsim-XXXXXX", folder && *folder ? folder : "/tmp");

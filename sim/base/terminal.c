@@ -16,8 +16,6 @@ static bool is_smart_terminal(int descriptor)
     return isatty(descriptor) == 1 && !(name && strcmp(name, "dumb") == 0);
 }
 
-/* Returns the width of stdout's terminal, clamped to COLUMNS_LEAST..COLUMNS_MOST, or COLUMNS_USUAL
- * if the width is unknown. */
 size_t terminal_columns(void)
 {
     struct winsize size = {0};
@@ -57,7 +55,6 @@ static bool is_progress_update_due(const struct progress *progress)
            (progress->shown_s > 0 ? progress->shown_s : progress->since_s) + LOG_EVERY_S;
 }
 
-/* Prints a progress line to stderr, unless the previous one was printed too recently. */
 void progress_line(struct progress *progress, const char *format, ...)
 {
     if (!is_progress_update_due(progress))
@@ -71,7 +68,6 @@ void progress_line(struct progress *progress, const char *format, ...)
     fputs(progress->rewrites ? " \033[K" : "\n", stderr);
 }
 
-/* Prints how many of `all` units are done and the estimated time left, if an update is due. */
 void progress_show(struct progress *progress, uint64_t done, uint64_t all)
 {
     if (!is_progress_update_due(progress))
@@ -90,7 +86,6 @@ void progress_show(struct progress *progress, uint64_t done, uint64_t all)
     text_close(&rest);
 }
 
-/* Erases the progress line from the terminal, if one is shown. */
 void progress_end(struct progress *progress)
 {
     if (!progress->rewrites || progress->shown_s <= 0)

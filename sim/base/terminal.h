@@ -21,7 +21,7 @@ struct progress {
     bool rewrites;
 };
 struct progress progress_begin(const char *what);
-/* Prints a progress line, unless the previous one was printed too recently. */
+/* Prints a progress line to stderr, unless the previous one was printed too recently. */
 void progress_line(struct progress *progress, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Prints how many of `all` units are done and the estimated time left, unless a progress line was

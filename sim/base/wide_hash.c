@@ -8,7 +8,6 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-/* Computes the XXH3 hash; GCC on x86-64 compiles this copy with AVX2 instructions. */
 uint64_t xxh3_hash_avx2(const void *bytes, size_t size)
 {
     return XXH3_64bits(bytes, size);

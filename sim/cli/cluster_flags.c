@@ -20,13 +20,11 @@ bool take_preset(void *field, const char *argument, struct error *error)
                   suggest_hint(&suggestion).text);
 }
 
-/* Returns the file given with --settings, or NULL. */
 const char *settings_flag_file(const struct settings_flag *flag)
 {
     return *flag->deployed_item ? flag->deployed_item + strlen(SETTING_DEPLOYED) : NULL;
 }
 
-/* Returns false and sets `error` if a flag such as --nodes was given without --preset. */
 bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct error *error)
 {
     const char *flag = flags->nodes      ? "nodes"
@@ -66,8 +64,6 @@ static size_t setting_index_for_flag(const char *preset, const char *word)
     return position;
 }
 
-/* Moves the simulated system's own flags, such as etcd's --election-timeout, from argv into
- * `flags`. Fails if such a flag has an invalid value. */
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error)
 {
@@ -366,7 +362,6 @@ static bool resolve_objectives(struct resolved_cluster *cluster, const struct se
     return true;
 }
 
-/* Works out the cluster's size, settings and latencies from the flags and the settings file. */
 bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct cluster_flags *flags,
                                 const char *file, const struct settings *changes,
                                 struct error *error)

@@ -47,9 +47,9 @@ bool take_preset(void *field, const char *argument, struct error *error);
                 "take round trips and disk times from etcd's /metrics, saved as FILE", take_text,  \
                 at)
 
-/* Removes the flags that are specific to the preset's system, such as --election-timeout, from
- * argv. Call this before flags_read. Does nothing if neither --preset nor flags->preset names a
- * preset. */
+/* Moves the flags that are specific to the preset's system, such as --election-timeout, from argv
+ * into `flags`. Fails if one has an invalid value. Call this before flags_read. Does nothing if
+ * neither --preset nor flags->preset names a preset. */
 bool cluster_flags_extract_system_flags(struct cluster_flags *flags, int *argc, char **argv,
                                         struct error *error);
 /* Returns false and sets `error` if a flag such as --nodes was given without --preset. */

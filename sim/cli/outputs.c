@@ -83,22 +83,16 @@ static bool refers_to_file(void (*add_files)(struct paths *, const char *), cons
     return found;
 }
 
-/* Returns true if a flag's argument, such as FILE or KEY=FILE, names the existing file `path`,
- * directly or through a scenario that uses the file. */
 bool flag_argument_uses_file(const char *argument, const char *path)
 {
     return refers_to_file(add_input_files_of_flag, argument, path);
 }
 
-/* Returns true if an operand (a positional argument) names the existing file `path`, directly or
- * through a scenario or a folder of scenarios. */
 bool operand_uses_file(const char *operand, const char *path)
 {
     return refers_to_file(add_input_files_of_operand, operand, path);
 }
 
-/* Returns "a results file", "a baseline" or "a scenario" if `path` is such a file, or else NULL.
- * Callers use this to avoid overwriting these files by mistake. */
 const char *protected_file_kind(const char *path)
 {
     if (!path_is_regular(path))
@@ -113,8 +107,6 @@ const char *protected_file_kind(const char *path)
     return is_scenario ? "a scenario" : NULL;
 }
 
-/* Refuses to write a scenario over a results file, a baseline or another scenario. A scenario may
- * be overwritten if `is_own` says that the same command wrote it. */
 bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenario),
                            struct error *error)
 {
@@ -127,8 +119,6 @@ bool check_scenario_output(const char *path, bool (*is_own)(const cJSON *scenari
                   path, kind);
 }
 
-/* Adds the command's input files to folder->reserved, and checks that the folder can be written
- * without overwriting them. Prints any error, and returns an exit status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag)
 {
     struct error error;

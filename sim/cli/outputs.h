@@ -31,8 +31,9 @@ struct folder_flag {
     char **flags, **operands; /* point into one NULL-terminated array */
 };
 /* Checks that the command can write to the folder without overwriting a file named on its command
- * line. Call this before the first run. Returns 0 if writing is safe, or if the folder has no path.
- * Otherwise prints the reason and returns the exit status. */
+ * line, and adds those files to folder->reserved. Call this before the first run. Returns 0 if
+ * writing is safe, or if the folder has no path. Otherwise prints the reason and returns the exit
+ * status. */
 int check_output_folder(struct out_folder *folder, const struct folder_flag *flag);
 
 #endif

@@ -19,7 +19,6 @@
 #include "sim/scenario/deployed.h"
 #include "sim/scenario/settings.h"
 
-/* Prints to stderr why the scenario failed to load. */
 void print_errors(const struct scenario *scenario, const struct error *error)
 {
     struct text lines = {0};
@@ -28,8 +27,6 @@ void print_errors(const struct scenario *scenario, const struct error *error)
     text_close(&lines);
 }
 
-/* Runs a command that takes one scenario: parses the flags, loads the scenario, and calls
- * command->work. Returns the exit status. */
 int scenario_command(const struct scenario_command *command, int argc, char **argv)
 {
     struct scenario scenario;
@@ -46,7 +43,6 @@ int scenario_command(const struct scenario_command *command, int argc, char **ar
     return status;
 }
 
-/* Sets a bool to true, for a flag without an argument. */
 bool take_switch(void *field, const char *argument, struct error *error)
 {
     (void)argument, (void)error;
@@ -54,7 +50,6 @@ bool take_switch(void *field, const char *argument, struct error *error)
     return true;
 }
 
-/* Parses --format text or json into a bool, which is true for JSON. */
 bool take_text_or_json_format(void *field, const char *argument, struct error *error)
 {
     *(bool *)field = strcmp(argument, "json") == 0;
@@ -62,7 +57,6 @@ bool take_text_or_json_format(void *field, const char *argument, struct error *e
            refuse(error, "expected text or json, got '%.60s'", argument);
 }
 
-/* Parses --color auto, always or never into an enum colour_mode. */
 bool take_colour(void *field, const char *argument, struct error *error)
 {
     static const char *const names[] = {
@@ -75,13 +69,11 @@ bool take_colour(void *field, const char *argument, struct error *error)
     return refuse(error, "expected auto, always or never, got '%.60s'", argument);
 }
 
-/* Returns true if standard output should be coloured. */
 bool colour_wanted(enum colour_mode mode)
 {
     return mode == COLOUR_AUTO ? terminal_has_colours() : mode == COLOUR_ALWAYS;
 }
 
-/* Parses --format text, json or csv into an enum sweep_format. */
 bool take_sweep_format(void *field, const char *argument, struct error *error)
 {
     static const char *const names[] = {
@@ -94,7 +86,6 @@ bool take_sweep_format(void *field, const char *argument, struct error *error)
     return refuse(error, "expected text, json or csv, got '%.60s'", argument);
 }
 
-/* Parses a flag's argument, a whole number of at least 1, into the uint64_t at `field`. */
 bool take_count(void *field, const char *argument, struct error *error)
 {
     int64_t count;
@@ -104,7 +95,6 @@ bool take_count(void *field, const char *argument, struct error *error)
     return true;
 }
 
-/* Parses --seeds, a range such as "1..10000" or a single seed such as "7". */
 bool take_seeds(void *field, const char *argument, struct error *error)
 {
     struct seeds_flag *flag = field;
@@ -122,7 +112,6 @@ bool take_seeds(void *field, const char *argument, struct error *error)
            refuse(error, "expected seeds such as 1..10000, all below 2^53, got '%.60s'", argument);
 }
 
-/* Parses --runs N into a struct seeds_flag for the seeds 1 to N. */
 bool take_runs(void *field, const char *argument, struct error *error)
 {
     struct seeds_flag *flag = field;
@@ -132,7 +121,6 @@ bool take_runs(void *field, const char *argument, struct error *error)
     return take_count(&flag->last, argument, error);
 }
 
-/* Parses --seed, a number or a commit hash, into a struct seed_flag. */
 bool take_seed(void *field, const char *argument, struct error *error)
 {
     struct seed_flag *flag = field;
@@ -141,7 +129,6 @@ bool take_seed(void *field, const char *argument, struct error *error)
            refuse(error, "expected a number below 2^53 or a commit hash, got '%.60s'", argument);
 }
 
-/* Parses a flag's argument, a duration above 0 such as "5s", into a uint64_t of nanoseconds. */
 bool take_duration(void *field, const char *argument, struct error *error)
 {
     uint64_t *ns = field;
@@ -149,14 +136,11 @@ bool take_duration(void *field, const char *argument, struct error *error)
            (*ns > 0 || refuse(error, "expected a duration above 0"));
 }
 
-/* Returns the seed from --seed if that flag was given, or else the scenario's seed. */
 uint64_t seed_of(const struct seed_flag *flag, const struct scenario *scenario)
 {
     return flag->given ? flag->seed : scenario->seed;
 }
 
-/* Returns the seeds to run: those of --seeds or --runs, or else the scenario's, or else a default
- * range. */
 struct seeds_flag seed_range_of(const struct seeds_flag *flag, const struct scenario *scenario)
 {
     if (flag->given)
@@ -207,7 +191,6 @@ bool take_setting(void *field, const char *argument, struct error *error)
     return add_key_value_override(field, argument, "PATH=VALUE", error);
 }
 
-/* Parses a flag's metric name, and appends it to the list of requested metrics. */
 bool take_metrics(void *field, const char *argument, struct error *error)
 {
     enum { ASKED_MAX = 6 };
@@ -326,8 +309,6 @@ static bool add_user_code_setting(struct settings_flag *flag, const char *prefix
     return add_scenario_override(flag, override, error);
 }
 
-/* Parses --backend FILE or NAME=FILE, adds it to the scenario overrides, and loads the user's Raft
- * implementation from FILE. */
 bool take_backend(void *field, const char *argument, struct error *error)
 {
     const char *equals = strchr(argument, '=');
@@ -355,7 +336,6 @@ bool take_elector(void *field, const char *argument, struct error *error)
            library_load_elector(argument, error);
 }
 
-/* Parses a flag's argument, a percentage such as "5%", into a double (0.05). */
 bool take_tolerance(void *field, const char *argument, struct error *error)
 {
     char *end;

@@ -14,8 +14,6 @@ static void clear_fields_of_ended_calls(void *rows)
 
 const struct row_type call_type = {sizeof(struct call), clear_fields_of_ended_calls, NULL};
 
-/* Returns the value that the call saw: the id of the last command applied to the call's key when
- * the call was answered, or 0. */
 uint64_t call_value(const struct cluster_state *cluster, const struct call *call)
 {
     for (uint32_t at = call->prefix; at;) {

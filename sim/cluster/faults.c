@@ -74,8 +74,6 @@ static struct impact compute_fault_impact(const struct cluster_state *cluster,
     return impact;
 }
 
-/* Returns a mask of the message kinds that Raft nodes exchange, without broker or client
- * messages. */
 uint64_t raft_peer_message_mask(void)
 {
     enum { TO_BROKER, TO_BACKEND };
@@ -86,10 +84,9 @@ uint64_t raft_peer_message_mask(void)
     return kinds & ~(RAFT_MSG_BIT(CALL) | RAFT_MSG_BIT(CALL_REPLY));
 }
 
-/* Returns true if the fault applies to any message kind in the mask `kinds`. A fault without a
- * "kinds" parameter applies to all messages. */
 bool fault_hits_message_kinds(const struct deed *fault, uint64_t kinds)
 {
+    /* A fault without a "kinds" parameter applies to all messages. */
     const struct field *field = field_find(fault->action->fields, "kinds");
     uint64_t chosen = 0;
     if (field)
@@ -126,8 +123,6 @@ bool fault_matches(const struct cluster_state *cluster, const struct deed *fault
     return !query->running && (end_ns > during->from_ns || fault->began_ns >= during->from_ns);
 }
 
-/* Returns false if the fault is a network partition that leaves the query's link intact. Returns
- * true for every other fault, without checking that fault's links. */
 bool fault_may_affect_link(const struct cluster_state *cluster, const struct deed *fault,
                            struct fault_query query)
 {
@@ -136,8 +131,6 @@ bool fault_may_affect_link(const struct cluster_state *cluster, const struct dee
            fault_matches(cluster, fault, &query);
 }
 
-/* Returns the first matching fault that began after the fault `after`, or NULL. If `after` is NULL,
- * the search starts at the run's first fault. */
 const struct deed *fault_next(const struct cluster_state *cluster, const struct fault_query *query,
                               const struct deed *after)
 {
@@ -158,20 +151,16 @@ const struct deed *fault_previous(const struct cluster_state *cluster,
     return NULL;
 }
 
-/* Returns the matching fault that began last, or NULL. */
 const struct deed *fault_find(const struct cluster_state *cluster, struct fault_query query)
 {
     return fault_previous(cluster, &query, NULL);
 }
 
-/* Returns when the fault ended. For an active fault, returns its planned end, or NS_MAX. */
 uint64_t fault_end_ns(const struct deed *fault)
 {
     return fault->running ? min_u64(fault->planned_end_ns, NS_MAX) : fault->ended_ns;
 }
 
-/* Returns the time at which the fault ended for the query's node or link. A heal may have ended it
- * early there. */
 uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed *fault,
                           const struct fault_query *query)
 {
@@ -180,8 +169,6 @@ uint64_t fault_end_for_ns(const struct cluster_state *cluster, const struct deed
     return min_u64(fault_end_ns(fault), impact.healed_ns);
 }
 
-/* Returns the time of the first heal that freed only some of the fault's nodes or links, or
- * NS_MAX. */
 uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struct deed *fault)
 {
     const struct raft_set *healed = &fault->healed;

@@ -7,7 +7,6 @@ const char *node_name(const struct cluster_state *cluster, uint32_t id)
     return id ? cluster->scenario->nodes[id].name : "nobody";
 }
 
-/* Returns true unless a fault cuts the link. Over TCP, the reverse link must be up too. */
 bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to)
 {
     return from == to ||
@@ -22,8 +21,6 @@ bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, ui
            scenario->classes[scenario->link_classes[(size_t)from * cluster->stride + to]].bandwidth;
 }
 
-/* Returns the Raft leader with the highest term among the nodes that are up and not blocked, or
- * 0. */
 uint32_t cluster_leader(const struct cluster_state *cluster)
 {
     uint32_t leader = RAFT_NONE;
@@ -39,8 +36,6 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id)
     return members_vote(&cluster->members, id);
 }
 
-/* Returns true if the committed membership has changed since log index `*seen`, and updates
- * `*seen`. Returns false during a joint configuration. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
 {
     if (cluster->members_from == *seen || members_joint(&cluster->members))
@@ -67,7 +62,6 @@ static struct raft_set nodes_across_partition(const struct deed *fault, uint32_t
     return far;
 }
 
-/* Returns the far ends of the outgoing links of node `from` that the fault still affects. */
 struct raft_set deed_peers(const struct deed *fault, uint32_t from)
 {
     struct raft_set peers = {0};
@@ -83,14 +77,12 @@ struct raft_set deed_peers(const struct deed *fault, uint32_t from)
     return peers;
 }
 
-/* Returns true if the fault hit this link, and the link has not been healed since. */
 bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to)
 {
     return !(raft_set_has(&fault->healed, from) && raft_set_has(&fault->healed, to)) &&
            fault_targeted_link(fault, from, to);
 }
 
-/* Returns true if the fault affected this link when it began, even if it was healed since. */
 bool fault_targeted_link(const struct deed *fault, uint32_t from, uint32_t to)
 {
     if (from == to)

@@ -213,7 +213,7 @@ const char *node_name(const struct cluster_state *cluster, uint32_t id);
  * too, because it carries the acknowledgements. A node always reaches itself. */
 bool link_up(const struct cluster_state *cluster, uint32_t from, uint32_t to);
 bool bandwidth_is_limited(const struct cluster_state *cluster, uint32_t from, uint32_t to);
-/* Returns the running leader with the highest term, or 0 if there is none. */
+/* Returns the running, unblocked leader with the highest term, or 0 if there is none. */
 uint32_t cluster_leader(const struct cluster_state *cluster);
 /* Returns true if the node is a voter in the latest committed configuration. */
 bool is_voter(const struct cluster_state *cluster, uint32_t id);

@@ -15,8 +15,6 @@ static void clear_group(struct subscription_group *group)
     memset(group->audience, 0, sizeof group->audience);
 }
 
-/* Resets the stream of trace events for a new run: clears its violations, counters and
- * subscriptions. */
 void stream_open(struct stream *stream)
 {
     stream->judge.broken = stream->stopped = false;
@@ -95,8 +93,6 @@ find_or_add_group_with_room(struct subscription_group *group, const uint8_t *kin
     return group;
 }
 
-/* Subscribes an observer to the kinds of trace event in `kinds`, a list that ends with
- * RECORD_KINDS. */
 void cluster_subscribe(const struct cluster_state *cluster, const uint8_t *kinds,
                        struct subscription subscription)
 {
@@ -133,7 +129,6 @@ static bool continues_after_violation(const struct scenario *scenario, const cha
     return false;
 }
 
-/* Returns the violation of the named rule in this run, or NULL. */
 const struct judge *stream_find_violation(const struct stream *stream, const char *rule)
 {
     for (uint32_t i = 0; i < stream->damage_count; i++)
@@ -142,7 +137,6 @@ const struct judge *stream_find_violation(const struct stream *stream, const cha
     return stream->judge.broken && strcmp(stream->judge.rule, rule) == 0 ? &stream->judge : NULL;
 }
 
-/* Returns the first violation that shows a loss of data, or NULL. */
 const struct judge *stream_find_loss(const struct stream *stream)
 {
     if (stream->judge.broken && is_data_loss_rule(stream->judge.rule))
@@ -192,7 +186,6 @@ static struct judge *add_violation(const struct cluster_state *cluster, const ch
     return &stream->damage[stream->damage_count++];
 }
 
-/* Reports that an invariant was violated. `a` and `b` are the nodes involved, or 0. */
 void cluster_break(const struct cluster_state *cluster, const char *rule, uint32_t a, uint32_t b,
                    const char *format, ...)
 {
@@ -214,7 +207,6 @@ void cluster_break(const struct cluster_state *cluster, const char *rule, uint32
     va_end(arguments);
 }
 
-/* Reports the failure of a node's user-supplied Raft library as a violation. */
 void cluster_library_failed(const struct cluster_state *cluster, uint32_t id,
                             const struct raft_output *output)
 {
@@ -234,13 +226,11 @@ bool only_elector_is_user_code(const struct scenario *scenario)
     return scenario->elector && scenario->elector->build && !scenario->nodes[1].backend.build;
 }
 
-/* Returns true if the violation is a failure of the user's code, not of a safety rule. */
 bool judge_library_failed(const struct judge *judge)
 {
     return judge->broken && strcmp(judge->rule, LIBRARY_FAILED) == 0;
 }
 
-/* Returns the headline that the report prints for a violation of this rule. */
 const char *rule_headline(const struct scenario *scenario, const char *rule)
 {
     if (strcmp(rule, LIBRARY_FAILED) != 0)

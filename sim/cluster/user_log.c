@@ -7,8 +7,6 @@
 
 enum { KEPT = 1 << 14 };
 
-/* Stores a line that a user's code logged on this node, and emits a trace event for it. Drops the
- * line if KEPT / 2 lines were already stored after the first violation. */
 void cluster_log(const struct cluster_state *cluster, uint32_t node, const char *text)
 {
     struct stream *stream = cluster->stream;
@@ -33,8 +31,6 @@ void cluster_log(const struct cluster_state *cluster, uint32_t node, const char 
                                 .value = number});
 }
 
-/* Returns the user code's log line with this sequence number, or NULL if it has been
- * overwritten. */
 const struct user_line *user_log_line(const struct cluster_state *cluster, uint64_t number)
 {
     const struct stream *stream = cluster->stream;
@@ -61,8 +57,6 @@ static size_t collect_last_lines(const struct cluster_state *cluster, const stru
     return count;
 }
 
-/* Fills `found` with the user code's last log lines before the first violation or the end of the
- * run. Returns their count. Prefers lines from the nodes involved in the violation. */
 size_t user_log_last(const struct cluster_state *cluster,
                      const struct user_line *found[USER_LINES_SHOWN])
 {

@@ -28,7 +28,6 @@ static struct address parse_address(const char *text)
     return address;
 }
 
-/* Hashes a member's name or address. A host that has a port is normalised first. */
 uint64_t address_hash(const char *address)
 {
     struct address parts = parse_address(address);
@@ -106,7 +105,6 @@ static uint64_t find_id_under_other_address(const struct logs *logs, struct map 
     return ports == 1 && voters > 1 ? by_port : unlisted;
 }
 
-/* Merges members that are the same voter under another address. */
 void aliases_merge(struct logs *logs)
 {
     struct map listed = {0};

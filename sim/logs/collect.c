@@ -18,18 +18,17 @@ struct voter_list {
     uint64_t count, ids[VOTERS_MAX];
 };
 
-/* Marks a parsed line for removal by logs_remove_dropped_lines. */
 void parsed_line_drop(struct fact *fact)
 {
     free(fact->text);
     fact->text = NULL;
 }
 
-/* Marks a parsed line for removal, and counts it under the reason `fate`, such as "given twice".
- * One input line can yield several adjacent parsed lines, but is counted once. They are recognised
- * by `low_ns`, which holds a serial number of the input line until logs_order runs. */
 void parsed_line_drop_as(struct logs *logs, struct fact *fact, enum line_fate fate)
 {
+    /* One input line can yield several adjacent parsed lines, but is counted once. They are
+     * recognised by `low_ns`, which holds a serial number of the input line until logs_order
+     * runs. */
     logs->line_counts[fate] += logs->last_dropped_line != fact->low_ns;
     logs->last_dropped_line = fact->low_ns;
     parsed_line_drop(fact);
@@ -44,7 +43,6 @@ void logs_remove_dropped_lines(struct logs *logs)
     logs->count = kept;
 }
 
-/* Reorders the parsed lines in place, moving the one at from[i] to i. Overwrites `from`. */
 void logs_reorder_lines(struct logs *logs, size_t *from)
 {
     for (size_t first = 0; first < logs->count; first++) {
@@ -168,8 +166,6 @@ static bool keep_unless_repeat(struct logs *logs, const struct fact *fact, bool 
 
 /* ---- one match ---- */
 
-/* Stores a cluster setting, such as the election timeout, that a log line reports. Returns false
- * if the line reports none. */
 bool collect_setting(struct logs *logs, const struct match *match)
 {
     const struct fact *fact = &match->fact;
@@ -218,8 +214,6 @@ static size_t intern_voter_list(struct logs *logs, const struct match *match)
     return logs->list_count;
 }
 
-/* Stores a parsed log line, unless it is too old or repeats another. Takes over its text. Also
- * records the member addresses, voter list and hints about settings that the line gives. */
 void collect_parsed_line(struct logs *logs, struct match *match, bool newest_first)
 {
     const struct log_format *format = logs->format;
@@ -369,8 +363,6 @@ static void find_voters(struct logs *logs)
     free(replays);
 }
 
-/* Cleans up the parsed lines after the last file was read: keeps one Raft group, merges the members
- * that appear under several addresses, and finds the voters. */
 void collect_finish_reading(struct logs *logs)
 {
     size_t count = logs->count;

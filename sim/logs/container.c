@@ -176,7 +176,6 @@ static bool visit_path(struct walk *walk, const char *path)
     return true;
 }
 
-/* Calls the visitor for each plain file under `path`, also inside folders and archives. */
 bool container_walk(const char *path, const struct container_visitor *visitor, struct error *error)
 {
     bool piped = strcmp(path, "-") == 0;
@@ -190,8 +189,6 @@ bool container_walk(const char *path, const struct container_visitor *visitor, s
     return !walk.refused;
 }
 
-/* Calls the visitor for each plain file in an open stream, unpacking archives and compressed data.
- * Returns false if a size, count or nesting limit is exceeded. */
 bool container_walk_stream(struct log_stream *stream, const struct container_visitor *visitor,
                            struct error *error)
 {

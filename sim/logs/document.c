@@ -211,7 +211,6 @@ static const char *skip_space(const char *at, const char *end)
     return at;
 }
 
-/* Detects from a file's first bytes whether it is CSV, JSON or plain lines (DOCUMENT_NONE). */
 enum document_kind document_kind(const char *bytes, size_t size)
 {
     const char *end = bytes + size, *first = skip_space(bytes, end);
@@ -234,7 +233,6 @@ enum document_kind document_kind(const char *bytes, size_t size)
                                                                                     : DOCUMENT_NONE;
 }
 
-/* Creates a streaming parser for logs exported as JSON or CSV. It calls `take` for each record. */
 struct document *document_new(enum document_kind kind, void (*take)(void *, struct log_entry *),
                               void *context)
 {
@@ -247,7 +245,6 @@ struct document *document_new(enum document_kind kind, void (*take)(void *, stru
     return document;
 }
 
-/* Discards any unfinished record, and continues at line `number`. */
 void document_restart(struct document *document, uint64_t number)
 {
     document->number = number;
@@ -271,7 +268,6 @@ bool document_is_inside_json(const struct document *document)
     return document->depth > 0;
 }
 
-/* Delivers a last CSV row that lacks a newline, and frees the parser. */
 void document_end(struct document *document)
 {
     if (document->kind == DOCUMENT_CSV)

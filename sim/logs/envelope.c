@@ -347,7 +347,6 @@ static bool parse_docker_part(const char *line, const char *end, struct line_par
     return true;
 }
 
-/* Parses one line of a container runtime's log, which may hold only part of a long line. */
 bool envelope_parse_part(const char *line, const char *end, struct line_part *part)
 {
     enum { TIME_SIZE = 40, TAGS = sizeof " stderr P " - 1 };
@@ -364,8 +363,6 @@ bool envelope_parse_part(const char *line, const char *end, struct line_part *pa
     return true;
 }
 
-/* Removes what log collectors wrapped around the line. Stores the pod, host, program and time that
- * the wrappers give in `entry`. Returns false if the line is JSON but not a log record. */
 bool envelope_strip(struct log_entry *entry, const struct date *today)
 {
     line_replace_unicode_spaces(entry->line);

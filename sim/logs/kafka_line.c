@@ -219,8 +219,6 @@ static const struct kafka_line empty_line = {.broker = KAFKA_NOT_LOGGED,
                                              .isr.count = KAFKA_NOT_LOGGED,
                                              .replicas.count = KAFKA_NOT_LOGGED};
 
-/* Parses a Kafka log message about a broker, topic or partition into its event and values. Returns
- * `empty_line` for an unknown or NULL message. */
 struct kafka_line kafka_line_read(const char *message)
 {
     for (const struct form *form = forms; message && form < forms + countof(forms); form++) {
@@ -295,7 +293,6 @@ static struct kafka_brokers unpack_brokers(const char **at)
     return brokers;
 }
 
-/* Compacts the stored text of a line about a partition or topic; returns false for others. */
 bool kafka_compact_stored_line(struct fact *fact)
 {
     enum { NAME_MOST = 260 }; /* room for a topic, a dash and a number */
@@ -346,7 +343,6 @@ static struct kafka_line unpack_line(const struct fact *fact)
     return line;
 }
 
-/* Parses a stored log line about brokers or partitions, whether it is compacted or not. */
 struct kafka_line kafka_line_from_stored(const struct fact *fact)
 {
     if (fact->kind != FACT_KAFKA)

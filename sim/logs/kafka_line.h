@@ -67,7 +67,8 @@ struct kafka_line {
     bool unclean, under_min_isr;
 };
 
-/* Parses a line. The caller must first strip a prefix such as "[Broker id=1] ". */
+/* Parses a line about a broker, topic or partition. The caller must first strip a prefix such as
+ * "[Broker id=1] ". The result is empty for an unknown or NULL message. */
 struct kafka_line kafka_line_read(const char *message);
 
 /* Replaces the stored text of a line about a partition or a topic by a compact encoding of its

@@ -116,10 +116,9 @@ static bytes16 mask_of_level_candidates(const char *from)
     return mask_of_letters(here) & (((here < 'a') & (begins | (before == 'm'))) | (begins & small));
 }
 
-/* Finds the line's log level, such as "WARN", and its position. Tests 16 bytes at a time for places
- * where a level may begin. */
 struct level_mark level_find_in_line(const char *line, size_t size)
 {
+    /* Test 16 bytes at a time for places where a level may begin. */
     enum { STEP = sizeof(bytes16) };
     size = *line == '{' ? size : min_u64(size, HEAD);
     for (size_t at = 0; at < size; at += STEP) {

@@ -136,7 +136,6 @@ const char *line_find_unicode_space(const char *at, const char *end)
     return NULL;
 }
 
-/* Replaces Unicode spaces, such as the no-break space, by plain ones. */
 void line_replace_unicode_spaces(char *line)
 {
     const char *end = line + strlen(line), *at = line_find_unicode_space(line, end);
@@ -154,8 +153,6 @@ void line_replace_unicode_spaces(char *line)
     *to = '\0';
 }
 
-/* Rewrites a line to the form that the patterns expect: converts hclog's JSON to hclog's text
- * format, replaces Unicode spaces by plain ones, and replaces \" by ". */
 void line_normalize(char line[LINE_SIZE])
 {
     struct json_item message;

@@ -28,8 +28,6 @@ const char *reason_name(enum reason reason)
     return names[reason];
 }
 
-/* Returns true for the kinds of line that a server may log over and over, such as connection errors
- * and slow syncs. */
 bool is_repetitive_line(const struct fact *fact)
 {
     return fact->kind == FACT_DISCONNECTED || fact->kind == FACT_CONNECTED ||

@@ -121,7 +121,9 @@ bool log_reader_finish(struct log_reader *reader, struct error *error);
 /* Puts the parsed lines of all logs in one order, on one clock. Then lets the format correct lines
  * whose meaning depends on their neighbours (log_format.refine). */
 void logs_order(struct logs *logs);
-/* Infers the term of each parsed line that does not state one (terms.c). */
+/* Infers the term of each parsed line that does not state one (terms.c). First turns gossip
+ * announcements of a leader into "follows" lines, and classifies campaigns as pre-votes or real
+ * candidacies. */
 void logs_find_terms(struct logs *logs);
 
 /* Returns true if the parsed line says that a node began a campaign or a pre-vote, or became
@@ -148,7 +150,7 @@ struct member *logs_member(const struct logs *logs, uint64_t id);
 struct name_text name_text(const struct logs *logs, uint64_t id);
 /* Like name_text, but shortened for tables. Different names stay different. */
 struct short_text member_name(const struct logs *logs, uint64_t id);
-/* Returns true if one of the member's logs spans the whole interval. */
+/* Returns true if one of the member's logs spans the whole interval, after correcting its clock. */
 bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns);
 
 #endif

@@ -31,8 +31,6 @@ static const char *skip_value(const char *at)
     return at;
 }
 
-/* Reads the next member or element of a JSON object or array, and advances `*at` past it. `*at`
- * must be at the opening bracket or a comma. Returns false at the end. */
 bool json_next(const char **at, struct json_item *item)
 {
     const char *next = skip_blanks(*at);
@@ -75,7 +73,6 @@ static size_t decode_unicode_escape(const char *digits, char *text)
     return size;
 }
 
-/* Copies a JSON value into `text`. A string loses its quotes, and its escapes are decoded. */
 void json_copy_unescaped(const struct json_item *item, char *text, size_t room)
 {
     static const char escapes[] = "bfnrt", meanings[] = "\b\f\n\r\t";

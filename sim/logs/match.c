@@ -91,7 +91,6 @@ static void trim_literal(struct needle *needle)
         needle->size--;
 }
 
-/* Returns a phrase that users can grep for to find log lines of this kind, or "". */
 struct short_text log_search_phrase(const struct log_format *format, enum fact_kind kind)
 {
     struct short_text phrase = {{0}};
@@ -160,8 +159,6 @@ struct matcher *matcher_new(void)
     return matcher;
 }
 
-/* Creates a matcher for one format, with the extra patterns that `raftsim live` uses on the logs of
- * the real servers that it runs. */
 struct matcher *matcher_new_for_live_run(const struct log_format *format)
 {
     struct matcher *matcher = empty_matcher();
@@ -180,7 +177,6 @@ static bool is_needle_at(const struct needle *needle, const char *at, const char
     return (size_t)(end - at) >= needle->size && memcmp(at, needle->begin, needle->size) == 0;
 }
 
-/* Returns the next position at which the longest literal part of some pattern occurs, or NULL. */
 const char *matcher_next_candidate(const struct matcher *matcher, const char *at, const char *end)
 {
     while (end - at >= HEAD) {
@@ -509,8 +505,6 @@ static const char *find_value_of_key(const char *line, const char *key, size_t s
     return NULL;
 }
 
-/* Parses the voters' ids from a stored line's text. Returns their number, or 0 if the list is
- * missing, cut off or not as long as `fact->count`. */
 uint32_t log_parse_voters(const struct log_format *format, const struct fact *fact,
                           uint64_t voters[VOTERS_MAX])
 {

@@ -9,7 +9,6 @@
 
 enum { SHOWN_WIDTH = 9 };
 
-/* Returns the member with this id, or NULL. */
 struct member *logs_member(const struct logs *logs, uint64_t id)
 {
     for (size_t i = 0; i < logs->member_count; i++)
@@ -18,8 +17,6 @@ struct member *logs_member(const struct logs *logs, uint64_t id)
     return NULL;
 }
 
-/* Returns the member with this id, adding it if it is new. Returns NULL if the id is 0 or there are
- * too many members. */
 struct member *members_find_or_add(struct logs *logs, uint64_t id)
 {
     enum { MEMBERS_MAX = 200 };
@@ -47,8 +44,6 @@ static void copy_shortened_address(char address[NAME_SIZE], const char *host)
     escape_into(address, NAME_SIZE, word);
 }
 
-/* Sets the member's address from a URL or "host:port", replacing any earlier address. Adds the
- * member if it is new. */
 void members_add_address(struct logs *logs, uint64_t id, const char *url)
 {
     struct member *member = members_find_or_add(logs, id);
@@ -59,7 +54,6 @@ void members_add_address(struct logs *logs, uint64_t id, const char *url)
     escape_into(member->endpoint, NAME_SIZE, host);
 }
 
-/* Removes the members that are not voters and that no parsed line refers to. */
 void members_remove_unused(struct logs *logs)
 {
     size_t kept = 0;
@@ -88,7 +82,6 @@ static bool is_log_extension(const char *word, size_t size)
     return false;
 }
 
-/* Returns the length of a log file's path without extensions such as ".log.2.gz". */
 size_t log_path_stem_length(const char *path)
 {
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
@@ -259,8 +252,6 @@ static int by_name(const void *a, const void *b)
     return order ? order : (one->id > other->id) - (one->id < other->id);
 }
 
-/* Names each member, from a line that states its name or else after its log. Adds any such member
- * that is missing. Then sorts the members by name, and shortens the names for tables. */
 void members_assign_names(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++) {
@@ -284,7 +275,6 @@ void members_assign_names(struct logs *logs)
     shorten_names(logs);
 }
 
-/* Returns a member's name shortened for tables, or its id if it has no name or address. */
 struct short_text member_name(const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
@@ -300,7 +290,6 @@ struct short_text member_name(const struct logs *logs, uint64_t id)
     return text;
 }
 
-/* Returns a member's full name, or else its address or id. member_name returns the short form. */
 struct name_text name_text(const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
@@ -311,7 +300,6 @@ struct name_text name_text(const struct logs *logs, uint64_t id)
     return name;
 }
 
-/* Returns true if one of the member's logs spans the whole period, after correcting its clock. */
 bool member_log_covers(const struct logs *logs, uint64_t id, uint64_t from_ns, uint64_t to_ns)
 {
     for (size_t i = 0; i < logs->source_count; i++) {

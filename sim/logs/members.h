@@ -11,7 +11,8 @@ struct member *members_find_or_add(struct logs *logs, uint64_t id);
 void members_add_address(struct logs *logs, uint64_t id, const char *url);
 /* Removes the members that are not voters and that no parsed line mentions. */
 void members_remove_unused(struct logs *logs);
-/* Names each member that has a log, and sorts all by name. */
+/* Names each member, from a line that states its name or else after its log. Adds any such member
+ * that is missing. Then sorts all by name, and shortens the names for tables. */
 void members_assign_names(struct logs *logs);
 
 /* Returns the length of the path without its extensions and rotation suffixes. For

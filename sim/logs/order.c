@@ -299,8 +299,6 @@ static void merge_sources(struct logs *logs, const size_t *causes)
     free(done);
 }
 
-/* Sorts the parsed lines of all members into one timeline, correcting for clock offsets. Then runs
- * the log format's `refine` hook, if it has one. */
 void logs_order(struct logs *logs)
 {
     for (size_t i = 0; i < logs->count; i++)

@@ -8,7 +8,6 @@
 #include "sim/logs/collect.h"
 #include "sim/logs/members.h"
 
-/* Appends a deep copy of `source`, which describes one log, to logs->sources. Returns its index. */
 uint32_t sources_add(struct logs *logs, const struct log_source *source)
 {
     struct log_source copy = *source;
@@ -481,7 +480,6 @@ static void sort_parsed_lines(struct logs *logs, struct placed *placed)
     free(from);
 }
 
-/* Returns the member that wrote an error or warning line, or 0 if it is unknown. */
 uint64_t owner_of(const struct logs *logs, const char *path, const struct line_writer *writer)
 {
     if (writer->kafka_node && logs->format->has_brokers)
@@ -522,9 +520,6 @@ static void drop_repeated_wins(struct logs *logs)
     logs_remove_dropped_lines(logs);
 }
 
-/* Determines which member wrote each parsed line, and drops duplicates and lines of unknown
- * members. Then regroups logs->sources by member and file, and sorts each source's lines by
- * time. */
 void logs_assign_lines_to_members(struct logs *logs)
 {
     if (logs->format->omits_writer)

@@ -147,13 +147,12 @@ static const char *find_next_search_string(const struct prefilter *prefilter, co
     return NULL;
 }
 
-/* Returns a position in the next line that may match a log pattern, or NULL. A line with a Unicode
- * space counts too, because it may match once that space is replaced. The search covers about 1 KiB
- * at a time, so that little scanning is wasted when a Unicode space comes before the next
- * pattern. */
 const char *prefilter_next_candidate(const struct prefilter *prefilter, const char *at,
                                      const char *end)
 {
+    /* A line with a Unicode space counts too, because it may match once that space is replaced. The
+     * search covers about 1 KiB at a time, so that little scanning is wasted when a Unicode space
+     * comes before the next pattern. */
     enum { WINDOW = 1024 };
     while (at < end) {
         const char *stop =

@@ -76,8 +76,6 @@ static void hash_words(const char *at, const char *end, struct log_prefix *prefi
     }
 }
 
-/* Finds the unrecognised text at the start of the line in `prefixes`, adding it if it is new.
- * Returns its index plus 1, or 0 if the line has no such text or the set is full. */
 uint16_t log_prefixes_find_or_add(struct log_prefixes *prefixes, const char *line)
 {
     const char *end = program_line_start(line);
@@ -114,12 +112,11 @@ static void record_first_prefix_change(struct logs *logs, const struct fact *fac
     memcpy(merged->prefixes[1], other->text, NAME_SIZE);
 }
 
-/* Checks whether one log seems to mix the lines of several members, and records the evidence in
- * logs->merged. The evidence is a change in the unrecognised text at the start of the lines. Any
- * changed word counts. A changed number, such as a process id, counts only if an earlier number
- * comes back, which means that two processes alternate. */
 void log_prefixes_detect_mixed_log(const struct log_prefixes *prefixes, struct logs *logs)
 {
+    /* A change in the prefix suggests that the log mixes several members' lines. Any changed word
+     * counts. A changed number, such as a process id, counts only if an earlier number comes back,
+     * which means that two processes alternate. */
     struct map latest = {0}, seen = {0};
     for (const struct fact *fact = logs->facts; fact < logs->facts + logs->count; fact++) {
         if (!fact->prefix)

@@ -371,7 +371,6 @@ static void read_file(void *context, struct log_stream *stream)
     reboots_close(&reader->reboots);
 }
 
-/* Parses the log file at `path`, or the files in that folder or archive. */
 bool log_reader_read(struct log_reader *reader, const char *path, struct error *error)
 {
     return container_walk(path, &(struct container_visitor){read_file, record_skipped_file, reader},
@@ -495,9 +494,6 @@ static void resolve_members_and_terms(struct logs *logs)
     add_date_to_time_of_day(&logs->until, logs->since.at_ns ? logs->since.at_ns : first_ns);
 }
 
-/* Finishes reading and frees the reader. Assigns the lines to members, infers missing terms, checks
- * for mixed logs, and totals the line counts and warnings. Returns false if no file was usable or
- * the members' lines cannot be told apart. */
 bool log_reader_finish(struct log_reader *reader, struct error *error)
 {
     struct logs *logs = reader->logs;

@@ -79,8 +79,6 @@ static bool is_unambiguous(const struct known_error *error)
            strlen(error->text) >= PHRASE_MIN;
 }
 
-/* Classifies an error message, such as "connection refused". Returns REASON_OTHER if it is
- * unknown. */
 enum reason reason_of_error(const char *error)
 {
     for (size_t i = 0; i < countof(errors); i++)
@@ -89,8 +87,6 @@ enum reason reason_of_error(const char *error)
     return REASON_OTHER;
 }
 
-/* Classifies the error in a log line that may contain none. Unlike reason_of_error, it ignores
- * phrases that also occur in harmless lines. */
 enum reason reason_of_error_in_line(const char *line)
 {
     for (size_t i = 0; i < countof(errors); i++)
@@ -99,15 +95,11 @@ enum reason reason_of_error_in_line(const char *line)
     return REASON_OTHER;
 }
 
-/* Returns true if the reason points to a particular cause, such as DNS or a certificate, rather
- * than to a symptom such as a timeout or a closed connection. */
 bool reason_is_specific(enum reason reason)
 {
     return reason >= REASON_NAME;
 }
 
-/* Iterates over the error phrases that reveal a particular cause, such as "no such host". Start
- * with `*position` at 0. Returns NULL at the end. */
 const char *reason_next_error_phrase(size_t *position)
 {
     while (*position < countof(errors)) {

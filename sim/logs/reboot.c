@@ -42,11 +42,11 @@ void reboots_scan_line(struct reboots *reboots, const struct log_entry *entry, b
         reboots->pending = entry->number;
 }
 
-/* Returns the number of the line that marks the host's latest reboot, or 0. In a newest-first file,
- * that is the first marker. A marker on the file's last line is still `pending`, and counts too. */
 uint64_t reboots_latest_marker_line(const struct reboots *reboots, const char *host,
                                     bool is_newest_first)
 {
+    /* In a newest-first file, the latest reboot is the first marker. A marker on the file's last
+     * line is still `pending`, and counts too. */
     const uint64_t *line = map_find(&reboots->lines, name_hash(host), is_newest_first);
     if (reboots->pending && reboots->host == name_hash(host) && !(line && is_newest_first))
         return reboots->pending;

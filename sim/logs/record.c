@@ -61,9 +61,6 @@ static const struct {
     {"log.file.path", FIELD_UNIT},
 };
 
-/* Looks up a JSON field or CSV column by name. Returns its role: the log line, the time, the pod or
- * host, or the container or program. Also returns its rank; of several fields with one role, the
- * lowest rank is used. */
 struct field_use field_use_by_name(const char *name)
 {
     size_t size = strlen(name);
@@ -160,7 +157,6 @@ static const char *read_object_fields(struct record_fields *record, const char *
     return program;
 }
 
-/* Adds the known fields of a JSON object, including nested ones, to the record. */
 void record_add_json(struct record_fields *record, const char *json)
 {
     read_object_fields(record, json, "", 0);
@@ -192,9 +188,6 @@ static bool is_bare_program_line(const char *json)
            !strstr(json, "\"kubernetes\":");
 }
 
-/* Extracts the log line, its time, and its pod, host or program from a log collector's JSON record.
- * Returns whether the line is the record's message field (ENVELOPE), a whole JSON object that the
- * program logged (PROGRAM), or missing (NONE). */
 enum log_record_kind record_read(const char *json, struct log_entry *entry)
 {
     struct record_fields record = {.entry = entry};

@@ -13,7 +13,8 @@ struct field_use {
     enum field_role role;
     size_t rank;
 };
-/* Returns a field's role and rank by its name, ignoring case. Nested keys are joined by dots. */
+/* Returns a field's role and rank by its name, ignoring case. Nested keys are joined by dots. Of
+ * several fields with one role, the one with the lowest rank is used. */
 struct field_use field_use_by_name(const char *name);
 
 /* A JSON or CSV record that is being read. Initialise it with only `entry` set. */
@@ -31,7 +32,8 @@ enum log_record_kind {
     LOG_RECORD_ENVELOPE, /* a field holds the line, which may be wrapped again */
 };
 /* Extracts the log line, its time and its origin from a JSON record into `entry`. `json` must not
- * point into entry->line. */
+ * point into entry->line. Returns whether the line is the record's message field (ENVELOPE), a
+ * whole JSON object that the program logged (PROGRAM), or missing (NONE). */
 enum log_record_kind record_read(const char *json, struct log_entry *entry);
 
 #endif

@@ -43,11 +43,10 @@ static int by_peer(const void *a, const void *b)
     return compare_entries(BY_PEER, a, b);
 }
 
-/* Builds the index for searching the parsed lines by kind, node and peer. Also records which kinds
- * occur, the longest slow disk sync or late heartbeat, and the earliest time from each position
- * on. */
 void logs_index(struct logs *logs)
 {
+    /* Index the lines by kind, node and peer. Also record which kinds occur, the longest slow disk
+     * sync or late heartbeat, and the earliest time from each position on. */
     static int (*const orders[INDEX_KEYS])(const void *, const void *) = {by_kind, by_node,
                                                                           by_peer};
     struct log_index *index = &logs->index;
@@ -129,8 +128,6 @@ const struct fact *search_next(const struct logs *logs, const struct search *sea
     return search_from(logs, search, (size_t)(fact - logs->facts) + 1);
 }
 
-/* Returns the first index in logs->facts such that this line and all following lines are later than
- * `until_ns`. */
 size_t search_position_after(const struct logs *logs, uint64_t until_ns)
 {
     size_t low = 0;

@@ -38,7 +38,6 @@ struct skim {
     struct seen lines[SLOTS], heads[SLOTS];
 };
 
-/* Creates the state that decides which errors and warnings of one large file are decoded. */
 struct skim *skim_new(struct warning_table *unrecognised, uint64_t *line_counts)
 {
     struct skim *skim = allocate(1, sizeof *skim);
@@ -113,10 +112,10 @@ static void finish_and_cache_warning(struct skim *skim)
     skim->previous_was_decoded = false;
 }
 
-/* Call this before decoding a line that skim_should_decode has not seen. It caches how the previous
- * warning was classified, and lets the following lines continue the new line as a stack trace. */
 void skim_prepare_forced_decode(struct skim *skim)
 {
+    /* Cache how the previous warning was classified, and let the following lines continue the new
+     * line as a stack trace. */
     if (skim->waiting[0])
         finish_and_cache_warning(skim);
     skim->previous_was_decoded = skim->in_trace = true;
@@ -177,11 +176,9 @@ static bool should_decode_problem(struct skim *skim, const char *line, const cha
     return true;
 }
 
-/* Returns true if the line should be decoded. That holds for a sample of the errors and warnings,
- * and for their stack traces. Any other line is only counted. The line is [line, end), and the read
- * buffer ends at `limit`. */
 bool skim_should_decode(struct skim *skim, const char *line, const char *end, const char *limit)
 {
+    /* Only a sample of the errors and warnings is decoded, together with their stack traces. */
     size_t size = (size_t)(end - line);
     const struct level_mark mark = find_log_level_cached(skim, line, size);
     if (!mark.level && skim->previous_was_decoded &&

@@ -416,8 +416,6 @@ static bool split_lines_or_records(struct splitter *splitter, struct log_stream 
     return true;
 }
 
-/* Splits a log file into lines, and passes the relevant ones to `splitting->take`. Returns false
- * and sets `why` if the file is unusable or cannot be read to its end. */
 bool split_stream(struct log_stream *stream, const struct splitting *splitting, struct error *why)
 {
     struct splitter *splitter = allocate(1, sizeof *splitter);

@@ -171,8 +171,6 @@ static bool read_json_time(const char *at, struct stamp *stamp)
     return read_date_time(&at, stamp) || read_unix_time(&again, stamp);
 }
 
-/* Parses a timestamp that begins exactly at `*at`, and advances past it. A syslog time has no year,
- * and takes it from `latest`, the latest date that the log can have. */
 bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp)
 {
     const char *dated = *at, *count = *at, *syslog = *at;
@@ -200,7 +198,6 @@ static bool read_kibana_time(const char *at, struct stamp *stamp)
     return read_time_of_day(&at, days_since_1970(year, month, day), stamp);
 }
 
-/* Parses the timestamp in a field of a JSON or CSV record. Returns false if it holds none. */
 bool stamp_parse_field(const char *value, struct stamp *stamp)
 {
     struct stamp found;
@@ -218,8 +215,6 @@ static bool find_json_time(const char *line, const char *key, struct stamp *stam
     return found && read_json_time(found + strlen(key), stamp);
 }
 
-/* Finds a log line's timestamp. Returns false if it has none. A syslog time has no year, and takes
- * it from `latest`, the latest date that the log can have. */
 bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp)
 {
     bool found = false;
@@ -242,8 +237,6 @@ bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp
     return found || find_json_time(line, "\"time\":", stamp);
 }
 
-/* Parses a date, a time of day or both, such as "2026-03-04 02:10". Seconds are optional. A time
- * without a date falls on 1970-01-01, with `has_year` false. Returns false for other text. */
 bool stamp_parse_user_time(const char *words, struct stamp *stamp)
 {
     char whole[60];

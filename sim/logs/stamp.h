@@ -30,9 +30,11 @@ struct date {
 struct date date_of(uint64_t at_ns);
 
 /* Finds a line's timestamp, and returns false if it has none. For JSON, this is the "ts",
- * "@timestamp" or "time" field. For text, it is the most precise timestamp near the start. */
+ * "@timestamp" or "time" field. For text, it is the most precise timestamp near the start. A syslog
+ * time has no year, and takes it from `latest`, the latest date that the log can have. */
 bool stamp_find(const char *line, const struct date *latest, struct stamp *stamp);
-/* Parses a timestamp or Unix time that begins exactly at `*at`, and advances past it. */
+/* Parses a timestamp or Unix time that begins exactly at `*at`, and advances past it. `latest` is
+ * used as in stamp_find. */
 bool stamp_read(const char **at, const struct date *latest, struct stamp *stamp);
 /* Parses the time field of a JSON or CSV record: a date, or seconds, ms, us or ns since 1970. */
 bool stamp_parse_field(const char *value, struct stamp *stamp);

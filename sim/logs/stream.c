@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-/* Reads up to `room` bytes, beginning with the buffered head, and returns their number. Fewer bytes
- * mean the end or an error. Errors, such as exceeding the size limit, are stored in `problem`. */
 size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
 {
     size_t count = min_u64(room, stream->head_size - stream->head_read);
@@ -23,7 +21,6 @@ size_t stream_read(struct log_stream *stream, char *bytes, size_t room)
     return count;
 }
 
-/* Buffers the stream's first bytes in `head`. stream_read still returns them later. */
 void stream_buffer_head(struct log_stream *stream)
 {
     char head[STREAM_HEAD];

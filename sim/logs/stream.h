@@ -23,8 +23,8 @@ struct log_stream {
     size_t head_size, head_read;
 };
 
-/* Reads up to `room` bytes and returns their number, which is less only at the end of the
- * stream. */
+/* Reads up to `room` bytes and returns their number, which is less only at the end of the stream or
+ * on an error. Errors, such as exceeding the size limit, are stored in `problem`. */
 size_t stream_read(struct log_stream *stream, char *bytes, size_t room);
 /* Reads the first bytes into `head` without consuming them. Call it before the first
  * stream_read. */

@@ -275,8 +275,6 @@ static void resolve_announcements(struct logs *logs)
         members_remove_unused(logs);
 }
 
-/* Infers the terms of the lines that lack one. First turns gossip announcements of a leader into
- * "follows" lines, and classifies campaigns as pre-votes or real candidacies. */
 void logs_find_terms(struct logs *logs)
 {
     resolve_announcements(logs);

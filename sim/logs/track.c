@@ -116,8 +116,6 @@ static void detect_appended_log(struct tracks *tracks, struct track *track,
         tracks->stretches[track->stretch].is_mixed = true;
 }
 
-/* Determines a log line's time. Returns the state of the line's pod or host, whose `stamp` holds
- * that time, or NULL if there are too many pods and hosts. */
 const struct track *tracks_timestamp_entry(struct tracks *tracks, const struct log_entry *entry)
 {
     struct track *track = find_or_add_track(tracks, &entry->origin);

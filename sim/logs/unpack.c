@@ -312,9 +312,6 @@ static bool unpack_with_libarchive(struct unpacking *unpacking, struct error *wh
 
 #endif
 
-/* Calls `take` with a stream for each file in an archive, until it returns false, or once for a
- * compressed file. Returns false and sets `why` if unpacking cannot start or a header cannot be
- * read. Damaged contents are reported through the stream that `take` gets. */
 bool archive_unpack(struct log_stream *packed,
                     bool (*take)(void *context, struct log_stream *inner), void *context,
                     struct error *why)

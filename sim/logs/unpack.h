@@ -9,7 +9,8 @@
 bool is_archive_or_compressed(const struct log_stream *stream);
 
 /* Passes each regular file of a packed stream to `take`, until that returns false. Returns false,
- * with the reason in `why`, if the rest of the stream cannot be read. */
+ * with the reason in `why`, if the rest of the stream cannot be read. Damaged contents are reported
+ * through the stream that `take` gets. */
 bool archive_unpack(struct log_stream *packed,
                     bool (*take)(void *context, struct log_stream *inner), void *context,
                     struct error *why);

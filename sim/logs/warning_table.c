@@ -220,7 +220,6 @@ static int by_importance(const void *a, const void *b)
     return order ? order : compare_numbers(&one->group_key, &other->group_key);
 }
 
-/* Sorts groups of similar errors and warnings, the most important first. */
 void warning_groups_sort(struct unrecognised *groups, size_t count)
 {
     stable_sort(groups, count, sizeof *groups, by_importance);
@@ -326,8 +325,6 @@ static void append_detail_line(struct warning_table *table, const char *detail)
     append_excerpt(&table->text, detail, end);
 }
 
-/* Ends the latest unrecognised error or warning, if one is still waiting for its stack trace, and
- * adds it to the group of similar messages. Returns how the latest message was classified. */
 struct line_classification warning_table_flush_pending(struct warning_table *table)
 {
     if (table->after == AFTER_UNRECOGNISED) {
@@ -346,7 +343,6 @@ struct line_classification warning_table_flush_pending(struct warning_table *tab
     return table->result;
 }
 
-/* Returns true if more lines, such as a stack trace, may still join the pending message. */
 bool warning_table_accepts_continuation(const struct warning_table *table)
 {
     return table->after == AFTER_UNRECOGNISED && table->trace_count < TRACE_MAX;
@@ -465,8 +461,6 @@ static void begin_pending_message(struct warning_table *table, const struct deco
     store_message(table, line->entry->line, mark);
 }
 
-/* Groups an unrecognised error, warning or continuation line with similar ones. Returns false
- * for any other line, which the caller must count. */
 bool warning_table_add_unrecognised(struct warning_table *table, const struct decoded_line *line)
 {
     const struct log_entry *entry = line->entry;
@@ -525,7 +519,6 @@ enum warning_subject warning_subject_of(const struct fact *fact)
     return subjects[fact->kind];
 }
 
-/* Adds a recognised line to the summary of warnings, if it reports a problem. */
 void warning_table_add_recognised(struct warning_table *table, const struct decoded_line *line,
                                   const struct fact *fact)
 {
@@ -545,7 +538,6 @@ void warning_table_add_recognised(struct warning_table *table, const struct deco
     count_line_in_group(group, table);
 }
 
-/* Frees the table, and returns its groups of similar errors and warnings. */
 struct unrecognised *warning_table_take_groups(struct warning_table *table, size_t *count)
 {
     struct unrecognised *groups = table->groups;

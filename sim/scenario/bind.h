@@ -151,7 +151,7 @@ bool bind_partition(struct reader *reader, const cJSON *value, const char *name,
                     uint32_t *partition);
 /* For struct action.check: are there topics at all, and has the topic such a partition? */
 bool bind_has_topics(const struct reader *reader, const cJSON *item);
-/* Refuses the value in a scenario without connections. */
+/* Refuses the value unless the scenario's network uses TCP. */
 bool bind_require_tcp(const struct reader *reader, const cJSON *value);
 /* Refuses what only the elector rules that know leader epochs can do. */
 bool bind_has_epochs(const struct reader *reader, const cJSON *value);

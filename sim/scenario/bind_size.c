@@ -42,7 +42,6 @@ static uint64_t parse_bits(const char *text, const struct unit_row *units)
                : product / MILLION;
 }
 
-/* Parses a size such as "64KiB", and returns it in bits. Returns 0 for invalid text. */
 uint64_t parse_size_in_bits(const char *text)
 {
     return parse_bits(text, sizes);

@@ -64,7 +64,6 @@ bool read_connections(struct reader *reader, const cJSON *value, void *member)
     return true;
 }
 
-/* Refuses this scenario key unless the network uses TCP. */
 bool bind_require_tcp(const struct reader *reader, const cJSON *value)
 {
     if (reader->scenario->tcp)
@@ -108,8 +107,6 @@ static void add_channel(struct connections *connections, struct channel_rule rul
     connections->channels[connections->count++] = rule;
 }
 
-/* Returns the default limit on log entries per append message, or 0 for no limit. If the system
- * limits bytes, the result is how many of the largest commands fit, and at least 1. */
 uint64_t append_entries_max(const struct scenario *scenario)
 {
     const struct connection_style *style = scenario->connections.style;
@@ -139,9 +136,6 @@ static uint64_t reroute_snapshots_for_kraft(uint64_t kinds)
            (kinds & RAFT_MSG_BIT(METADATA_FETCH_REPLY) ? RAFT_MSG_BIT(SNAPSHOT) : 0);
 }
 
-/* Builds the scenario's list of TCP channels, and assigns each kind of message to one. Also works
- * out how long connections take to recover and which messages may have to wait, and sets the
- * default limit on entries per append. */
 void connections_build_channels(struct scenario *scenario)
 {
     struct connections *connections = &scenario->connections;

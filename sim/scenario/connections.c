@@ -53,7 +53,6 @@ const struct connection_style *connection_style_at(size_t index)
     return &styles[index];
 }
 
-/* Returns how the preset's system uses TCP, or else the default: one connection per peer. */
 const struct connection_style *connection_style_of(const char *preset)
 {
     const struct connection_style *style =

@@ -452,7 +452,6 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     return ok;
 }
 
-/* Fails if the scenario names an unknown preset. A scenario without a preset passes. */
 bool check_preset_is_known(const struct json *json, struct error *error)
 {
     const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
@@ -461,15 +460,11 @@ bool check_preset_is_known(const struct json *json, struct error *error)
            refuse_preset(&(struct reader){.json = json, .error = error}, preset);
 }
 
-/* Replaces cluster.raft.settings, the path of a real system's configuration file, with the scenario
- * keys that the file sets. Does nothing if the scenario names no file. */
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error)
 {
     return settings_file_apply_and_extract(json, NULL, found, error);
 }
 
-/* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
- * settings to the unset entries of `values`, unless that is NULL. */
 bool settings_file_apply_and_extract(struct json *json,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
                                      struct deployed_file *found, struct error *error)
@@ -578,7 +573,6 @@ static struct assignment parse_assignment(const char *preset, const char *argume
     return assignment;
 }
 
-/* Returns true if this --set argument names a real system's setting, such as election-timeout. */
 bool assigns_system_setting(const struct json *json, const char *argument)
 {
     struct assignment assignment = parse_assignment(preset_of(json), argument);
@@ -755,8 +749,6 @@ static bool apply_assignments(struct deployment *deployment, const uint32_t *pos
            write_options_to_scenario(deployment, (overridden_bits & TIMERS) != 0, error);
 }
 
-/* Applies the --set arguments that name a real system's settings, such as election-timeout, to the
- * scenario. `positions` are their indexes in json->settings. */
 bool apply_system_setting_overrides(struct json *json, const uint32_t *positions, uint32_t count,
                                     struct error *error)
 {

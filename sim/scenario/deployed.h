@@ -22,8 +22,9 @@ struct deployed_file {
     struct cluster_shape shape;
 };
 
-/* Replaces cluster.raft.settings with the Raft options that the file sets, so that the scenario is
- * self-contained. Stores what was read in `found`, unless that is NULL. Returns false and sets
+/* Replaces cluster.raft.settings, the path of a real system's configuration file, with the Raft
+ * options that the file sets, so that the scenario is self-contained. Does nothing if the scenario
+ * names no file. Stores what was read in `found`, unless that is NULL. Returns false and sets
  * `error` if the file is invalid. */
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error);
 /* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's

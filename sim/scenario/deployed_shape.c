@@ -113,8 +113,6 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
         mark_if_overridden(factor, 0);
 }
 
-/* Fills in the numbers of nodes, zones and replicas that the scenario omits from `shape`, the sizes
- * in the settings file. Flags in `shape` the numbers that the scenario contradicts. */
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape)
 {

@@ -106,8 +106,6 @@ static void diff_key(struct walk *walk, const cJSON *first, cJSON *second, const
     walk->path = outer;
 }
 
-/* Returns the keys in "cluster", "elector" and "topics" whose JSON differs between the
- * scenarios. */
 struct differences differences_find(const struct scenario *first, const struct scenario *second)
 {
     static const struct {
@@ -130,7 +128,6 @@ struct differences differences_find(const struct scenario *first, const struct s
     return walk.found;
 }
 
-/* Frees the strings that the difference owns. */
 void difference_close(struct key_difference *difference)
 {
     free(difference->path);
@@ -148,9 +145,6 @@ void differences_close(struct differences *differences)
 
 /* ---- differences in the parsed settings ---- */
 
-/* Returns the name of the real system's setting, such as raft_multiplier, with which a user could
- * turn the scenario `before` into `after`. Returns NULL if there is none. The scenarios must differ
- * in only one key. */
 const char *system_setting_for_difference(const struct scenario *before,
                                           const struct scenario *after)
 {
@@ -222,8 +216,6 @@ static bool have_same_topic_options(const struct metadata_topic *a, const struct
            SAME(flushes);
 }
 
-/* Returns true if the scenarios have the same elector and the same node, elector and topic options.
- * Other parts, such as the network, clients and timeline, are not compared. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second)
 {
     bool same = first->node_count == second->node_count && first->elector == second->elector &&

@@ -18,7 +18,8 @@ struct differences {
     size_t count, room;
 };
 
-/* Returns the keys that differ. The caller must call differences_close on the result. */
+/* Returns the keys in "cluster", "elector" and "topics" whose JSON differs. The caller must call
+ * differences_close on the result. */
 struct differences differences_find(const struct scenario *first, const struct scenario *second);
 /* These free the memory that one difference, or the whole list, owns. */
 void difference_close(struct key_difference *difference);
@@ -30,7 +31,9 @@ void differences_close(struct differences *differences);
 const char *system_setting_for_difference(const struct scenario *before,
                                           const struct scenario *after);
 
-/* Returns true if both scenarios have the same effective settings, however they are written. */
+/* Returns true if both scenarios have the same elector and the same effective node, elector and
+ * topic options, however they are written. Other parts, such as the network, clients and timeline,
+ * are not compared. */
 bool scenarios_have_same_settings(const struct scenario *first, const struct scenario *second);
 
 #endif

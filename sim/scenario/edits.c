@@ -413,8 +413,6 @@ static bool describe_and_apply_settings(const struct key_edits *edits, struct sc
     return ok;
 }
 
-/* Appends a line "NAME: OLD → NEW" for each change between the scenarios. Prefers the real system's
- * setting names, except for keys that the user named by path in `typed`, the --set arguments. */
 void describe_scenario_changes(const struct scenario *before, const struct scenario *after,
                                const struct settings *typed, struct text *lines)
 {

@@ -34,8 +34,6 @@ static size_t find_phrase_at(const char *at)
     return i;
 }
 
-/* Returns `words` with Raft's "term" replaced by Kafka's "epoch" if the scenario uses KRaft, and
- * otherwise unchanged. */
 struct wording translate_raft_terms(const struct scenario *scenario, const char *words)
 {
     struct wording wording;
@@ -58,8 +56,6 @@ struct wording translate_raft_terms(const struct scenario *scenario, const char 
     return wording;
 }
 
-/* Appends printf-style text. For KRaft, "term" becomes "epoch" in `format`, but not in the
- * arguments. */
 void text_add_translated(struct text *text, const struct scenario *scenario, const char *format,
                          ...)
 {

@@ -15,7 +15,6 @@
  * are often kept beside scenarios. */
 static const char *const endings[] = {".json", ".scenario.yaml"};
 
-/* Returns the length of the path without its ".json" or ".scenario.yaml" ending. */
 size_t scenario_stem_size(const char *path)
 {
     for (size_t i = 0; i < countof(endings); i++)
@@ -242,32 +241,26 @@ static bool search_scenarios(const char *name, bool names_only, char **path, str
     return *path != NULL;
 }
 
-/* Treats `name` as a path, with or without a scenario's extension. Returns a copy of the path that
- * exists, or NULL. "-" (standard input) is returned unchanged. */
 char *scenario_find_by_path(const char *name)
 {
     return strcmp(name, INPUT_STANDARD) == 0 ? copy_text(name) : find_existing_path("", name);
 }
 
-/* Finds a scenario by its name in the scenarios/ folders; a path is refused. */
 bool scenario_find_by_name(const char *name, char **path, struct error *error)
 {
     return search_scenarios(name, true, path, error);
 }
 
-/* Finds a scenario or folder, first as a path and then by name in the scenarios/ folders. Stores
- * its path in `*path`, which the caller frees. */
 bool scenario_find(const char *name, char **path, struct error *error)
 {
     *path = scenario_find_by_path(name);
     return *path || search_scenarios(name, false, path, error);
 }
 
-/* Returns true if a scenario that was found by name belongs to raftsim, not to the user's project.
- * A path that begins with "scenarios/" is in the current folder, so it is the user's, unless the
- * current folder is raftsim's own checkout or installation. */
 bool scenario_is_shipped(const char *found)
 {
+    /* A path that begins with "scenarios/" is in the current folder, so it is the user's, unless
+     * the current folder is raftsim's own checkout or installation. */
     struct paths roots = {0};
     bool shipped = !starts_with(found, "scenarios/");
     list_search_roots(&roots);
@@ -277,9 +270,6 @@ bool scenario_is_shipped(const char *found)
     return shipped;
 }
 
-/* Returns the path of the first "scenarios" folder that contains a scenario, or NULL. Looks in the
- * current folder first, then at raftsim's own scenarios: embedded, in its checkout or installed.
- * The caller frees the path. */
 char *scenario_folder(void)
 {
     struct paths roots = {0}, found = {0};

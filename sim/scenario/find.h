@@ -10,8 +10,9 @@
  * nothing is found, returns false, sets *path to NULL, and suggests the nearest name in `error`. */
 bool scenario_find(const char *name, char **path, struct error *error);
 
-/* Resolves the name only as a path, with or without its extension. Returns NULL if no such file
- * exists. Unlike scenario_find, it never substitutes a shipped scenario for a missing file. */
+/* Resolves the name only as a path, with or without its extension. Returns a copy of the path, or
+ * NULL if no such file exists. "-" (standard input) resolves to itself. Unlike scenario_find, it
+ * never substitutes a shipped scenario for a missing file. */
 char *scenario_find_by_path(const char *name);
 /* Finds a scenario by a name such as "split-vote", looking only in the scenarios/ folders. Fails
  * for anything that is written like a path: a name with a scenario's extension, with a leading "/",

@@ -68,7 +68,6 @@ static bool is_misnamed_scenario(const char *path)
     return misnamed;
 }
 
-/* Returns a sentence that says which name a skipped file needs in order to run as a scenario. */
 struct error scenario_rename_hint(const char *path)
 {
     char *stem = copy_text(path_basename(path));
@@ -142,7 +141,6 @@ static void add_referenced_files(struct paths *inputs, const char *scenario, con
     }
 }
 
-/* Adds to `inputs` the settings files and sample files that the scenario refers to. */
 void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *root)
 {
     add_referenced_files(inputs, path, root, false);
@@ -189,8 +187,6 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
     files->count = kept;
 }
 
-/* Lists the scenarios below `folder`, and in `misnamed` the files that look like scenarios but have
- * the wrong extension. Leaves out raftsim's output, and files that scenarios or `settings` read. */
 bool list_folder_scenarios(const char *folder, const struct settings *settings,
                            struct paths *scenarios, struct paths *misnamed, struct error *error)
 {

@@ -44,8 +44,6 @@ static cJSON *find_offsets_topic(const cJSON *topics)
  * the pointer tells it apart from a topic that the user declared. */
 static const char added_name[] = OFFSETS_TOPIC;
 
-/* Returns the scenario's __consumer_offsets topic, adding it to "topics" if it is missing. Returns
- * NULL if the scenario has no consumer or no list of topics. */
 cJSON *offsets_topic_find_or_add(struct json *json)
 {
     const cJSON *consumer = first_consume_object(json->root);
@@ -64,8 +62,6 @@ cJSON *offsets_topic_find_or_add(struct json *json)
     return topic;
 }
 
-/* Gives the offsets topic Kafka's default partition count and replication factor where they are
- * missing. Also adds the topic if a consumer needs it, and removes an added one if none does. */
 void offsets_topic_fill_defaults(struct json *json)
 {
     static const char *const defaults[][2] = {{"partitions", "50"}, {"replication_factor", "3"}};
@@ -85,7 +81,6 @@ void offsets_topic_fill_defaults(struct json *json)
 
 /* ---- groups ---- */
 
-/* Computes Kafka's Utils.abs(group.hashCode()), which selects the group's offsets partition. */
 uint32_t group_hash(const char *group)
 {
     uint32_t hash = 0;
@@ -117,7 +112,6 @@ static bool check_consumer(const struct reader *reader, const cJSON *value,
                         consumer->until_ns == NS_MAX ? "" : " that starts before it stops");
 }
 
-/* Validates the consumers, and picks the offsets partition whose leader coordinates each group. */
 bool consumer_groups_set_up(const struct reader *reader, const cJSON *clients)
 {
     struct scenario *scenario = reader->scenario;

@@ -7,10 +7,11 @@
 #define OFFSETS_TOPIC "__consumer_offsets"
 
 /* Returns the offsets topic, which is appended to "topics" if it is missing, so that settings and
- * comparisons treat it like any other topic. Returns NULL if the scenario has no consumer. */
+ * comparisons treat it like any other topic. Returns NULL if the scenario has no consumer or no
+ * list of topics. */
 cJSON *offsets_topic_find_or_add(struct json *json);
-/* Adds the offsets topic if needed, and fills in Kafka's defaults for it. Call this after all
- * settings have been applied. */
+/* Adds the offsets topic if needed, and fills in Kafka's defaults for it. Removes an added one if
+ * no consumer needs it. Call this after all settings have been applied. */
 void offsets_topic_fill_defaults(struct json *json);
 /* Computes Kafka's Utils.abs(group.hashCode()) for an ASCII name. */
 uint32_t group_hash(const char *group);

@@ -109,7 +109,6 @@ struct histogram {
     struct map seen;     /* the (series, bound) pairs read so far */
 };
 
-/* Parses a bucket's upper bound, given in seconds or with a unit. "+Inf" gives UINT64_MAX. */
 bool parse_bucket_bound(const char *text, uint64_t *ns)
 {
     const char *end;
@@ -225,7 +224,6 @@ static bool read_buckets(const char *file, const struct bucket_samples *samples,
     return ok;
 }
 
-/* Reads a file of Prometheus metrics into `samples`. */
 bool metrics_read(const char *file, struct bucket_samples *samples, struct error *error)
 {
     struct text text = {0};
@@ -235,7 +233,6 @@ bool metrics_read(const char *file, struct bucket_samples *samples, struct error
     return ok;
 }
 
-/* Reads one histogram from a file of Prometheus metrics, and appends it to `buckets` as JSON. */
 bool histogram_read(const char *file, const struct histogram_name *name, struct text *buckets,
                     struct error *error)
 {
@@ -302,7 +299,6 @@ static bool embed_histograms_below(struct json *json, cJSON *value, const char *
     return true;
 }
 
-/* Replaces each histogram's file name in the scenario with the buckets from that file. */
 bool histograms_embed(struct json *json, struct error *error)
 {
     return embed_histograms_below(json, json->root, NULL, error);

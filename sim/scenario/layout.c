@@ -171,7 +171,6 @@ static bool place_all_replicas(const struct reader *reader)
     return ok;
 }
 
-/* Assigns every partition's replicas to brokers, initially and after each reassignment. */
 bool lay_out(const struct reader *reader)
 {
     struct scenario *scenario = reader->scenario;

@@ -142,8 +142,6 @@ static bool is_more_informative(const struct leader_changes *a, const struct lea
     return a->count != b->count ? a->count > b->count : a->over_ns > b->over_ns;
 }
 
-/* Reads the count of leader changes, and the period it covers, from a file of etcd metrics. If the
- * file has several members or scrapes, keeps the most informative observation. */
 bool leader_changes_read(const char *file, struct leader_changes *changes, struct error *error)
 {
     struct bucket_samples samples = {0};

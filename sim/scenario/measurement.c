@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Remembers which file and column a JSON object's measured data came from. The names are kept in
- * the object's valuestring, which cJSON copies and frees but does not print. */
 void measurement_attach_source(cJSON *value, const char *file, const char *column,
                                const char *remark)
 {
+    /* The names are kept in the object's valuestring, which cJSON copies and frees but does not
+     * print. */
     struct text label = {0};
     must(cJSON_IsObject(value) && !value->valuestring);
     text_add(&label, "%s\n%s\n", remark, column);
@@ -22,8 +22,6 @@ static bool is_same_measurement(const struct measurement *a, const struct measur
            (a->file && b->file ? !strcmp(a->file, b->file) : a->file == b->file);
 }
 
-/* Lists a set of measured samples in the scenario, unless it is already listed. `what` is the key
- * that uses them, such as "rtt". Their file, column and warning are taken from `value`. */
 void measurement_add(struct scenario *scenario, const char *what, const cJSON *value,
                      struct measurement one)
 {

@@ -10,9 +10,9 @@
 void measurement_attach_source(cJSON *value, const char *file, const char *column,
                                const char *remark);
 
-/* Adds a measured distribution to scenario->measurements, unless it is already listed. The
- * parameter `one` supplies the numbers. The file, column and remark come from the JSON `value` (see
- * measurement_attach_source). */
+/* Adds a measured distribution to scenario->measurements, unless it is already listed. `what` is
+ * the key that uses it, such as "rtt". The parameter `one` supplies the numbers. The file, column
+ * and remark come from the JSON `value` (see measurement_attach_source). */
 void measurement_add(struct scenario *scenario, const char *what, const cJSON *value,
                      struct measurement one);
 

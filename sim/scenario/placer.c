@@ -26,7 +26,6 @@ static void add_rack(struct placer *placer, const struct scenario *scenario,
         placer->racks[placer->rack_count++] = rack;
 }
 
-/* Prepares to assign a topic's replicas to `brokers`, by grouping the brokers into racks. */
 void placer_open(struct placer *placer, const struct scenario *scenario,
                  const struct raft_set *brokers, uint32_t topic)
 {
@@ -92,7 +91,6 @@ static uint16_t next_broker_in_rack(const struct placer *placer, struct placer_r
     return placer->brokers[rack->first + (rack->taken++ + rack->offset) % rack->count];
 }
 
-/* Chooses the `count` brokers that hold the next partition's replicas. */
 void placer_next(struct placer *placer, uint32_t count, uint16_t *replicas)
 {
     must(count <= placer->broker_count);

@@ -110,9 +110,6 @@ static void use_ordinary_raft(struct node_plan *node)
         options->election_max += options->election_min / 4;
 }
 
-/* Makes all nodes run KRaft if their options ask for it, no node has another backend, and KRaft
- * supports the scenario. Otherwise each node without a backend gets the ordinary Raft core. Fails
- * if the scenario names the kraft backend but cannot use it. */
 bool choose_protocol(const struct reader *reader, const cJSON *cluster)
 {
     struct scenario *scenario = reader->scenario;

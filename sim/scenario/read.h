@@ -43,7 +43,10 @@ bool read_objectives(struct reader *reader, const cJSON *value, void *member);
 /* Refuses pre_vote and check_quorum if the options ask for them and the node's library lacks them.
  */
 bool check_settings(const struct reader *reader, const cJSON *options, uint32_t id);
-/* Gives a backend to each node that has none, once all parts are read. */
+/* Gives a backend to each node that has none; call it once the whole scenario is read. All nodes
+ * run KRaft if their options ask for it, no node has another backend, and KRaft supports the
+ * scenario. Otherwise the default is the ordinary Raft core. Fails if the scenario names the kraft
+ * backend but cannot use it. */
 bool choose_protocol(const struct reader *reader, const cJSON *cluster);
 /* Gives `cluster` the times of its preset, once the network is known. */
 void complete_times(struct reader *reader, const cJSON *cluster);
@@ -53,7 +56,8 @@ bool complete_members(struct reader *reader, const cJSON *cluster);
 void network_default(struct scenario *scenario);
 /* Who chooses leaders where the file does not say it. */
 void elector_default(struct scenario *scenario);
-/* Where partitions are, at first and after each reassignment: known once the rest is read. */
+/* Every partition's replicas are assigned to brokers, initially and after each reassignment, once
+ * the rest of the scenario is read. */
 bool lay_out(const struct reader *reader);
 void topics_close(struct scenario *scenario);
 /* Checks the name of a topic or group. */
@@ -63,7 +67,9 @@ void items_close(struct scenario *scenario);
 void expectations_close(struct expectations *expectations);
 
 bool read_connections(struct reader *reader, const cJSON *value, void *member);
-/* Makes the channels, once all parts are read. */
+/* Builds the scenario's TCP channels, and assigns each kind of message to one. Also computes how
+ * long connections take to recover and which messages may have to wait, and sets the default limit
+ * on entries per append. Call it once the whole scenario is read. */
 void connections_build_channels(struct scenario *scenario);
 
 /* May a node, a zone or a window have this name? Otherwise refuses `value`, or its key. */

@@ -86,7 +86,6 @@ static uint64_t unit_in_column_name(struct sample_cell name)
     return has_word(name, TIMESTAMPS " per every each") ? 0 : ns;
 }
 
-/* Returns true if the column name ends in a time unit, or is a plain name such as "latency". */
 bool header_suggests_durations(struct sample_cell cell)
 {
     return unit_in_column_name(cell) || is_any_of_words(cell, PLAIN_NAMES);
@@ -392,8 +391,6 @@ static bool select_column_and_unit(struct sample_file *file, const struct sample
                file->column_name);
 }
 
-/* Chooses the table's column of samples, by the scenario's "column" or else by guessing, and stores
- * it and its unit in `file`. `body` is the first line after the header. */
 bool sample_column_choose(struct sample_file *file, struct sample_cell header, const char *body)
 {
     if (file->wanted.position > file->columns)

@@ -15,7 +15,6 @@ const char *sample_next_line(const char *line)
     return line + strlen(line) + 1;
 }
 
-/* Stores an error message with the cell's file, line and column. Always returns false. */
 bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char *format, ...)
 {
     struct text sentence = {0};
@@ -32,15 +31,12 @@ bool sample_refuse(struct sample_file *file, struct sample_cell cell, const char
     return false;
 }
 
-/* In a table, a "#" directly followed by a letter or digit is data, not a comment. */
 bool sample_is_blank_or_comment(const char *line, bool in_table)
 {
     line += strspn(line, " \t");
     return !*line || (*line == '#' && !(in_table && isalnum((unsigned char)line[1])));
 }
 
-/* Returns the length in ns of a time unit such as "ms". Returns 0 unless the word is a time unit
- * between nanoseconds and seconds. */
 uint64_t sample_unit(const char *word, size_t size)
 {
     for (size_t i = 0; i < duration_unit_count(); i++)
@@ -60,8 +56,6 @@ static bool is_cell_boundary(const char *at, char separator)
     return at[1] && at[1] != ' ' && (at[1] == 'S' || !sample_unit(word, strcspn(word, " )]")));
 }
 
-/* Returns the cell at `*rest`, without surrounding blanks and quotes. Advances `*rest` to the next
- * cell, or sets it to NULL after the last one. */
 struct sample_cell sample_next_cell(const char *line, const char **rest, char separator)
 {
     const char *at = *rest + strspn(*rest, " "), *end = at;
@@ -75,7 +69,6 @@ struct sample_cell sample_next_cell(const char *line, const char **rest, char se
     return (struct sample_cell){line, at, (size_t)(end - at)};
 }
 
-/* Returns true if the cell is empty or holds a placeholder such as "NaN" or "-". */
 bool sample_is_missing(struct sample_cell cell)
 {
     return !cell.size || is_among("nan -nan na <na> n/a null none -", cell.at, cell.size);

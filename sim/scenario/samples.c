@@ -125,7 +125,6 @@ static bool load_sample_file(struct reader *reader, const cJSON *value,
     return ok || refuse_value(reader, value, "%s", file->error.text);
 }
 
-/* Reads the durations of an "empirical" distribution, from a file or from an inline list. */
 bool bind_samples(struct reader *reader, const cJSON *value, struct distribution *distribution)
 {
     if (cJSON_IsString(value) && *value->valuestring)
@@ -224,7 +223,6 @@ static bool embed_sample_files_below(struct json *json, cJSON *value, size_t *si
     return true;
 }
 
-/* Replaces each sample file's name in the scenario with the durations from that file. */
 bool samples_embed(struct json *json, struct error *error)
 {
     size_t size = json->size;

@@ -56,8 +56,6 @@ static bool can_recommend_value(const struct setting *setting, double value)
            (!setting->effective_to || value <= setting->effective_to);
 }
 
-/* Returns true if users of the real system can turn the options `from` into `to` through its
- * settings, and the system would still start. */
 bool system_can_change(const char *preset, const struct node_options *from,
                        const struct node_options *to)
 {
@@ -81,8 +79,6 @@ bool system_can_change(const char *preset, const struct node_options *from,
            system_start_verdict(preset, to, NULL) != SYSTEM_REFUSES;
 }
 
-/* Returns true if the real system's settings let its users turn the Raft options `from` into
- * `to`. */
 bool system_can_change_raft_options(const char *preset, const struct raft_options *from,
                                     const struct raft_options *to)
 {
@@ -95,9 +91,6 @@ bool system_can_change_raft_options(const char *preset, const struct raft_option
 
 /* ---- scaling timeouts ---- */
 
-/* Returns true if the leader's lease (`quorum_timeout`) should be scaled whenever the election
- * timeout is. That holds if one setting controls both, or if the lease is at most the maximum
- * election timeout. Any other lease is treated as an independent timer. */
 bool should_scale_lease_with_timeout(const char *preset, const struct raft_options *options)
 {
     const struct setting *setting =
@@ -174,9 +167,6 @@ static bool shorten_tick(const char *preset, struct raft_options *options, doubl
     return options->tick_ns > 0;
 }
 
-/* Multiplies the election timeouts, and the timers tied to them, by numerator / denominator, as
- * closely as the real system's setting allows. Returns false if the system has no such setting, or
- * if the timeout would not change or would become too short. */
 bool system_scale_election_timeouts(const char *preset, struct raft_options *options,
                                     uint64_t numerator, uint64_t denominator)
 {
@@ -209,8 +199,6 @@ bool system_scale_election_timeouts(const char *preset, struct raft_options *opt
     return options->election_min != before.election_min && options->election_min > end;
 }
 
-/* Sets the heartbeat interval, in ns, as closely as the real system's setting allows. Does nothing
- * if the interval has no setting of its own. */
 void system_set_heartbeat(const char *preset, struct raft_options *options, uint64_t heartbeat)
 {
     must(!options->tick_ns);
@@ -295,16 +283,12 @@ static void append_setting_changes(const char *preset, const struct node_options
     }
 }
 
-/* Appends the real system's settings that change the options `from` into `to`, such as
- * "election-timeout = 150 ms". If `from` is NULL, appends all timer settings. */
 void system_describe_changes(const char *preset, const struct node_options *from,
                              const struct node_options *to, struct text *text)
 {
     append_setting_changes(preset, from, to, false, text);
 }
 
-/* Appends all timers as the real system's settings, with values as its configuration file needs
- * them, such as "election-timeout = 150". */
 void system_timers_as_config_text(const char *preset, const struct raft_options *timers,
                                   struct text *text)
 {

@@ -45,7 +45,6 @@ size_t setting_position(const struct setting *setting)
     return (size_t)(setting - settings);
 }
 
-/* Returns a named set of timers, such as OpenShift's "Slower", or NULL past the last one. */
 const struct profile *profile_at(size_t position)
 {
     return position < countof(profiles) ? &profiles[position] : NULL;
@@ -63,11 +62,9 @@ static const char *bare_name(const struct setting *setting)
     return argument ? argument + 1 : setting->name;
 }
 
-/* Returns true if the preset's system has this setting, as its own or by inheritance. Returns false
- * if an earlier setting of that system has the same name, because a system's own settings come
- * first and hide inherited ones. */
 bool setting_applies(const struct setting *setting, const char *preset)
 {
+    /* A system's own settings come first, and hide inherited ones of the same name. */
     if (!is_own_or_inherited(setting, preset))
         return false;
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
@@ -77,7 +74,6 @@ bool setting_applies(const struct setting *setting, const char *preset)
     return true;
 }
 
-/* Resolves an alias: returns the preset's first setting that controls the same options. */
 const struct setting *resolve_setting_alias(const struct setting *setting, const char *preset)
 {
     for (const struct setting *earlier = settings; earlier < setting; earlier++)
@@ -86,12 +82,11 @@ const struct setting *resolve_setting_alias(const struct setting *setting, const
     return setting;
 }
 
-/* Returns the setting that advice should name for changing the option `option_bit`, such as
- * ELECTION, or NULL. This is the system's first setting that controls the option and was verified
- * against a source. A system can inherit settings from the one it is built on, as OpenShift does
- * from etcd. Those are skipped if its users cannot change them (a BUILT_IN row in systems/). */
 const struct setting *recommended_setting_for(const char *preset, uint32_t option_bit)
 {
+    /* Choose the system's first setting that controls the option and was verified against a source.
+     * Inherited settings, such as etcd's in OpenShift, are skipped if the system's users cannot
+     * change them (a BUILT_IN row in systems/). */
     bool own_only = preset_is_of(built_in_systems, preset);
     for (const struct setting *setting = settings; setting < settings + countof(settings);
          setting++)
@@ -101,13 +96,11 @@ const struct setting *recommended_setting_for(const char *preset, uint32_t optio
     return NULL;
 }
 
-/* Returns true if no real system restricts the options: there is no preset, or it is "paper". */
 bool system_allows_any_option(const char *preset)
 {
     return !preset || preset_is_of(free_systems, preset);
 }
 
-/* Returns true if the system's users can change at least one option. */
 bool system_has_settings(const char *preset)
 {
     return system_allows_any_option(preset) || recommended_setting_for(preset, UINT32_MAX);
@@ -118,8 +111,6 @@ bool system_can_set_election_timeout(const char *preset)
     return system_allows_any_option(preset) || recommended_setting_for(preset, ELECTION);
 }
 
-/* Returns true if raftsim knows what the system's users can change. Unlike system_has_settings,
- * this is also true if they are known to be unable to change anything, as in NATS. */
 bool system_settings_are_known(const char *preset)
 {
     return system_has_settings(preset) || preset_is_of(built_in_systems, preset);
@@ -132,8 +123,6 @@ struct node_options system_preset_options(const char *preset)
     return preset_options(preset_find(preset));
 }
 
-/* Returns the value of the one option that `option_bit` selects, such as HEARTBEAT. A time is in
- * ns, and a boolean is 0 or 1. */
 double node_option_value(const struct node_options *options, uint32_t option_bit)
 {
     const struct raft_options *raft = &options->raft;
@@ -188,7 +177,6 @@ double node_option_value(const struct node_options *options, uint32_t option_bit
     }
 }
 
-/* Returns an option's value in `a` divided by its value in `b`, or 1 if its value in `b` is 0. */
 double node_option_ratio(const struct node_options *a, const struct node_options *b,
                          uint32_t option_bit)
 {
@@ -196,7 +184,6 @@ double node_option_ratio(const struct node_options *a, const struct node_options
     return before > 0 ? node_option_value(a, option_bit) / before : 1;
 }
 
-/* Returns true if `a` is within 1 % of `b`. */
 bool is_near(double a, double b)
 {
     return fabs(a - b) * 100 <= fabs(b);
@@ -223,9 +210,6 @@ static double find_profile_index(const struct node_options *options)
     return -1;
 }
 
-/* Returns the value that a user must give this setting to get the node options `options`. For
- * example, election-timeout must be 1000 for 10 ticks of 100 ms. `preset` holds the default
- * options. */
 double setting_value_for_options(const struct setting *setting, const struct node_options *preset,
                                  const struct node_options *options)
 {
@@ -257,8 +241,6 @@ double setting_value_for_options(const struct setting *setting, const struct nod
     return 0;
 }
 
-/* Returns the value that the setting has if users omit it. Some defaults scale with another timer
- * in `options`. */
 double setting_default(const struct setting *setting, const struct node_options *preset,
                        const struct node_options *options)
 {
@@ -270,9 +252,6 @@ double setting_default(const struct setting *setting, const struct node_options 
                                           : value;
 }
 
-/* Returns true if one value of this setting can give every option that it controls the value in
- * `options`. For example, a multiplier of several timers cannot double one of them and leave
- * another unchanged. */
 bool setting_can_express(const struct setting *setting, const struct node_options *preset,
                          const struct node_options *options)
 {
@@ -290,7 +269,6 @@ bool setting_can_express(const struct setting *setting, const struct node_option
     return true;
 }
 
-/* Appends the setting and its value, such as "election-timeout = 150 ms". */
 void setting_text(const struct setting *setting, double value, struct text *text)
 {
     text_add(text, "%s", setting->name);

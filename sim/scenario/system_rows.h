@@ -102,7 +102,8 @@ const struct setting *recommended_setting_for(const char *preset, uint32_t optio
 struct profile {
     const char *word, *preset;
 };
-/* Returns the profile at this position, or NULL past the last one. */
+/* Returns the profile (a named set of timers, such as OpenShift's "Slower") at this position, or
+ * NULL past the last one. */
 const struct profile *profile_at(size_t position);
 
 /* ---- values (system_rows.c); here `preset` is the preset's options ---- */
@@ -145,10 +146,12 @@ void setting_text(const struct setting *setting, double value, struct text *text
 
 /* ---- the rules (system_rules.c) ---- */
 
-/* Returns true if the value is within the setting's limits. */
+/* Returns true if the value is within the setting's limits, and is whole if the setting requires
+ * that. */
 bool setting_accepts(const struct setting *setting, double value);
-/* Converts options to the values of the system's settings. A value is marked as given if it differs
- * from the preset's. */
+/* Converts options to the values of the system's timer and related duration settings; other
+ * settings stay 0. A value is marked as given if it differs from the preset's and users can set
+ * it. */
 void options_to_setting_values(const char *preset, const struct node_options *options,
                                struct system_value values[SYSTEM_SETTINGS_MAX]);
 
@@ -160,7 +163,9 @@ struct start_check {
     double instead[SYSTEM_SETTINGS_MAX];
 };
 /* Checks whether the system would start with these setting values, given each setting's range and
- * the constraints between settings. `options` must be the options that the values produce. */
+ * the constraints between settings. `options` must be the options that the values produce. `check`
+ * receives the reason for a failure, the offending setting, and any values that the system would
+ * substitute or need. */
 enum system_start system_check_would_start(const char *preset,
                                            const struct system_value values[SYSTEM_SETTINGS_MAX],
                                            const struct node_options *options,

@@ -47,8 +47,6 @@ static bool accepts_fractions(const struct setting *setting)
            setting->unit == UNIT_OF_BEATS;
 }
 
-/* Returns true if the value is in the setting's range, and is whole if the setting requires
- * that. */
 bool setting_accepts(const struct setting *setting, double value)
 {
     /* A fixed text such as --consistency=l takes no value, so it can only turn its option on. */
@@ -147,8 +145,6 @@ static void report_broken_rule(const char *preset, const struct rule *rule,
            left->ms, right->setting ? right->setting->name : "the heartbeat interval", right->ms);
 }
 
-/* Checks each given value's range, then the rules between timers. `check` receives the reason for a
- * failure, the setting at fault, and any values that the system would substitute or need. */
 enum system_start system_check_would_start(const char *preset,
                                            const struct system_value values[SYSTEM_SETTINGS_MAX],
                                            const struct node_options *options,
@@ -192,8 +188,6 @@ enum system_start system_check_would_start(const char *preset,
 
 /* ---- from options ---- */
 
-/* Converts `options` to values of the system's timer and related duration settings; other settings
- * stay 0. A value is marked as given if users would have to set it, and can. */
 void options_to_setting_values(const char *preset, const struct node_options *options,
                                struct system_value values[SYSTEM_SETTINGS_MAX])
 {
@@ -218,8 +212,6 @@ void options_to_setting_values(const char *preset, const struct node_options *op
     }
 }
 
-/* Checks whether the real system would start with these options. If not, appends to `why` (unless
- * NULL) the reason for SYSTEM_REFUSES, or the settings to add for SYSTEM_NEEDS_MORE. */
 enum system_start system_start_verdict(const char *preset, const struct node_options *options,
                                        struct text *why)
 {

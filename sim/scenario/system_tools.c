@@ -31,14 +31,11 @@ struct program_table system_programs(void)
     return (struct program_table){programs, countof(programs)};
 }
 
-/* Returns how to recognise the system's server in a user's deployment files, such as by its program
- * and image names. Returns NULL if the preset is for a library. */
 const struct program *system_program(const char *preset)
 {
     return preset_row_in(programs, preset, INHERITS_TOOLS);
 }
 
-/* Returns the system's operator commands, such as how to remove a voter. */
 struct system_commands system_commands(const char *preset)
 {
     const struct system_commands *own =
@@ -56,8 +53,6 @@ struct system_commands system_commands(const char *preset)
     return all;
 }
 
-/* Returns the description of the system that writes logs of this format and program. An unknown
- * system is described as "paper", the plain Raft preset. */
 const struct system_logs *system_logs(const char *format, const char *program)
 {
     static const struct system_logs unknown = {.system = "paper", .preset = "paper"};
@@ -78,7 +73,6 @@ static bool remedy_applies_to_version(const struct system_remedies *row, const c
            (major == row->before[0] && strtoul(end + 1, NULL, 10) < row->before[1]);
 }
 
-/* Returns the system's recovery advice on the topic `how`, or NULL. */
 const char *system_remedy(const char *preset, const char *version, enum how how)
 {
     const struct system_remedies *row =

@@ -12,16 +12,12 @@
 
 /* ---- names and values as text ---- */
 
-/* Returns the name of the real system's setting at index `position` among the SETTING rows of
- * systems/systems.def. Returns NULL if the preset's system does not have the setting, or if the
- * setting takes no value (UNIT_OF_WORD). */
 const char *system_setting_name(const char *preset, size_t position)
 {
     const struct setting *setting = setting_at(position);
     return setting->unit != UNIT_OF_WORD && setting_applies(setting, preset) ? setting->name : NULL;
 }
 
-/* Returns the version and file in which the setting was verified, or NULL if it was not. */
 const char *system_setting_source(size_t position)
 {
     return setting_at(position)->source;
@@ -67,8 +63,6 @@ static bool matches_name(const char *word, size_t size, const char *name)
     return false;
 }
 
-/* Returns true if `word` names the setting at `position` in any usual spelling, such as
- * election-timeout, electionTimeout or ETCD_ELECTION_TIMEOUT. */
 bool system_setting_matches(const char *preset, size_t position, const char *word, size_t size)
 {
     const char *name = system_setting_name(preset, position);
@@ -117,8 +111,6 @@ bool system_setting_is_switch(size_t position)
            setting_at(position)->unit == UNIT_OF_OFF_SWITCH;
 }
 
-/* Parses `text` as a value of the setting at `position`: a boolean, the name of a set of timers, or
- * a number. Times are stored in ms. Returns false if the text is invalid. */
 bool system_value_parse(size_t position, const char *text, struct system_value *value)
 {
     const struct setting *setting = setting_at(position);
@@ -334,8 +326,6 @@ static size_t position_as_given(const char *preset, const struct system_value *g
     return system_setting_count();
 }
 
-/* Computes all node options from a real system's settings, using its defaults for those not given.
- * Fails if the system would not start. */
 bool system_resolve_settings(const char *preset,
                              const struct system_value given[SYSTEM_SETTINGS_MAX],
                              struct system_setup *setup, struct error *error)
@@ -361,7 +351,6 @@ bool system_resolve_settings(const char *preset,
     return true;
 }
 
-/* Computes the Raft options from a real system's settings. Fails if the system would not start. */
 bool system_options(const char *preset, const struct system_value values[SYSTEM_SETTINGS_MAX],
                     struct raft_options *options, struct error *error)
 {

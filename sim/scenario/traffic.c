@@ -91,8 +91,6 @@ static uint64_t broker_messages_on_link(const struct traffic *traffic, uint32_t 
     return kinds;
 }
 
-/* Returns the kinds of message that can travel from node `from` to node `to`, as a set of
- * RAFT_MSG_BIT. */
 uint64_t message_kinds_on_link(const struct traffic *traffic, uint32_t from, uint32_t to)
 {
     const uint64_t to_leader = RAFT_MSGS_OF_FOLLOWER | RAFT_MSG_BIT(PROPOSE) |

@@ -202,8 +202,6 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     return true;
 }
 
-/* Reports the object's keys that are not in `keys`, and corrects misspelt or misplaced ones in the
- * JSON. Returns false if an unknown key remains. */
 bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
 {
     struct json_mark *mark = &reader->json->marks[object->valueint];

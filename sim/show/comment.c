@@ -7,7 +7,6 @@
 
 enum { UNFOLDED_ITEMS_MAX = 10, ITEMS_MAX = 600 };
 
-/* Begins a pull request comment with its title and verdict. */
 void pr_comment_add_headline(struct doc *doc, const char *title, const char *verdict)
 {
     doc_print(doc, "## raftsim: %s\n\n**", title);
@@ -15,7 +14,6 @@ void pr_comment_add_headline(struct doc *doc, const char *title, const char *ver
     doc_print(doc, "**\n");
 }
 
-/* Adds `lines` to a pull request comment as a bullet list, and empties `lines`. */
 void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
 {
     uint32_t count = 0;
@@ -41,8 +39,6 @@ void pr_comment_add_list(struct doc *doc, const char *title, struct text *lines)
     text_clear(lines);
 }
 
-/* Appends to `lines` one line for a pull request comment: whether an objective was met, and its
- * value. `before` is the result of A (the original scenario), or NULL. */
 void pr_comment_add_objective(const struct objective_answer *answer,
                               const struct objective_answer *before, struct text *lines)
 {
@@ -55,7 +51,6 @@ void pr_comment_add_objective(const struct objective_answer *answer,
     text_add(lines, "\n");
 }
 
-/* Opens a collapsed <details> section in a pull request comment. */
 void pr_comment_begin_collapsed(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n<details><summary>%s</summary>\n", title);

@@ -23,8 +23,6 @@ static bool replaces_default_limit(const struct expectation *objective)
     return false;
 }
 
-/* `limits` holds the smallest and the largest default failover limit of several scenarios. Widens
- * that range to include this scenario's default, unless an objective replaces the default. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
@@ -36,7 +34,6 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
     limits->lacks_clients |= !scenario->client_count;
 }
 
-/* Prints the range of default failover limits, and how to set an objective instead. */
 void default_limits_print(struct default_limits limits, struct doc *doc)
 {
     if (!limits.most_ns)
@@ -52,7 +49,6 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
             .text);
 }
 
-/* Prints one scenario's default failover limit, but only if its verdict is green (a clean pass). */
 void print_default_limit_if_green(const struct scenario *scenario, enum light light,
                                   struct doc *doc)
 {

@@ -16,7 +16,8 @@ struct default_limits {
     bool lacks_clients;
 };
 
-/* Adds the scenario's default limit, unless its objectives already limit all failovers or waits. */
+/* Widens the range `limits` to include the scenario's default failover limit, unless its objectives
+ * already limit all failovers or waits. */
 void default_limits_add(struct default_limits *limits, const struct scenario *scenario);
 /* Prints one sentence about the limits, or nothing if they are empty. */
 void default_limits_print(struct default_limits limits, struct doc *doc);

@@ -6,19 +6,16 @@
 #include "sim/base/html.h"
 #include "sim/base/markdown.h"
 
-/* Returns an empty text document, without colour, as wide as stdout's terminal. */
 struct doc doc_terminal(void)
 {
     return (struct doc){.columns = terminal_columns()};
 }
 
-/* Returns true for terminal text with fewer than COLUMNS_USUAL columns. */
 bool doc_is_narrow(const struct doc *doc)
 {
     return doc->format == DOC_TEXT && doc->columns < COLUMNS_USUAL;
 }
 
-/* Returns the escape sequence of a colour, or "" if the document has no colour. */
 const char *doc_colour(const struct doc *doc, enum paint paint)
 {
     static const char *const escapes[] = {
@@ -28,7 +25,6 @@ const char *doc_colour(const struct doc *doc, enum paint paint)
     return doc->colour ? escapes[paint] : "";
 }
 
-/* Returns the width of the last line of the output, not counting colour codes. */
 size_t doc_cursor(const struct doc *doc)
 {
     const char *all = text_of(&doc->text), *line = all + doc->text.count;
@@ -66,7 +62,6 @@ static void finish_paragraph_or_cell(struct doc *doc)
     doc->piece = (struct doc_piece){0};
 }
 
-/* Sets the colour of the paragraph or cell that is being filled in. */
 void doc_paint(struct doc *doc, enum paint paint)
 {
     doc->piece.paint = paint;
@@ -208,7 +203,6 @@ static void write_table_opening_and_header(struct doc *doc)
     table->has_head = table->open = true;
 }
 
-/* Begins a table, and returns its caption for the caller to fill in. */
 struct text *doc_table(struct doc *doc, const struct doc_column *columns)
 {
     doc_text(doc);
@@ -222,7 +216,6 @@ struct text *doc_table(struct doc *doc, const struct doc_column *columns)
     return &doc->table.caption;
 }
 
-/* Begins a table row whose first cell has `words`. Returns that cell's text for appending. */
 struct text *doc_row(struct doc *doc, const char *words)
 {
     end_row(doc);
@@ -240,19 +233,16 @@ struct text *doc_cell(struct doc *doc, const char *words)
     return &doc->piece.words;
 }
 
-/* Shows a confidence interval below the current cell. A narrow terminal omits the interval. */
 void doc_interval(struct doc *doc, const char *low, const char *high)
 {
     text_add(&doc->piece.interval, doc->format == DOC_HTML ? "%s to %s" : "[%s, %s]", low, high);
 }
 
-/* Shows `words` below the current cell, in the place that a confidence interval would take. */
 void doc_add_text_below_cell(struct doc *doc, const char *words)
 {
     text_add(&doc->piece.interval, "%s", words);
 }
 
-/* Makes the current cell a link to this address (HTML only). */
 void doc_link(struct doc *doc, const char *address)
 {
     text_add(&doc->piece.link, "%s", address);
@@ -281,7 +271,6 @@ static size_t find_line_break(const char *command, size_t columns)
     return flag ? flag : word;
 }
 
-/* Adds the label and a command, continued with backslashes if it is wider than `columns`. */
 void add_command(struct text *text, const char *label, const char *command, size_t columns)
 {
     size_t left = text_width(label), here;
@@ -322,7 +311,6 @@ static void lay_out_paragraph(struct doc *doc)
     text_close(&lines);
 }
 
-/* Begins a paragraph, and returns its text for the caller to fill in. */
 struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
 {
     doc_text(doc);
@@ -331,7 +319,6 @@ struct text *doc_paragraph(struct doc *doc, const char *label, size_t column)
     return &doc->piece.words;
 }
 
-/* Opens a paragraph for a shell command, whose long lines are continued with backslashes. */
 struct text *doc_command(struct doc *doc, const char *label, size_t column)
 {
     struct text *words = doc_paragraph(doc, label, column);
@@ -341,8 +328,6 @@ struct text *doc_command(struct doc *doc, const char *label, size_t column)
 
 /* ---- the whole document ---- */
 
-/* Finishes the paragraph or table that is being filled in, and returns the output so far. Callers
- * may append raw text to the output. Some call this only to finish the paragraph or table. */
 struct text *doc_text(struct doc *doc)
 {
     end_row(doc);
@@ -360,14 +345,12 @@ void doc_print(struct doc *doc, const char *format, ...)
     va_end(arguments);
 }
 
-/* Adds an empty line and a bold title (DOC_TEXT only). The caller continues or ends the line. */
 void doc_heading(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n");
     add_coloured_text(doc, PAINT_TITLE, title);
 }
 
-/* Adds `words` after `gap` spaces, or at `column` of the next line if they do not fit. */
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
 {
     struct text *text = doc_text(doc);
@@ -377,7 +360,6 @@ void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
     text_add(text, "%s", words);
 }
 
-/* Returns the document's content as a string, which the caller frees, and empties the document. */
 char *doc_take(struct doc *doc)
 {
     char *all = copy_text(text_of(doc_text(doc)));
@@ -386,7 +368,6 @@ char *doc_take(struct doc *doc)
     return all;
 }
 
-/* Writes the document's content to `out`, and empties the document. */
 void doc_write(struct doc *doc, FILE *out)
 {
     char *all = doc_take(doc);

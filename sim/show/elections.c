@@ -58,7 +58,6 @@ static int candidate_column(const struct campaign_table *table)
     return table->origin == ORIGIN_LOGS ? 22 : 19;
 }
 
-/* Returns why a node started an election, shortened to fit the table's column. */
 const char *campaign_why(enum trigger trigger)
 {
     static const char timeout[] = "timeout: ";
@@ -148,8 +147,6 @@ static void flush_repeated_campaigns(struct campaign_table *table)
     table->repeats = 0;
 }
 
-/* Adds a campaign to the TERMS table, or merges it with the previous row if the same node failed
- * again in the same way. Returns false if the table is full. */
 bool campaign_table_add(struct campaign_table *table, const struct campaign_row *row)
 {
     const struct campaign_row *before = &table->printed;
@@ -168,7 +165,6 @@ bool campaign_table_add(struct campaign_table *table, const struct campaign_row 
     return true;
 }
 
-/* Prints the date of the rows that follow. */
 void campaign_table_add_day(struct campaign_table *table, const char *day)
 {
     flush_repeated_campaigns(table);
@@ -179,7 +175,6 @@ void campaign_table_add_day(struct campaign_table *table, const char *day)
     table->printed = (struct campaign_row){.why = ""};
 }
 
-/* Ends the table. `count` is the number of all campaigns, including those that were not added. */
 void campaign_table_end(struct campaign_table *table, size_t count)
 {
     flush_repeated_campaigns(table);

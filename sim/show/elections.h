@@ -50,7 +50,8 @@ struct campaign_table {
 /* Pass as `voters` if the number of voters changed during the run. Pass 0 if it is unknown. */
 enum { VOTERS_CHANGED = -1 };
 void campaign_table_begin(const struct campaign_table *table, int voters);
-/* Adds a campaign. Returns false if the table is full. */
+/* Adds a campaign, or merges it with the previous row if the same node failed again in the same
+ * way. Returns false if the table is full. */
 bool campaign_table_add(struct campaign_table *table, const struct campaign_row *row);
 /* Prints the date of the rows that follow. */
 void campaign_table_add_day(struct campaign_table *table, const char *day);

@@ -37,19 +37,16 @@ static enum ending how_action_ends_process(const struct action *action, const vo
                                                           : ENDING_EXIT;
 }
 
-/* Returns how the fault or operator action ends a node's process, such as by a crash or a restart.
- * Returns ENDING_EXIT if `fault` is NULL. */
 enum ending how_fault_ends_process(const struct deed *fault)
 {
     return fault ? how_action_ends_process(fault->action, fault->params) : ENDING_EXIT;
 }
 
-/* Returns the fault or operator action that ended the node's process at `at_ns`, or NULL. A kill
- * matches only if it began exactly at `at_ns`. A SIGTERM or a full disk ends the process after a
- * delay, so it matches if it is still active at `at_ns`. */
 const struct deed *fault_that_ended_process(const struct cluster_state *cluster, uint32_t node,
                                             uint64_t at_ns)
 {
+    /* A kill matches only if it began exactly at `at_ns`. A SIGTERM or a full disk ends the process
+     * after a delay, so it matches if it is still active at `at_ns`. */
     struct fault_query query = {
         .during = timespan_at(at_ns), .node = node, .effects = EFFECT(KILLS)};
     for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
@@ -59,7 +56,6 @@ const struct deed *fault_that_ended_process(const struct cluster_state *cluster,
     return fault_find(cluster, query);
 }
 
-/* Returns how the old leader's process ended in this outage, such as by a crash or a restart. */
 enum ending how_leader_process_ended(const struct scenario *scenario, const struct episode *outage)
 {
     if (!outage->item)
@@ -89,12 +85,11 @@ static bool hits_only_followers(const struct item *entry)
     return followers == targets->count;
 }
 
-/* Returns a bit set of the ways (crash, wipe and so on) in which the scenario's actions can end a
- * leader's process. The set is used to label failovers whose cause is "crash". A broker's graceful
- * stop has a failover cause of its own, and counts as "crash" only if the hand-over of leadership
- * fails. So for partitions, ENDING_STOP is left out unless it is the only way. */
 uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_partitions)
 {
+    /* A broker's graceful stop has a failover cause of its own, and counts as "crash" only if the
+     * hand-over of leadership fails. So for partitions, ENDING_STOP is left out unless it is the
+     * only way. */
     uint32_t endings = 0;
     for (uint32_t i = 0; i < scenario->item_count; i++) {
         const struct item *entry = &scenario->items[i];
@@ -106,16 +101,12 @@ uint32_t ways_leader_process_can_end(const struct scenario *scenario, bool of_pa
     return endings ? endings : 1U << ENDING_EXIT;
 }
 
-/* Appends a phrase such as "crashed or was wiped" to `text`. `endings` is a bit set of the ways in
- * which processes ended. */
 void describe_how_processes_ended(uint32_t endings, struct text *text)
 {
     for (const char *gap = ""; endings; endings &= endings - 1, gap = " or ")
         text_add(text, "%s%s", gap, ending_words((enum ending)__builtin_ctz(endings))->past);
 }
 
-/* Returns a label such as "stop" or "crash or wipe". `endings` is a bit set of the ways in which
- * processes ended. */
 struct short_text process_end_label(uint32_t endings)
 {
     struct short_text name = {"process ended"};
@@ -128,7 +119,6 @@ struct short_text process_end_label(uint32_t endings)
     return name;
 }
 
-/* Returns a bit set of the ways in which Raft leaders' processes ended during the run. */
 uint32_t ways_leader_processes_ended(const struct run *run)
 {
     const struct episode *outages;
@@ -139,7 +129,6 @@ uint32_t ways_leader_processes_ended(const struct run *run)
     return endings;
 }
 
-/* Returns how the processes of the run's partition leaders ended, such as "crash or wipe". */
 struct short_text broker_process_end_label(const struct run *run)
 {
     const struct partition_episode *outages;
@@ -150,7 +139,6 @@ struct short_text broker_process_end_label(const struct run *run)
     return process_end_label(endings);
 }
 
-/* Adds the reason why a partition lost its leader, such as "its leader's broker was wiped". */
 void partition_loss_text(const struct cluster_state *cluster,
                          const struct partition_episode *outage, struct text *text)
 {

@@ -90,7 +90,6 @@ void junit_add_case(struct junit *junit, const struct junit_case *one)
     text_add(text, "    </testcase>\n");
 }
 
-/* Writes the JUnit XML report to `out`, and frees the texts collected in `junit`. */
 void junit_write(struct junit *junit, struct junit_times times, FILE *out)
 {
     struct text text = {0};

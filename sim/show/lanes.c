@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 
-/* Rounds `ns` up to the next of 1, 2, 5, 10, 20, 50 and so on, for use as the time per column. */
 uint64_t round_up_to_1_2_5(uint64_t ns)
 {
     static const uint64_t digits[] = {1, 2, 5};
@@ -19,7 +18,6 @@ struct lanes lanes_begin(const struct doc *doc, struct scope scope)
     return (struct lanes){.body = {.columns = doc->columns, .colour = doc->colour}, .scope = scope};
 }
 
-/* Prints the timeline with its title and legend, and frees it. */
 void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
 {
     size_t gap = 4;
@@ -37,7 +35,6 @@ void lanes_end(struct lanes *lanes, const char *title, struct doc *doc)
     text_close(doc_text(&lanes->body));
 }
 
-/* Adds a line to the timeline with a tick mark (|) every SCOPE_TICK columns. */
 void lanes_add_tick_marks(struct lanes *lanes)
 {
     doc_print(&lanes->body, "%s", doc_colour(&lanes->body, PAINT_DIM));
@@ -46,8 +43,6 @@ void lanes_add_tick_marks(struct lanes *lanes)
     lanes_add_text(lanes, "\n");
 }
 
-/* Prints a number in the column for `at_ns`. Returns false if it would overlap the previous number
- * or the edge of the page. */
 bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
 {
     char digits[24];
@@ -60,15 +55,12 @@ bool lanes_try_add_number(struct lanes *lanes, uint64_t at_ns, uint64_t number)
     return fits;
 }
 
-/* Begins a node's line in the timeline by printing the node's name. */
 void lanes_begin_lane(struct lanes *lanes, const char *name)
 {
     doc_print(&lanes->body, "  %s", name);
     text_column(doc_text(&lanes->body), lanes->scope.left, 1);
 }
 
-/* Adds one character, such as 'L' for a leader, to the current line of the timeline. `rank` is the
- * character's position in the legend. */
 void lanes_add_glyph(struct lanes *lanes, size_t rank, struct glyph glyph)
 {
     /* These colours are readable on dark and light backgrounds. The glyphs carry the same
@@ -109,7 +101,6 @@ void lanes_add_node_state(struct lanes *lanes, enum look look)
                     (struct glyph){look_glyph(look), look, look_name(look)});
 }
 
-/* Appends uncoloured text, such as a label or a newline, to the current line of the timeline. */
 void lanes_add_text(struct lanes *lanes, const char *words)
 {
     doc_print(&lanes->body, "%s%s", doc_colour(&lanes->body, PAINT_NONE), words);

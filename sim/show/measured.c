@@ -14,7 +14,6 @@ static double count_per_day(double count, uint64_t over_ms)
     return over_ms ? count * MS_PER_DAY / (double)over_ms : 0;
 }
 
-/* Returns the number of leader changes per day, or 0 if the period is unknown. */
 double rate_per_day(struct change_rate rate)
 {
     return count_per_day((double)rate.changes.hits, rate.over_ms);
@@ -49,7 +48,6 @@ static enum agreement compare_rates(const struct change_rates *rates)
     return min_u64(measured.changes.hits, simulated.changes.hits) >= COUNT_MIN ? SIMILAR : TOO_FEW;
 }
 
-/* Returns how the simulated rate of leader changes compares with the measured one, as a word. */
 const char *rates_verdict(const struct change_rates *rates)
 {
     static const char *const names[] = {[SIMILAR] = "similar",
@@ -72,7 +70,6 @@ static const char *more_samples_advice(const struct change_rates *rates)
                      : "Measure the real cluster for longer.";
 }
 
-/* Adds sentences that compare the simulated and measured rates of leader changes. */
 void rates_text(const struct change_rates *rates, struct text *text)
 {
     const char *causes = rates->has_faults ? "the scenario's faults, disks and network"
@@ -142,8 +139,6 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
              daily_rate_text(bounds.high).text);
 }
 
-/* Prints the real cluster's and the simulated rate of leader changes. Prints nothing unless the
- * scenario gives the real rate, under its key "measured". */
 void rates_print(const struct change_rates *rates, size_t column, struct doc *doc)
 {
     if (!rates->given)

@@ -143,8 +143,6 @@ bool scenario_has_notes(const struct scenario *scenario)
     return first && first->write != describe_accepted_rules;
 }
 
-/* Prints the caveats that apply to the scenario, such as nodes without a zone. `whose` is the
- * scenario's label, or NULL. */
 void notes_print(const struct scenario *scenario, const char *whose, struct doc *doc)
 {
     struct text text = {0};
@@ -155,8 +153,6 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
     }
 }
 
-/* Prints each kind of caveat once, for the first scenario that has it, and names the other
- * scenarios that have it too. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc)
 {
@@ -192,8 +188,6 @@ static void add_note(cJSON *list, const char *name, const char *text)
     cJSON_AddItemToArray(list, item);
 }
 
-/* Adds the JSON list "notes", with the name and text of each caveat that applies to the
- * scenario. */
 void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
     struct text text = {0};
@@ -202,9 +196,6 @@ void notes_add_json(cJSON *object, const struct scenario *scenario)
         add_note(list, note->name, text_of(&text));
 }
 
-/* Prints the warning in `silence`, unless its text is empty. The warning is about a node of the
- * user's Raft library. Either the node was silent (it sent no requests, sent no replies or never
- * campaigned), or it campaigned before its election timeout. */
 void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
 {
     if (!*silence.text)
@@ -213,8 +204,6 @@ void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
     doc_paint(doc, PAINT_WARN);
 }
 
-/* Appends the warning in `silence` to the JSON list "notes", unless its text is empty. Creates the
- * list if needed. The note is named "silent-node" or "early-campaign". */
 void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence)
 {
     cJSON *list = cJSON_GetObjectItem(object, "notes");
@@ -223,7 +212,6 @@ void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence)
                  silence.early ? "early-campaign" : "silent-node", silence.text);
 }
 
-/* Prints the last lines of a failed program's standard error, if there are any. */
 void last_output_print(const char *lines, struct doc *doc)
 {
     if (!*lines)

@@ -16,7 +16,6 @@ enum paint objective_result_colour(const struct objective_answer *answer)
     return answer->needs_sweep && !answer->beyond ? PAINT_NONE : PAINT_WARN;
 }
 
-/* Appends the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text)
 {
     text_add(text, "%s %s", answer->objective->text, answer->limit->text);
@@ -28,8 +27,6 @@ static void add_reason(const struct objective_answer *answer, struct text *text)
         text_add(text, " (%s)", answer->reason);
 }
 
-/* Appends the objective's value and limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and
- * the reason if the objective is undecided. */
 void describe_objective_value(const struct objective_answer *answer, struct text *text)
 {
     text_add(text, "%s: %s, limit %s", answer->objective->text, answer->value_text,
@@ -37,9 +34,6 @@ void describe_objective_value(const struct objective_answer *answer, struct text
     add_reason(answer, text);
 }
 
-/* Returns "met", "undecided" or "missed". Some objectives can be decided only by a sweep of many
- * runs. For those, returns "within" or "outside" if the runs at hand gave a value to compare with
- * the limit. */
 const char *objective_answer_word(const struct objective_answer *answer)
 {
     if (answer->needs_sweep && (answer->beyond || answer->value.known))
@@ -59,7 +53,6 @@ static void print_objective_line(const struct objective_answer *answer, const ch
     text_close(&label);
 }
 
-/* Adds each objective's result: as a line in terminal text, or else as a row of a new table. */
 void objectives_write(const struct objective_answers *answers, const char *scenario_label,
                       struct doc *doc)
 {
@@ -70,7 +63,6 @@ void objectives_write(const struct objective_answers *answers, const char *scena
     objectives_append_rows(answers, scenario_label, doc);
 }
 
-/* Adds each objective's result: as a line in terminal text, or else as a row of the open table. */
 void objectives_append_rows(const struct objective_answers *answers, const char *scenario_label,
                             struct doc *doc)
 {
@@ -89,15 +81,12 @@ void objectives_append_rows(const struct objective_answers *answers, const char 
     }
 }
 
-/* Returns the first missed objective, or else the first undecided one, or NULL. */
 const struct objective_answer *first_unmet_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);
     return missed ? missed : objectives_find(answers, OBJECTIVE_UNDECIDED);
 }
 
-/* Returns why the objectives make a passing verdict amber (passed, with a warning) rather than
- * green, such as "an objective is undecided". Returns NULL if they do not. */
 const char *objectives_amber_reason(const struct objective_answers *answers)
 {
     if (objectives_find_beyond_limit(answers))
@@ -111,8 +100,6 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
     return NULL;
 }
 
-/* Returns the colour of a single run's verdict, including its objectives: green (passed), amber
- * (passed, with a harm or a warning) or red. */
 enum light run_verdict_colour(const struct run *run)
 {
     struct objective_answers answers = run_objectives(run);
@@ -120,9 +107,6 @@ enum light run_verdict_colour(const struct run *run)
                     run->account.harms || objectives_amber_reason(&answers));
 }
 
-/* An upper limit on a failover time under the scenario's "expect" fails if the run has no failover.
- * If a limit failed for that reason, prints a hint to move it to "objectives", where a run without
- * a failover is not a failure. */
 void suggest_objectives_if_no_failover(const struct expectation_result *findings, uint32_t count,
                                        struct doc *doc)
 {
@@ -134,7 +118,6 @@ void suggest_objectives_if_no_failover(const struct expectation_result *findings
                  "If a run without a failover should pass, move the limit to \"objectives\".");
 }
 
-/* Warns on stderr about each objective that needs more than `runs` runs to be decided. */
 void objectives_warn_of_too_few_runs(const struct scenario *scenario, uint64_t runs)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {

@@ -86,8 +86,6 @@ static bool init_or_check_names_file(FILE *names)
                       scenario_stem_size(owner) < strlen(owner)));
 }
 
-/* Chooses a prefix for the scenario's output file names that no other scenario uses in `folder`,
- * and appends the prefix to `name`. Also reserves the prefix, in FOLDER/.raftsim-names. */
 void reserve_output_name(const struct scenario *scenario, const char *file, const char *folder,
                          struct text *name)
 {

@@ -330,7 +330,6 @@ static struct lines build_result_lines(const struct results *results, enum resul
     return lines;
 }
 
-/* Appends the summary of convergence, term churn or failover to `text`, as a single line. */
 void results_text(const struct results *results, enum result_kind kind, struct text *text)
 {
     struct lines lines = build_result_lines(results, kind);
@@ -359,8 +358,6 @@ static void print_wrapped_result_line(const char *label, const char *line, struc
     }
 }
 
-/* Prints convergence, term churn and failover. If the scenario gives a real cluster's rate of
- * leader changes, also compares the simulated rate with it. */
 void results_print(const struct results *results, struct doc *doc)
 {
     for (enum result_kind kind = 0; results->runs && kind < RESULT_KINDS; kind++) {
@@ -382,8 +379,6 @@ void results_print(const struct results *results, struct doc *doc)
 
 /* ---- summary boxes of the HTML report ---- */
 
-/* Returns the failover times to headline: those of the first-ranked cause for partition leaders, if
- * any failed over, or else for the Raft leader. Returns NULL if there was no failover. */
 const struct result_cause *results_main_failover(const struct results *results)
 {
     if (results->partitions.cause_count)
@@ -391,18 +386,15 @@ const struct result_cause *results_main_failover(const struct results *results)
     return results->raft.cause_count ? results->raft.failover : NULL;
 }
 
-/* Chooses whose convergence time a summary shows. Returns the results of the partition leaders if
- * they have convergence data, or else the results of the Raft leader. */
 const struct leader_results *results_leaders_for_convergence(const struct results *results)
 {
     return has_convergence_data(&results->partitions) ? &results->partitions : &results->raft;
 }
 
-/* Returns the 95 % interval of a count's mean per run. Most runs have exactly the minimum count, so
- * the interval is computed for the excess over that minimum. The interval allows for events that
- * cluster in the same run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
 {
+    /* Most runs have exactly the minimum count, so the interval is computed for the excess over
+     * that minimum. The interval allows for events that cluster in the same run. */
     if (runs < 2)
         return (struct result_bounds){.known = false};
     uint64_t extra = count.total - runs * count.least;
@@ -413,7 +405,6 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
                                   (double)count.least + bounds.high / (double)runs};
 }
 
-/* Returns the headline number of a summary box, such as "1.13 s" or "2.1 terms". */
 struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
@@ -479,7 +470,6 @@ static void add_failover_caption(const struct results *results, struct text *tex
     }
 }
 
-/* Returns the title of the HTML report's summary box for client waits. */
 const char *results_wait_name(const struct results *results)
 {
     return results->producers ? "Producer wait" : "Client wait";

@@ -51,7 +51,6 @@ static bool add_restart_problem(const struct scenario *scenario, const struct it
     return false;
 }
 
-/* Appends a warning to `text` if the real system would not start with the options of some node. */
 void warn_if_system_would_not_start(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
@@ -95,14 +94,11 @@ static void add_model_limitations(const struct scenario *scenario, size_t before
                      "cluster.startup to simulate that.");
 }
 
-/* Appends warnings to `text` about what the simulation of this system leaves out, if anything. */
 void warn_of_unsimulated_behaviour(const struct scenario *scenario, struct text *text)
 {
     add_model_limitations(scenario, text->count, text);
 }
 
-/* Appends two kinds of warning to `text`, where they apply: that the real system would not start
- * with these options, and what the simulation leaves out. */
 void warn_of_real_system_differences(const struct scenario *scenario, struct text *text)
 {
     size_t before = text->count;

@@ -39,7 +39,6 @@ const char *quantity_title(enum quantity quantity)
     return quantities[quantity].title;
 }
 
-/* Returns "p50", "p99" or "mean", or NULL if the quantity has no such statistic. */
 const char *table_statistic_name(enum quantity quantity, int statistic)
 {
     return quantities[quantity].statistics[statistic];
@@ -78,8 +77,6 @@ static void set_convergence(struct table_statistic statistics[TABLE_STATISTICS],
     set_p50_and_p99(statistics, &times);
 }
 
-/* Adds a row with the statistics of `results`, and returns it. `failover` selects which cause of
- * failover to show, and may be NULL. */
 struct table_row *table_add(struct results_table *table, const struct results *results,
                             const struct result_cause *failover)
 {
@@ -105,7 +102,6 @@ struct table_row *table_add(struct results_table *table, const struct results *r
     return row;
 }
 
-/* Adds a separator to the row's details if needed, and returns them for appending. */
 struct text *table_begin_detail(struct table_row *row)
 {
     text_add(&row->details, "%s", row->details.count ? "; " : "");
@@ -139,7 +135,6 @@ static int decimal_places(double number, bool is_time)
     return number < 1 && !is_time ? 3 : number < 10 ? 2 : number < 100 ? 1 : 0;
 }
 
-/* Formats a statistic, such as "1.23 s", ">=30 s" or "2.04". Returns "-" if it is unknown. */
 struct short_text table_format_statistic(struct table_statistic statistic, bool is_time)
 {
     struct short_text text = {"-"};
@@ -151,10 +146,9 @@ struct short_text table_format_statistic(struct table_statistic statistic, bool 
     return text;
 }
 
-/* Adds a table cell with the statistic's value and its confidence interval. The interval has the
- * same unit as the value, and is rounded outwards. */
 void table_add_statistic_cell(struct table_statistic statistic, bool is_time, struct doc *doc)
 {
+    /* The interval has the same unit as the value, and is rounded outwards. */
     struct short_text text = table_format_statistic(statistic, is_time);
     doc_cell(doc, text.text);
     if (!statistic.known || !statistic.bounds.known)
@@ -190,8 +184,6 @@ struct layout {
     size_t key_width, verdict_width; /* used only for terminal output */
 };
 
-/* Returns the title of a column that identifies the rows, such as "scenario" or, for a swept
- * parameter, "election-timeout (ms)". `key` is the index of that column. */
 const char *table_key_title(const struct results_table *table, uint32_t key)
 {
     return table->titles[key].count ? text_of(&table->titles[key]) : table->keys[key];
@@ -294,7 +286,6 @@ static void print_row(const struct results_table *table, const struct layout *la
     text_close(&keys);
 }
 
-/* Prints the rows from `first` up to, but excluding, `end` as a table. Prints nothing if empty. */
 void table_print(const struct results_table *table, size_t first, size_t end, struct doc *doc)
 {
     must(first <= end && end <= table->count);
@@ -345,7 +336,6 @@ static struct text *begin_sentence(struct text *text)
     return text;
 }
 
-/* Prints the legend, which explains only the columns and symbols that appear in this table. */
 void table_legend(const struct results_table *table, struct doc *doc)
 {
     struct marks marks = find_what_legend_must_explain(table, doc);

@@ -64,7 +64,6 @@ static void collect_total_ms_limits(struct results_tally *tally, const struct ex
     }
 }
 
-/* Returns an empty accumulator for the convergence, churn and failover results of many runs. */
 struct results_tally *results_tally_new(const struct scenario *scenario)
 {
     struct results_tally *tally = allocate(1, sizeof *tally);
@@ -83,8 +82,6 @@ struct results_tally *results_tally_new(const struct scenario *scenario)
     return tally;
 }
 
-/* Asks results_tally_finish to also write percentile curves to `curves`. Curves without samples are
- * left unchanged. */
 void results_keep_curves(struct results_tally *tally, struct result_curves *curves)
 {
     tally->curves = curves;
@@ -297,7 +294,6 @@ static struct tallied_run read_run_metrics(const struct run *run)
     return metrics;
 }
 
-/* Adds a finished run to the tally: its whole-run metrics, and its Raft and partition outages. */
 void results_add_run(struct results_tally *tally, const struct run *run)
 {
     const struct metric_ref outage = resolve_builtin_metric("failover.outage_ms");
@@ -398,8 +394,6 @@ static double value_at_rank(struct sorted_values sorted, uint64_t rank)
     return rank <= sorted.count ? sorted.items[rank - 1] : (double)INFINITY;
 }
 
-/* Returns a percentile's confidence interval, which is unknown if too few values are finished.
- * `independent` is the effective sample size. */
 struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
                                             uint64_t percent)
 {
@@ -512,7 +506,6 @@ static struct change_rates leader_change_rates(const struct results_tally *tally
         .simulated = {tally->changes, tally->simulated_ms}};
 }
 
-/* Returns the results of all added runs, and frees the tally. */
 struct results results_tally_finish(struct results_tally *tally)
 {
     struct results results = tally->results;

@@ -30,7 +30,8 @@ struct results results_tally_finish(struct results_tally *tally);
 /* Returns the results of one finished run. */
 struct results results_of_run(const struct run *run);
 
-/* Returns the 95 % interval of a percentile. `independent` is the effective sample size. */
+/* Returns the 95 % interval of a percentile, which is unknown if too few values are finished.
+ * `independent` is the effective sample size. */
 struct result_bounds result_quantile_bounds(struct sorted_values sorted, uint64_t independent,
                                             uint64_t percent);
 

@@ -61,9 +61,6 @@ static struct estimate estimate_timing_setting(const struct process_times *times
     return estimate;
 }
 
-/* Prints how long real processes took (the medians) to handle an election message, to start and to
- * exit. Then prints the --set flags that simulate those times. Prints nothing if no time was
- * measured. */
 void times_print(const struct process_times *times, struct doc *doc)
 {
     struct text words = {0}, flags = {0};
@@ -87,8 +84,6 @@ void times_print(const struct process_times *times, struct doc *doc)
     text_close(&flags);
 }
 
-/* Adds the JSON object "times": the count and median of real processes' step, startup and shutdown
- * times, and the --set arguments that simulate them. */
 void times_add_json(const struct process_times *times, cJSON *object)
 {
     cJSON *all = cJSON_AddObjectToObject(object, "times"), *set = cJSON_CreateArray();

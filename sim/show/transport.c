@@ -18,7 +18,6 @@ static uint64_t min_nonzero(uint64_t a, uint64_t b)
     return a && b ? min_u64(a, b) : max_u64(a, b);
 }
 
-/* Returns the lowest bandwidth limit of any node or link in bit/s, or 0 if there is no limit. */
 uint64_t least_bandwidth(const struct scenario *scenario)
 {
     uint64_t least = 0;
@@ -62,7 +61,6 @@ static void describe_tcp_connections(const struct scenario *scenario, struct tex
     text_add(text, ")");
 }
 
-/* Appends the transport settings, such as ", tcp (connections like etcd), bandwidth 10 Mbit/s". */
 void transport_text(const struct scenario *scenario, struct text *text)
 {
     if (scenario->tcp)
@@ -160,7 +158,6 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
     }
 }
 
-/* Appends warnings on how the simulated protocol differs from the real system. */
 void warn_of_protocol_differences(const struct scenario *scenario, struct text *text)
 {
     warn_of_real_system_differences(scenario, text);
@@ -169,7 +166,6 @@ void warn_of_protocol_differences(const struct scenario *scenario, struct text *
                  text->count ? " " : "", scenario->kraft_lacks);
 }
 
-/* Appends a warning if the scenario's network transport may give unrealistic results. */
 void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
                                       struct text *text)
 {
@@ -185,8 +181,6 @@ void warn_if_transport_is_unrealistic(const struct scenario *scenario, const cha
         warn_of_slow_reconnects(scenario, flag, text);
 }
 
-/* If the scenario stops each run as soon as its failover is over, appends a warning that later
- * events were not measured. */
 void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text)
 {
     if (scenario->until_failover)

@@ -27,8 +27,6 @@ int ioctl(int descriptor, int request, ...)
     return 0;
 }
 
-/* Unlike the POSIX function, creates the folder under the literal name `template`, without
- * making it unique. Returns NULL on failure. */
 char *mkdtemp(char *template)
 {
     return mkdir(template, 0700) == 0 ? template : NULL;

@@ -8,11 +8,10 @@
 
 enum { TICK_NS = 100 * NS_PER_MS };
 
-/* Runs the jobs in order until `tick` asks to stop, and returns how many were run or skipped. As
- * in a forked worker, the state from workers->open is never freed. That is harmless, because the
- * web page starts a fresh WebAssembly instance for each command. */
 uint64_t workers_run(const struct workers *workers)
 {
+    /* As in a forked worker, the state from workers->open is never freed. That is harmless, because
+     * the web page starts a fresh WebAssembly instance for each command. */
     void *state = workers->open ? workers->open(workers->context) : NULL;
     struct bytes result = {0};
     uint64_t job = 0, tick_ns = wall_ns() + TICK_NS;

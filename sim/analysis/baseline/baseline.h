@@ -110,14 +110,18 @@ bool baseline_exists(const char *scenario);
  * it cannot be compared with the scenario. baseline_check_close in any case.
  * After an edit that cannot change a run, such as of objectives, `now` is the saved text. */
 bool baseline_check_open(struct baseline_check *check, struct error *error);
-/* All runs are over: judges them, and asks the veto on shorter timeouts. */
+/* Compares the finished runs with the baseline, checks whether a shorter timeout is too risky, and
+ * stores the verdict in `check`. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
-/* After all checks of a suite: judges again if another one exercised a setting of this check.
- * If only seeds are lacking, it runs more, and `runs` then has the sides `saved` and `now`. */
+/* Tries to settle an undecided check; call it after all checks of a suite. Judges again if another
+ * check exercised a changed setting that this one did not. If only seeds are lacking, it runs more,
+ * and `runs` then has the sides `saved` and `now`. */
 void baseline_check_retry_undecided(struct baseline_check *check);
-/* Judges the current objectives on the check's seeds, or as `test` does if those are too few. */
+/* Evaluates the current objectives into check->objectives, unless that is already done. Uses the
+ * check's seeds, or judges as `test` does if those are too few. */
 void baseline_check_objectives(struct baseline_check *check);
-/* Adds the sentences of the veto, if there is one. It changes no exit status. */
+/* If a shortened timeout looks too risky, appends a warning with the reason. The warning does not
+ * change the exit status. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);
 
@@ -125,15 +129,17 @@ void baseline_check_close(struct baseline_check *check);
 
 struct seed_range;
 
-/* If the scenario was changed, these pass each failed check whose symptom is gone and that the
- * saved scenario passes on the same seeds. `check` may be NULL. */
+/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. If the
+ * scenario was changed, these functions mark such a check as passed, provided that the saved
+ * scenario passes it on the same seeds. `check` may be NULL. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed);
 void baseline_excuse_sweep(const struct baseline_check *check, const struct seed_range *range,
                            struct expectation_result *findings, uint32_t count);
 
 /* ---- findings.c ---- */
 
-/* Harms, settings that were not judged, and the criteria that decided; indented by 4. */
+/* Prints what got worse or better since the baseline, worst first and indented by 4: harms,
+ * settings that were not judged, and the criteria that decided. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc);
 /* Adds the name of the harm, or the metric and its statistic, that became worse. */
 void baseline_name_worst_regression(const struct baseline_check *check, struct text *text);

@@ -168,7 +168,6 @@ static void ignore_cosmetic_edits(struct baseline_check *check)
     free(own);
 }
 
-/* Loads the scenario's baseline and sets up the runs to compare with it. */
 bool baseline_check_open(struct baseline_check *check, struct error *error)
 {
     const struct baseline *baseline = &check->baseline;
@@ -397,7 +396,6 @@ static void compare_runs_with_baseline(struct baseline_check *check, uint32_t be
     check->why = NULL;
 }
 
-/* Compares the finished runs with the baseline, and stores the verdict in `check`. */
 void baseline_check_judge(struct baseline_check *check, double tolerance)
 {
     const struct runs *runs = check->runs;
@@ -465,9 +463,6 @@ static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
         check->why = why_undecided(check);
 }
 
-/* Tries to settle an undecided baseline check. A check can be undecided because its runs never used
- * a changed setting. Such a check is judged again if another scenario of the suite has used that
- * setting since. If the check is still undecided and more seeds could help, seeds are added. */
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (is_any_setting_tested_elsewhere(check->runs, NOW, &check->change.unexercised)) {
@@ -482,14 +477,12 @@ void baseline_check_retry_undecided(struct baseline_check *check)
         judge_on_more_seeds(check, seeds);
 }
 
-/* Evaluates the scenario's objectives into check->objectives, unless that is already done. */
 void baseline_check_objectives(struct baseline_check *check)
 {
     if (check->given->objectives.count && !check->objectives.count)
         check->objectives = evaluate_objectives(check->runs, NOW, check->given);
 }
 
-/* If a shortened timeout looks too risky, appends a warning with the reason. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text)
 {
     if (check->change.veto.count)

@@ -92,7 +92,6 @@ static void write_missing_data_note(const struct baseline_check *check, struct d
                                         : ", so the saved scenario was run again");
 }
 
-/* Prints what got worse or better since the baseline, worst first, with reasons and caveats. */
 void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
 {
     static const enum rating order[] = {RATING_WORSE, RATING_MIXED,  RATING_UNSURE,
@@ -121,8 +120,6 @@ void baseline_write_changes(const struct baseline_check *check, struct doc *doc)
     write_missing_data_note(check, doc);
 }
 
-/* Appends the name of what made the check fail: a harm, a reason such as "objectives", or a metric
- * and its statistic. */
 void baseline_name_worst_regression(const struct baseline_check *check, struct text *text)
 {
     const struct harm_comparison *harms = &check->change.harms;
@@ -146,7 +143,6 @@ void baseline_name_worst_regression(const struct baseline_check *check, struct t
         }
 }
 
-/* Appends the --seeds and --metric flags needed to save this baseline again. */
 void baseline_add_save_flags(const struct baseline_check *check, struct text *command)
 {
     const struct baseline *saved = &check->baseline;

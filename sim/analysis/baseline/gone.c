@@ -49,8 +49,6 @@ static void pass_checks_of_fixed_symptoms(struct expectation_result *findings, u
             findings[i].held = did_expectation_pass(findings[i].expectation, saved, saved_count);
 }
 
-/* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
- * such checks of a run as passed, if a rerun of the saved scenario on `seed` passes them. */
 void baseline_excuse_run(const struct baseline_check *check, struct run *run, uint64_t seed)
 {
     if (!check || !check->saved.expect.count || run->verdict != VERDICT_EXPECTATION ||

@@ -8,7 +8,6 @@
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 
-/* Adds the traffic light, the harms and the failed checks to a JSON object. */
 void baseline_add_harms(cJSON *object, const struct harm_comparison *harms, bool passed)
 {
     cJSON_AddStringToObject(object, "light",

@@ -15,8 +15,6 @@ static bool overrides_until(const struct settings *changes)
     return false;
 }
 
-/* Reads a variant of a scenario, that is, the scenario with the settings in `changes` applied.
- * Reads `text`, or the file if `text` is NULL. Also validates the scenario's expectations. */
 bool variant_read(struct scenario *variant, const char *file, const char *text,
                   const struct settings *changes, struct error *error)
 {
@@ -34,10 +32,10 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     return ok;
 }
 
-/* Returns the cost of simulating the run, in events. To reflect CPU time, it includes TCP packets
- * that reach no Raft node, and a fixed amount per node for setting up and judging the run. */
 uint64_t run_cost(const struct run *run)
 {
+    /* To reflect CPU time, the cost includes TCP packets that reach no Raft node, and a fixed
+     * amount per node for setting up and judging the run. */
     enum { EVENTS_A_NODE = 50 };
     uint64_t events = run->scenario->tcp ? run->cluster->popped : run->events;
     return events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count;
@@ -118,7 +116,6 @@ static void run_jobs_in_forked_workers(struct batch_state *batch_state)
                                   .tick = show_progress_and_check_stop});
 }
 
-/* Runs the jobs in forked workers, showing progress. Results are delivered as they arrive. */
 void batch_run(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch, .progress = progress_begin(batch->what)};
@@ -126,8 +123,6 @@ void batch_run(const struct job_batch *batch)
     progress_end(&batch_state.progress);
 }
 
-/* Runs the jobs, and delivers their results in job order. With one worker or one job, it runs them
- * in this process. */
 void batch_run_in_order(const struct job_batch *batch)
 {
     struct batch_state batch_state = {.batch = batch,

@@ -34,11 +34,12 @@ struct job_batch {
     enum workers_stop (*tick)(void *context);
 };
 
-/* Runs the jobs and delivers results as they arrive. A job that kills its worker is reported to
- * `lost`, and the other jobs continue. */
+/* Runs the jobs in forked workers, shows progress, and delivers results as they arrive. A job that
+ * kills its worker is reported to `lost`, and the other jobs continue. */
 void batch_run(const struct job_batch *batch);
 /* Runs the jobs and delivers results in job order, so the job at which the batch stops does not
- * depend on the number of workers. No job may crash. With one worker, nothing is forked. */
+ * depend on the number of workers. No job may crash. With one worker or one job, nothing is
+ * forked. */
 void batch_run_in_order(const struct job_batch *batch);
 
 #endif

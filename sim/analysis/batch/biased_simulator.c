@@ -417,8 +417,6 @@ static bool run_until_delay_burst_ends(struct biased_simulator *sim, struct run 
     return true;
 }
 
-/* Simulates one short run in which long delays are drawn more often than in reality. The result
- * includes the number of elections, weighted to correct for that bias. */
 const struct biased_result *biased_simulator_run(struct biased_simulator *sim, struct run *run,
                                                  const double *chances, uint64_t seed)
 {
@@ -440,7 +438,6 @@ const struct biased_result *biased_simulator_run(struct biased_simulator *sim, s
     return burst;
 }
 
-/* Repeats an importance-sampled run with the observers in `options`, so that it can be shown. */
 const struct biased_result *biased_simulator_replay(struct biased_simulator *sim, struct run *run,
                                                     const double *chances, uint64_t seed,
                                                     const struct run_options *options)
@@ -455,8 +452,6 @@ const struct biased_result *biased_simulator_replay(struct biased_simulator *sim
     return &sim->burst;
 }
 
-/* Executes a run without importance sampling, for at least `events` events. Returns the number of
- * elections after the first one, and stores the time since the first leader in `ns`. */
 uint64_t count_elections_in_ordinary_run(struct biased_simulator *sim, struct run *run,
                                          uint64_t seed, uint64_t events, uint64_t *ns)
 {
@@ -485,8 +480,6 @@ static uint64_t first_delay_window_ns(const struct scenario *crash_free,
     return ns;
 }
 
-/* Creates a simulator that draws the scenario's long delays more often than in reality (importance
- * sampling). If `of_elector` is true, it also counts elections of partition leaders. */
 struct biased_simulator *biased_simulator_new(struct scenario *crash_free, bool of_elector)
 {
     struct biased_simulator *sim = allocate(1, sizeof *sim);
@@ -529,8 +522,6 @@ const struct delays *biased_simulator_delays(const struct biased_simulator *sim)
     return &sim->delays;
 }
 
-/* Returns how long a run waits for its first long delay, as a multiple of the shortest election
- * timeout. */
 double first_delay_window_in_timeouts(const struct biased_simulator *sim)
 {
     return (double)sim->window_ns / (double)sim->delays.margins.least_ns;

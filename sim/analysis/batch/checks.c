@@ -4,8 +4,6 @@
 
 #include "sim/observe/run/expectation.h"
 
-/* Returns whether a check failed on a worse or on a better value than it expects. Returns
- * CHECK_NEUTRAL if the value is neither. */
 enum check_side check_side(const struct expectation_result *failed)
 {
     const struct bound *bound = failed->bound;

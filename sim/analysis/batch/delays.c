@@ -15,8 +15,6 @@
 
 /* ---- timers ---- */
 
-/* Returns how long the slowest voter typically waits for replies from a quorum: a median round trip
- * plus a median disk sync. */
 uint64_t answer_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
@@ -344,7 +342,6 @@ static void note_cause_that_sampling_misses(struct delays *delays,
         delays->missed_cause = "the estimate does not cover lost broker heartbeats";
 }
 
-/* Finds the delays and faults in the scenario that can be long enough to cause an election. */
 void delays_find(struct delays *delays, struct scenario *crash_free, bool of_elector)
 {
     *delays = (struct delays){0};
@@ -394,7 +391,6 @@ static uint64_t silence_after_cut_ns(const struct scenario *crash_free, uint64_t
     return scenario_is_kraft(crash_free) ? length_ns + RAFT_KRAFT_REQUEST_NS : length_ns;
 }
 
-/* Returns how long a fault that lasts `length_ns` can stop messages from reaching a node. */
 uint64_t fault_blocks_messages_ns(const struct delays *delays, const struct scenario *crash_free,
                                   const struct item *fault, uint64_t length_ns)
 {
@@ -432,7 +428,6 @@ static void describe_slow_link(const struct scenario *crash_free,
             }
 }
 
-/* Appends a description of what causes the source's delays, such as "slow syncs". */
 void describe_delay_source(const struct scenario *crash_free, const struct delay_source *source,
                            struct text *text)
 {

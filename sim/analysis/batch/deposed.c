@@ -4,15 +4,12 @@
 
 #include "sim/observe/measure/partition_episode.h"
 
-/* Returns true if the leader was still running when it lost leadership. A successful leadership
- * transfer does not count. */
 bool is_deposed(enum cause cause, enum outcome outcome)
 {
     return cause != CAUSE_CRASH && cause != CAUSE_REMOVAL &&
            (cause != CAUSE_TRANSFER || outcome != OUTCOME_ELECTED);
 }
 
-/* Returns true if a Kafka partition lost its leader while that broker was still running. */
 bool is_deposed_in_partition(uint32_t cause)
 {
     return cause == PARTITION_LOST_PAUSE || cause == PARTITION_LOST_SESSION ||
@@ -26,12 +23,11 @@ void deposals_add(struct deposals *deposals, uint32_t before, uint32_t after)
     deposals->fewer += after < before;
 }
 
-/* Returns true if a change deposes running leaders in more seeds than chance explains. Some seeds
- * get better or worse by chance, because different timers elect different leaders and a fault may
- * target a named node. If few seeds got better, one worse seed is enough. Otherwise the worse seeds
- * must be significantly more numerous. */
 bool deposals_have_increased(const struct deposals *deposals)
 {
+    /* Some seeds get better or worse by chance, because different timers elect different leaders
+     * and a fault may target a named node. If few seeds got better, one worse seed is enough.
+     * Otherwise the worse seeds must be significantly more numerous. */
     enum { MANY_PAIRS = 10 };
     double more = (double)deposals->more, fewer = (double)deposals->fewer;
     return deposals->fewer < MANY_PAIRS ? more > 0 : more > fewer + 2 * sqrt(more + fewer);

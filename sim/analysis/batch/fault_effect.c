@@ -6,8 +6,6 @@
 
 /* ---- from the action's hooks ---- */
 
-/* Returns true if the fault has any of the given effects. Total packet loss and network partitions
- * count only as CUTS_LINKS. */
 bool fault_has_effect(const struct item *fault, uint64_t effects)
 {
     const struct action *action = fault->action;
@@ -39,8 +37,6 @@ static uint64_t message_delay_with_fault(const struct item *fault, uint64_t draw
     return fate.delay_ns;
 }
 
-/* Returns the p99 of the delay that the fault adds to a message, or to a node's processing of one
- * input. */
 uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item *fault)
 {
     enum { DRAWS = 400 };
@@ -59,7 +55,6 @@ uint64_t fault_added_delay_ns(const struct scenario *scenario, const struct item
     return most_ns;
 }
 
-/* Returns the factor by which the fault multiplies a node's processing time, rounded up. */
 uint64_t fault_processing_time_factor(const struct item *fault)
 {
     uint64_t growth_ns = processing_time_with_fault(fault, 0, 2 * NS_PER_MS) -
@@ -91,7 +86,6 @@ static bool is_healed_by_end_of_run(const struct scenario *scenario, const struc
     return healed;
 }
 
-/* Returns true for a timeline fault that neither expires nor is healed during a run. */
 bool fault_never_ends(const struct scenario *scenario, const struct item *fault)
 {
     bool outlasts_run =
@@ -109,8 +103,6 @@ static bool is_link_open(const struct cluster_state *cluster, uint32_t from, uin
     return from == to || !cluster->cuts[from * cluster->stride + to];
 }
 
-/* Returns true if a run ends with cut links that do not split the nodes into separate groups. It
- * simulates one run to find out. */
 bool ends_partly_connected(const struct scenario *scenario)
 {
     struct run *run = run_once(scenario);
@@ -123,9 +115,9 @@ bool ends_partly_connected(const struct scenario *scenario)
     return partly;
 }
 
-/* Estimates the mean from 256 evenly spaced quantiles. Adds 1 ns, so the result is never 0. */
 double distribution_mean_ns(const struct distribution *distribution)
 {
+    /* Average evenly spaced quantiles. Add 1 ns, so that the result is never 0. */
     enum { POINTS = 256 };
     double sum = 0;
     for (uint64_t i = 0; i < POINTS; i++)

@@ -16,7 +16,8 @@ uint64_t fault_processing_time_factor(const struct item *fault);
 /* Returns true for a timeline fault that is still active when the run ends: it neither expires
  * nor is healed. */
 bool fault_never_ends(const struct scenario *scenario, const struct item *fault);
-/* Returns true if a run ends with cut links that do not split the nodes into separate groups. */
+/* Returns true if a run ends with cut links that do not split the nodes into separate groups. It
+ * simulates one run to find out. */
 bool ends_partly_connected(const struct scenario *scenario);
 /* Returns the approximate mean of a distribution of times, which is at least 1 ns. */
 double distribution_mean_ns(const struct distribution *distribution);

@@ -83,7 +83,6 @@ static double heartbeats_per_day(const struct heartbeat_path *path, double heart
     return (double)DAY_NS / heartbeat_ns * (1 + path->extra_fetches) * (1 - path->lost);
 }
 
-/* Returns how many times per day a follower's election timer expires on this path. */
 double timeouts_per_day(const struct heartbeat_path *path, const struct raft_options *timers)
 {
     double unit_ns = (double)timer_unit_ns(timers), sum = 0;
@@ -248,7 +247,6 @@ static const struct link_rates *link_rates_for(const struct calculation *calc, u
     return one;
 }
 
-/* Returns true if a voter with these options refuses pre-votes while it has a leader. */
 bool refuses_pre_votes(const struct raft_options *options)
 {
     return options->pre_vote &&
@@ -289,8 +287,6 @@ static double fault_loss_probability(const struct item *fault)
     return probability_number(fault->action->link_effect(fault->params).loss);
 }
 
-/* Returns true if the fault loses at least HEAVY_LOSS of the packets. For KRaft without TCP, any
- * loss counts, because one lost packet stalls the follower. */
 bool loss_can_silence_link(const struct scenario *scenario, const struct item *fault)
 {
     bool one_loss_stalls = scenario_is_kraft(scenario) && !scenario->tcp;
@@ -318,7 +314,6 @@ static double sustained_fault_loss(const struct scenario *scenario,
     return 1 - arrives;
 }
 
-/* Returns an upper bound on the elections per day that packet loss causes with these timers. */
 double loss_bound_per_day(const struct scenario *scenario, const struct raft_options *timers)
 {
     struct calculation calc = {scenario, timers,
@@ -333,8 +328,6 @@ double loss_bound_per_day(const struct scenario *scenario, const struct raft_opt
     return scenario->tcp || timers->protocol != RAFT_ORDINARY ? STALL_MARGIN * most : most;
 }
 
-/* Returns an upper bound on the elections per day that packet loss causes. Tries each voter's
- * timeouts with the longest heartbeat interval of any voter, and returns the highest bound. */
 double worst_loss_bound_per_day(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;
@@ -352,7 +345,6 @@ double worst_loss_bound_per_day(const struct scenario *scenario)
     return most;
 }
 
-/* Returns the highest p99 one-way latency of any link between two voters. */
 uint64_t slowest_link_p99_ns(const struct scenario *scenario)
 {
     const struct raft_set *voters = &scenario->members.voters;

@@ -39,7 +39,7 @@ bool loss_can_silence_link(const struct scenario *scenario, const struct item *f
 /* Returns true if a voter that has a leader refuses pre-votes, so that one bad link cannot depose
  * the leader. */
 bool refuses_pre_votes(const struct raft_options *options);
-/* Returns the p99 latency of the slowest link between voters. */
+/* Returns the p99 one-way latency of the slowest link between voters. */
 uint64_t slowest_link_p99_ns(const struct scenario *scenario);
 
 #endif

@@ -291,8 +291,6 @@ static bool can_have_needless_elections(struct scenario *crash_free, double limi
     return found || worst_loss_bound_per_day(crash_free) > limit;
 }
 
-/* Returns true if a change may alter the rate of needless elections. This is much cheaper than
- * estimating both rates. */
 bool needless_elections_may_differ(const struct scenario *before, const struct scenario *after)
 {
     const struct quiet_plan plan = {.duration_ns = DAYS_A_MONTH * DAY_NS, .standing = true};
@@ -308,7 +306,6 @@ bool needless_elections_may_differ(const struct scenario *before, const struct s
     return differs;
 }
 
-/* Estimates the rate of needless elections: how many times per day a healthy leader is replaced. */
 struct needless needless_estimate(const struct needless_request *request)
 {
     const struct quiet_plan plan = {

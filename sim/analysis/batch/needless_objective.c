@@ -15,17 +15,12 @@ static const char *why_unprovable(const struct scenario *scenario)
     return delays_are_placeholders(scenario) ? "the scenario's delays were not measured" : NULL;
 }
 
-/* Returns how many needless elections are allowed per day: the scenario's objective, or the
- * default. */
 double needless_limit(const struct scenario *scenario)
 {
     double limit = objectives_election_rate_limit(scenario);
     return limit > 0 ? limit / DAYS_A_MONTH : NEEDLESS_PER_DAY;
 }
 
-/* Marks the estimated rate as unknown if the scenario has an objective for how often a healthy
- * leader is replaced, but the estimate is too unreliable to judge that objective. Returns true if
- * the rate was marked. */
 bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenario *scenario)
 {
     const char *reason =
@@ -38,8 +33,6 @@ bool mark_rate_unknown_if_unprovable(struct needless *found, const struct scenar
     return true;
 }
 
-/* Judges the objective needless_per_month, which limits how often a healthy leader is replaced, by
- * estimating that rate. Does nothing if the scenario has no such objective. */
 void needless_evaluate_objective(struct objective_answers *answers, const struct scenario *scenario,
                                  uint32_t jobs)
 {

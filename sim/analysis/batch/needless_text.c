@@ -13,7 +13,6 @@ const char *needless_method_name(enum needless_method method)
     return names[method];
 }
 
-/* Formats a daily rate as a monthly one with two significant digits. */
 struct short_text per_month(double a_day)
 {
     double rate = a_day * DAYS_A_MONTH;
@@ -40,7 +39,6 @@ static bool should_report_lower_bound(const struct needless *needless)
     return !needless_is_measured(needless) && needless->bounds.low > NEEDLESS_PER_DAY;
 }
 
-/* Appends the needless elections per month, such as "4.7 [3.1, 6.8]" or "at most 0.3". */
 void needless_rate_text(const struct needless *needless, struct text *text)
 {
     if (should_report_lower_bound(needless))
@@ -54,7 +52,6 @@ void needless_rate_text(const struct needless *needless, struct text *text)
                  per_month(needless->bounds.low).text, upper_bound_text(needless).text);
 }
 
-/* Appends the estimate as a phrase, such as "causes at most 0.3 needless elections per month." */
 void needless_text(const struct needless *needless, bool with_cause, struct text *text)
 {
     if (should_report_lower_bound(needless)) {

@@ -40,7 +40,6 @@ static void remove_start_and_end_times(const struct scenario *scenario, cJSON *o
 
 /* ---- faults ---- */
 
-/* Returns true for a timeline fault that slows a node or degrades a link, and never ends. */
 bool is_permanent_degradation(const struct scenario *scenario, const struct item *fault)
 {
     uint64_t slows = EFFECT(SLOWS_STEPS) | EFFECT(SLOWS_WRITES) | EFFECT(DELAYS) |
@@ -58,8 +57,6 @@ static bool is_recurring_slowdown(const struct item *fault)
  * cut does not count as needless. */
 #define SHORT_CUT_NS (10 * NS_PER_S)
 
-/* Returns true for a fault that is part of normal operation: a permanent or recurring slowdown, or
- * a brief recurring link cut. */
 bool is_everyday_fault(const struct scenario *scenario, const struct item *fault)
 {
     if (!fault->chaos)
@@ -69,8 +66,6 @@ bool is_everyday_fault(const struct scenario *scenario, const struct item *fault
     return is_recurring_slowdown(fault) || fault_has_effect(fault, EFFECT(FLAPS_LINKS));
 }
 
-/* The estimate of how often a healthy leader is replaced leaves out some faults that can depose
- * leaders again and again. Returns the scenario's first such fault, or NULL if it has none. */
 const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
 {
     uint64_t deposes = EFFECTS_ON_SOME_LINKS | EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
@@ -86,11 +81,10 @@ const struct item *fault_omitted_from_estimate(const struct scenario *scenario)
     return NULL;
 }
 
-/* Returns how many instances of a recurring fault can be active at once. The number of active
- * instances follows a Poisson distribution. Overlaps rarer than once in a thousand months are
- * ignored. A minimum gap between instances also caps the number. */
 uint32_t fault_max_overlaps(const struct item *fault)
 {
+    /* The number of active instances follows a Poisson distribution. A minimum gap between
+     * instances also caps the number. */
     enum { MOST = 1000 };
     if (!fault->chaos)
         return 1;
@@ -268,8 +262,6 @@ static bool build_crash_free_scenario(const struct scenario *scenario,
     return ok;
 }
 
-/* Builds a copy of `scenario` without crashes, outages and operator actions, by editing its JSON
- * and reading the result. Returns false if the copy is invalid. */
 bool crash_free_scenario_read(const struct scenario *scenario, const struct quiet_plan *plan,
                               struct scenario *crash_free)
 {

@@ -284,8 +284,6 @@ static void update_probabilities(struct sampler *sampler)
 
 /* ---- the sampler ---- */
 
-/* Initialises a sampler that estimates the election rate by importance sampling. This already
- * executes a few unbiased runs, to count how often each kind of delay is drawn. */
 void sampler_open(struct sampler *sampler, struct biased_simulator *sim, uint64_t seed,
                   uint32_t jobs)
 {
@@ -312,7 +310,6 @@ void sampler_close(struct sampler *sampler)
     free(sampler->example.chances);
 }
 
-/* Adapts the sampling probabilities to the results so far, then executes at least `runs` runs. */
 void sampler_run_round(struct sampler *sampler, uint64_t runs)
 {
     update_probabilities(sampler);
@@ -366,7 +363,6 @@ struct sampled_rate sampler_rate(const struct sampler *sampler)
     return found;
 }
 
-/* Returns the source of delays with the most weighted elections, or NULL if there were none. */
 const struct delay_source *sampler_main_election_cause(const struct sampler *sampler)
 {
     const struct delays *delays = biased_simulator_delays(sampler->sim);

@@ -39,14 +39,12 @@ static bool specifies_network_latency(const struct scenario *scenario)
     return stated;
 }
 
-/* Returns true if the scenario's network and disk delays are defaults or invented, not measured. */
 bool delays_are_placeholders(const struct scenario *scenario)
 {
     return scenario->invented_delays || has_template_delays(scenario) ||
            !specifies_network_latency(scenario);
 }
 
-/* Appends a warning that the scenario's delays are placeholders or invented, not measured. */
 void placeholders_text(const struct scenario *scenario, struct text *text)
 {
     bool invented = scenario->invented_delays;
@@ -136,8 +134,6 @@ bool shortens_timeouts(const struct scenario *before, const struct scenario *aft
 
 /* ---- the system's recommended minimum ---- */
 
-/* Returns true if the timeout is shorter than the number of round trips that the system recommends,
- * on the slowest link between voters. Then appends the reason to `why`, if given. */
 bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
                                   struct text *why)
 {
@@ -219,7 +215,6 @@ static uint64_t first_voter_timeout_ns(const struct scenario *scenario)
     return timers->election_base * timer_unit_ns(timers);
 }
 
-/* Returns how long a leader can pause before a follower times out. */
 uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_options *timers)
 {
     uint64_t unit_ns = timer_unit_ns(timers);
@@ -228,8 +223,6 @@ uint64_t tolerated_pause_ns(const struct scenario *scenario, const struct raft_o
            min_u64(least_ns, timers->heartbeat * unit_ns + slowest_link_p99_ns(scenario));
 }
 
-/* Returns true if the change shortens a timeout. Also returns true if followers now time out after
- * a shorter pause of the leader, as with less frequent heartbeats. */
 bool tightens_timers(const struct scenario *before, const struct scenario *after)
 {
     return shortens_timeouts(before, after) ||
@@ -237,8 +230,6 @@ bool tightens_timers(const struct scenario *before, const struct scenario *after
                tolerated_pause_ns(after, first_voter_timers(before));
 }
 
-/* Returns true if the scenario's timeouts risk deposing healthy leaders, and appends the reason to
- * `why`. `relaxed` is a scenario with longer timers to compare with. */
 bool timers_are_too_tight(const struct scenario *scenario, const struct scenario *relaxed,
                           struct text *why)
 {
@@ -257,8 +248,6 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
     return true;
 }
 
-/* Returns true, and appends the reason to `why`, if the election timeout is below the recommended
- * minimum or causes too many needless elections. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why)
 {
     return timers_are_too_tight(scenario, scenario, why);
@@ -304,9 +293,6 @@ static bool may_add_needless_elections(const struct scenario *before, const stru
            (tightens_timers(before, after) || needless_elections_may_differ(before, after));
 }
 
-/* Returns whether the change significantly raises or lowers the rate of needless elections. Looks
- * for a fall only if `seeks_fall` is true. Unless it returns NEEDLESS_STEADY, stores the estimates
- * for `before` and `after` in `rates`. */
 enum needless_trend compare_needless_elections(const struct scenario *before,
                                                const struct scenario *after, bool seeks_fall,
                                                struct needless rates[2])
@@ -337,8 +323,6 @@ enum needless_trend compare_needless_elections(const struct scenario *before,
                                                                             : NEEDLESS_STEADY;
 }
 
-/* Returns true if the election timeout meets the recommended minimum and causes few enough needless
- * elections. */
 bool timeouts_suffice(const struct scenario *scenario)
 {
     if (timeout_is_below_recommended(scenario, first_voter_timeout_ns(scenario), NULL))
@@ -368,8 +352,6 @@ static bool copy_scenario_with_timers(struct scenario *variant, const struct sce
     return ok;
 }
 
-/* Builds `variant`, a copy of `scenario` with the Raft timers of the first voter in `source`.
- * Returns false if the copy is invalid. */
 bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                                   const struct scenario *source)
 {
@@ -379,7 +361,6 @@ bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenari
 /* A timeout is excessive if one that is this many times shorter would suffice. */
 enum { EXCESS_FACTOR = 3 };
 
-/* Returns true if the change makes the election timeout far longer than necessary. */
 bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after)
 {
     if (first_voter_timeout_ns(after) / EXCESS_FACTOR <= first_voter_timeout_ns(before))
@@ -397,8 +378,6 @@ bool timeouts_are_excessive(const struct scenario *before, const struct scenario
     return excessive;
 }
 
-/* Returns true if the scenario has significantly more needless elections than it allows. Then
- * appends their rate to `why`, if given. */
 bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why)
 {
     const struct needless found = estimate_needless_elections(scenario, false);
@@ -478,8 +457,6 @@ static bool long_run_shows_new_harm(const struct scenario *before, const struct 
 
 /* ---- rejecting a risky shorter timeout ---- */
 
-/* Returns true if the change shortens a timeout and a cheap check rejects the shorter timeout. If
- * the scenario's delays were not measured, every shorter timeout is rejected. */
 bool shorter_fails_quick_checks(const struct scenario *before, const struct scenario *after,
                                 struct text *why)
 {
@@ -494,8 +471,6 @@ bool shorter_fails_quick_checks(const struct scenario *before, const struct scen
     return true;
 }
 
-/* Returns true if the change shortens a timeout, and either a cheap check rejects the shorter
- * timeout or it may depose healthy leaders too often. */
 bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct scenario *after,
                                   struct text *why)
 {
@@ -510,8 +485,6 @@ bool shorter_timeout_is_ruled_out(const struct scenario *before, const struct sc
                                     why);
 }
 
-/* The full test of a shorter timeout. Returns true if the function above rules the timeout out, or
- * if a long run without crashes shows a new harm. */
 bool shorter_is_vetoed(const struct scenario *before, const struct scenario *after,
                        struct text *why)
 {

@@ -52,7 +52,8 @@ bool timers_are_too_tight(const struct scenario *scenario, const struct scenario
 /* Returns true if the election timeout is below the system's recommended minimum or causes too
  * many needless elections. Appends the reason to `why`. */
 bool timeouts_are_too_short(const struct scenario *scenario, struct text *why);
-/* Returns true if the rate of needless elections is significantly above needless_limit. */
+/* Returns true if the rate of needless elections is significantly above needless_limit. Then
+ * appends the rate to `why`, which may be NULL. */
 bool has_too_many_needless_elections(const struct scenario *scenario, struct text *why);
 /* How a change affects the rate of needless elections, relative to the allowed rate
  * (needless_limit). A rate based on unmeasured delays never counts as too high. */
@@ -69,8 +70,8 @@ enum needless_trend {
 enum needless_trend compare_needless_elections(const struct scenario *before,
                                                const struct scenario *after, bool seeks_fall,
                                                struct needless rates[2]);
-/* Builds `variant`, a copy of `scenario` with the Raft timers of `source`. The caller closes
- * `variant` even if this fails. */
+/* Builds `variant`, a copy of `scenario` with the Raft timers of the first voter in `source`.
+ * Returns false if the copy is invalid. The caller closes `variant` either way. */
 bool copy_scenario_with_timers_of(struct scenario *variant, const struct scenario *scenario,
                                   const struct scenario *source);
 /* Returns true if the election timeouts are known to be long enough for the scenario's delays. */
@@ -78,7 +79,8 @@ bool timeouts_suffice(const struct scenario *scenario);
 /* Returns true if the change makes the election timeouts far longer than necessary. */
 bool timeouts_are_excessive(const struct scenario *before, const struct scenario *after);
 /* Returns true if the election timeout is below the minimum number of round trips that the
- * simulated system recommends. */
+ * simulated system recommends, on the slowest link between voters. Then appends the reason to
+ * `why`, which may be NULL. */
 bool timeout_is_below_recommended(const struct scenario *scenario, uint64_t timeout_ns,
                                   struct text *why);
 

@@ -117,9 +117,6 @@ static struct fault_silence search_runs_for_message_gap(const struct scenario *s
     return found;
 }
 
-/* Searches up to SEARCH_SEEDS runs for a fault that delays heartbeats by more than query.above_ns,
- * with a gap of at most query.up_to_ns. Returns that fault and its delay, or {0} if there is
- * none. */
 struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query)
 {
     struct search search = {query, allocate(scenario->item_count + 1, sizeof(bool)),

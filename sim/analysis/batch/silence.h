@@ -19,8 +19,9 @@ struct fault_silence {
 };
 
 /* Searches runs with fixed seeds for a gap between messages that a fault caused and that matches
- * the query. Crashes are ignored. So are the faults of normal operation (is_everyday_fault),
- * because needless.h estimates the elections that they cause. */
+ * the query. Returns that fault and its delay, or {0} if there is none. Crashes are ignored. So are
+ * the faults of normal operation (is_everyday_fault), because needless.h estimates the elections
+ * that they cause. */
 struct fault_silence silence_find(const struct scenario *scenario, struct silence_query query);
 
 #endif

@@ -172,9 +172,6 @@ static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
     return verdict;
 }
 
-/* Decides whether scenario `after` is better or worse than `before`, but does not look for changed
- * settings that no run tested. `compare --preset` calls this function once per standard fault, and
- * looks for those settings across all faults. */
 struct change_verdict judge_change_under_fault(const struct runs *runs,
                                                const struct criteria *criteria, uint32_t before,
                                                uint32_t after, double tolerance)
@@ -192,7 +189,6 @@ struct change_verdict judge_change_under_fault(const struct runs *runs,
     return verdict;
 }
 
-/* Decides whether scenario `after` is better or worse than `before`, from their finished runs. */
 struct change_verdict judge_change(const struct runs *runs, const struct criteria *criteria,
                                    uint32_t before, uint32_t after, double tolerance)
 {
@@ -224,8 +220,6 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
     return trial;
 }
 
-/* Compares two parameter combinations of a study by their harms, metrics and acknowledgements.
- * The risk of a short timeout does not count. */
 struct change_verdict judge_study_combinations(const struct runs *runs,
                                                const struct criteria *criteria, uint32_t before,
                                                uint32_t after, double tolerance)
@@ -251,8 +245,6 @@ static enum verdict gate_verdict_for(enum rating rating)
     return rating == RATING_MIXED || rating == RATING_UNSURE ? VERDICT_UNDECIDED : VERDICT_PASS;
 }
 
-/* Returns true if the changed scenario breaks safety, though not significantly more often than the
- * original, and is also slower in some metric. */
 bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
 {
     for (uint32_t i = 0; verdict->rating == RATING_UNSAFE && i < verdict->count; i++)
@@ -261,7 +253,6 @@ bool change_is_unsafe_and_slower(const struct change_verdict *verdict)
     return false;
 }
 
-/* Returns whether a change passes, fails or is undecided when used as a CI gate. */
 enum verdict change_gate(const struct change_verdict *verdict)
 {
     if (change_is_unsafe_and_slower(verdict))
@@ -269,12 +260,10 @@ enum verdict change_gate(const struct change_verdict *verdict)
     return pass_if_only_issue_is_timeout(verdict, gate_verdict_for(verdict->rating));
 }
 
-/* Returns the number of seeds with which to retry an undecided comparison, or 0 if a retry would
- * not help. The result is twice the estimated number of seeds needed, because the estimate itself
- * suffices only about half of the time. The result is capped at TIMES_MAX times the seeds already
- * run, and at SEEDS_MAX. */
 uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
 {
+    /* Ask for twice the estimated number of seeds, because the estimate itself suffices only about
+     * half of the time. */
     enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
     const struct runs *runs = verdict->harms.runs;
     if (verdict->rating != RATING_UNSURE || verdict->undecided || verdict->unexercised.count ||
@@ -288,9 +277,6 @@ uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
                                                                         : 0;
 }
 
-/* Returns true if the change has a risky timeout, a remaining harm or failed check, or a metric
- * that moved against the deciding one. Also true if it is rated BETTER although its metrics alone
- * would not pass. */
 bool change_has_caveat(const struct change_verdict *verdict)
 {
     return verdict->veto.count || has_harm_after_change(&verdict->harms) || verdict->against ||

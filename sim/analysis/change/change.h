@@ -61,8 +61,9 @@ struct change_verdict judge_change(const struct runs *runs, const struct criteri
 struct change_verdict judge_change_under_fault(const struct runs *runs,
                                                const struct criteria *criteria, uint32_t before,
                                                uint32_t after, double tolerance);
-/* Revises a verdict if an objective is met by only one of the two scenarios. Only safety and
- * data loss matter more than objectives. */
+/* Revises a verdict if an objective is met by only one of the two scenarios. Newly missing an
+ * objective normally makes the change WORSE, and newly meeting all objectives makes it BETTER. Only
+ * safety, data loss and changed acknowledgements matter more than objectives. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after);
 /* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to

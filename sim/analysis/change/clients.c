@@ -33,8 +33,6 @@ static int client_similarity(const struct scenario *one, const struct client_pla
                                           : 0);
 }
 
-/* Returns, for each client of `one`, the index of the most similar client of `other`, or
- * NO_PARTNER. The caller frees the array. */
 uint32_t *match_clients_across_scenarios(const struct scenario *one, const struct scenario *other)
 {
     uint32_t *partners = allocate(one->client_count + 1U, sizeof *partners);
@@ -53,7 +51,6 @@ uint32_t *match_clients_across_scenarios(const struct scenario *one, const struc
     return partners;
 }
 
-/* Returns the median time between the busiest client's requests, or NS_MAX without clients. */
 uint64_t clients_interval_ns(const struct scenario *scenario)
 {
     uint64_t shortest_ns = NS_MAX;

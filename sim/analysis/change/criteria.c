@@ -73,7 +73,6 @@ static void add_criterion(struct criteria *criteria, const struct criterion *row
     criteria->items[criteria->count++] = (struct chosen_criterion){.row = row, .metric = metric};
 }
 
-/* Adds a metric that the user named to those by which the scenarios are compared. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
 {
     add_criterion(criteria, NULL, compare_ask(runs, metric));
@@ -102,8 +101,6 @@ static bool is_sum_over_partitions(const char *metric)
         metric);
 }
 
-/* Returns false if the metric sums over partitions and the partition count changed or nodes were
- * added. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after)
 {
@@ -183,7 +180,6 @@ static bool request_metric(const struct criterion *row, struct runs *runs,
     return applies;
 }
 
-/* Adds every default metric (criteria.def) that applies to the compared scenarios. */
 void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *runs,
                                      const struct typical_failover_metrics *usual)
 {
@@ -199,8 +195,6 @@ void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *run
             add_criterion(criteria, row, metric);
 }
 
-/* Adds the default metrics, with failovers restricted to the first scenario's most common cause of
- * leader loss. */
 void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 {
     struct typical_failover_metrics usual =
@@ -211,7 +205,6 @@ void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
 
 /* ---- after the runs ---- */
 
-/* Decides which metrics `compare` prints a table for. */
 void criteria_choose_printed(struct criteria *criteria, struct runs *runs)
 {
     bool any = false;
@@ -266,8 +259,6 @@ static double longest_failover_ms(const struct criteria *criteria, const struct 
     return longest;
 }
 
-/* Returns how much longer client waits may be in the changed scenario just because its clients send
- * more often. Frequent requests see more of the same outage. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2])
 {
@@ -281,7 +272,6 @@ double criteria_sampling_error_ms(const struct criteria *criteria, const struct 
                 longest_failover_ms(criteria, runs, sides[0]));
 }
 
-/* Returns how much one metric may change before the change counts. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share)
@@ -307,9 +297,6 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
     return tolerance;
 }
 
-/* Returns the smallest change that matters in a metric of criteria.def. That is the fraction
- * `share` (at least 1 %) of the metric's typical value `usual_ms`, or the metric's fixed minimum if
- * that is larger. */
 double smallest_relevant_change_ms(const char *metric, double usual_ms, double share)
 {
     size_t at = 0;

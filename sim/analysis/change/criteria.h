@@ -83,8 +83,8 @@ double criteria_sampling_error_ms(const struct criteria *criteria, const struct 
  * nodes change the placement of replicas, so a fault may happen to hit more partitions. */
 bool sums_are_comparable(const char *metric, const struct scenario *before,
                          const struct scenario *after);
-/* Returns the smallest change that matters in a metric of criteria.def whose usual value is
- * `usual_ms`. */
+/* Returns the smallest change that matters in a metric of criteria.def: the fraction `share` (at
+ * least 1 %) of its usual value `usual_ms`, or the metric's fixed minimum if that is larger. */
 double smallest_relevant_change_ms(const char *metric, double usual_ms, double share);
 
 #endif

@@ -99,8 +99,6 @@ static bool is_setting_known_tested(const struct paths *exercised, const struct 
     return listed;
 }
 
-/* Returns true if another scenario of the test suite has tested one of the `unexercised` settings,
- * which these runs left untested. The scenarios share their tested settings in runs->exercised. */
 bool is_any_setting_tested_elsewhere(const struct runs *runs, uint32_t after,
                                      const struct differences *unexercised)
 {
@@ -242,7 +240,6 @@ static void add_untested_give_ups(const struct runs *runs, uint32_t before, uint
 static const struct exercise real_cluster = {"a real cluster", NULL};
 static const struct field unsimulated = {.name = "settings", .exercise = &real_cluster};
 
-/* Adds an entry to `found` if two configuration files differ in settings that are not simulated. */
 void add_unsimulated_settings(struct differences *found, const struct cluster_shape *first,
                               const struct cluster_shape *second, enum shape_comparison comparison)
 {
@@ -254,8 +251,6 @@ void add_unsimulated_settings(struct differences *found, const struct cluster_sh
         (struct key_difference){.path = list.data, .field = &unsimulated};
 }
 
-/* Returns the settings that differ between two scenarios but that no run put to the test. Returns
- * none if not all seeds were run. */
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after)
 {
     if (runs->done <= runs->last - runs->first)
@@ -286,7 +281,6 @@ static void describe_unsimulated_settings(const struct key_difference *differenc
              is_first ? "the" : " The", difference->path);
 }
 
-/* Appends a sentence that names the changed settings that no standard fault tested. */
 void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
@@ -304,7 +298,6 @@ void describe_settings_no_fault_tests(const struct differences *unexercised, str
         describe_unsimulated_settings(&items[simulated], !simulated, text);
 }
 
-/* Appends sentences that name the untested settings and the fault needed to test each. */
 void describe_untested_settings(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
@@ -324,8 +317,6 @@ void describe_untested_settings(const struct differences *unexercised, struct te
     }
 }
 
-/* Adds each untested setting, with the fault needed to test it, to the object's list "not_judged".
- * `side` is the label of the changed scenario, such as "B", or NULL. */
 void add_untested_settings_json(cJSON *object, const struct differences *unexercised,
                                 const char *side)
 {

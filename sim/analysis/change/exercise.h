@@ -11,7 +11,7 @@
  * untested if undoing it leaves every run of `after` the same. It is also untested if it needs an
  * event, such as a failover, that no run had. The optional list runs->exercised holds the settings
  * that are already known to be tested, and newly tested ones are added to it. This may run the
- * seeds again. The caller closes the result. */
+ * seeds again. The result is empty unless all seeds were run. The caller closes it. */
 struct differences find_untested_settings(const struct runs *runs, uint32_t before, uint32_t after);
 /* If two configuration files differ in settings that raftsim does not simulate, adds one entry
  * to `found` that lists them. */

@@ -265,9 +265,6 @@ static enum rating rate_allowing_for_early_stops(const struct harm_change *chang
     return may_be_worse ? rating_worst(rating, RATING_UNSURE) : rating;
 }
 
-/* Compares scenarios `before` and `after` seed by seed, and rates the change in each harm, in
- * failed checks and in acknowledgements. The verdict is the worst rating of a harm or of the
- * checks. */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
                                      double tolerance)
 {
@@ -313,8 +310,6 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     return comparison;
 }
 
-/* Returns true if the change makes this harm worse by more than a small allowance for chance. The
- * increase need not be statistically significant. Broken safety gets no allowance. */
 bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint64_t seeds)
 {
     enum { MANY_RUNS = 10 };
@@ -326,7 +321,6 @@ bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint6
     return change->against[1] > change->against[0] + (id == HARM_safety ? 0 : chance);
 }
 
-/* Returns the bit set of the harms that the change introduces or makes worse. */
 uint32_t harms_added(const struct harm_comparison *comparison)
 {
     uint32_t added = 0;
@@ -347,13 +341,11 @@ const char *harm_row_title(uint32_t row)
     return row == ROW_MISSED ? "checks failed" : harm_at(row)->title;
 }
 
-/* Returns true if any run of the changed scenario has a harm or fails a check. */
 bool has_harm_after_change(const struct harm_comparison *comparison)
 {
     return comparison->harms[1] || comparison->rows[ROW_MISSED].runs[1];
 }
 
-/* Returns the index of the harm ranked `place` by seriousness; 0 is the most serious. */
 uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint32_t place)
 {
     uint32_t rows = (1U << HARM_ROWS) - 1;
@@ -362,7 +354,6 @@ uint32_t harms_row_by_seriousness(const struct harm_comparison *comparison, uint
     return harms_pop_most_serious(&rows, comparison->outweighed);
 }
 
-/* Returns the index of the harm to report first, or HARM_ROWS if there is none. */
 uint32_t harms_headline_row(const struct harm_comparison *comparison)
 {
     for (uint32_t place = 0; place < HARM_ROWS; place++) {
@@ -401,8 +392,6 @@ static void add_failed_checks(const struct harm_comparison *comparison, struct t
     add_check_names(comparison, account->missed & ~account->gone, text);
 }
 
-/* Appends a sentence if the changed scenario fails a check only because the problem that the check
- * expects is gone. */
 void describe_vanished_symptom(const struct harm_comparison *comparison, struct text *text)
 {
     if (!comparison->gone)
@@ -413,8 +402,6 @@ void describe_vanished_symptom(const struct harm_comparison *comparison, struct 
              format_runs_out_of_total(comparison->gone_runs, comparison->seeds).text);
 }
 
-/* Appends a clause that compares one harm in both scenarios, such as "16 of 200 runs lost
- * acknowledged data, compared with none under A". In this example, `before` is "under A". */
 void harm_change_text(const struct harm_comparison *comparison, uint32_t row, const char *before,
                       struct text *text)
 {

@@ -45,7 +45,8 @@ struct harm_comparison {
     enum rating verdict; /* the worst rating in `rows`; BETTER only if none is WORSE or UNSURE */
 };
 
-/* Compares the harms of two scenarios seed by seed. `tolerance` is the fraction by which the amount
+/* Compares the harms, failed checks and acknowledgements of two scenarios seed by seed. The verdict
+ * is the worst rating of a harm or of the checks. `tolerance` is the fraction by which the amount
  * of an existing harm may grow. A new harm gets no tolerance, unless its kind is HARM_EXCESS: a
  * normal effect of faults, such as term churn, that is a harm only above a limit. */
 struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, uint32_t after,
@@ -53,7 +54,8 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
 
 /* Returns true if the change makes this harm worse, and so should not be recommended. For a new
  * harm, one run is usually enough, because there may be too few runs for significance. If the
- * original scenario has the harm too, a slight increase is put down to chance. */
+ * original scenario has the harm too, a slight increase is put down to chance, except for broken
+ * safety. */
 bool is_harm_made_worse(const struct harm_change *change, enum harm_id id, uint64_t seeds);
 /* Returns the bit set of the harms for which is_harm_made_worse is true. */
 uint32_t harms_added(const struct harm_comparison *comparison);

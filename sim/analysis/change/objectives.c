@@ -66,9 +66,6 @@ static enum rating verdict_if_objective_gained(const struct change_verdict *verd
     return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
-/* Revises the verdict on a change according to the objectives that are met `before` and `after` it.
- * Newly missing an objective normally makes the change WORSE, and newly meeting all objectives
- * makes it BETTER. Broken safety, lost data and changed acknowledgements take precedence. */
 void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
                              const struct objective_answers *after)
 {
@@ -95,8 +92,6 @@ void change_weigh_objectives(struct change_verdict *verdict, const struct object
     text_close(&words);
 }
 
-/* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
- * another scenario, as --set does, gives it the same objectives. */
 void add_objectives_as_setting(const struct scenario *scenario, struct text *setting)
 {
     struct json json;

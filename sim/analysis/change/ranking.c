@@ -56,7 +56,6 @@ static int index_of_largest_change(const struct criterion_change *changes, int c
     return found;
 }
 
-/* Combines the verdicts of several metrics, ordered by importance, into one verdict. */
 struct ranked combine_metric_ratings(const struct criterion_change *changes, int count)
 {
     int at = find_deciding_metric(changes, count);

@@ -5,12 +5,11 @@
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/change.h"
 
-/* Makes the verdict MIXED if the faster scenario owes its speed to a timeout that is too short
- * for its own delays. Such a timeout causes needless elections, which are too rare to show in these
- * runs. */
 void downgrade_if_timeout_too_short(struct change_verdict *verdict,
                                     const struct scenario *const plans[2])
 {
+    /* A timeout that is too short causes needless elections, which are too rare to show in these
+     * runs. */
     bool faster = verdict->rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
     if ((verdict->rating != RATING_BETTER && verdict->rating != RATING_WORSE) ||
         verdict->harms.verdict == verdict->rating || !verdict->deciding->tolerance.title ||
@@ -120,9 +119,6 @@ static void weigh_needless_elections(struct change_verdict *verdict, const struc
     }
 }
 
-/* If scenario `after` shortens a timeout and that is too risky (batch/shorter.h), stores the
- * explanation in `verdict->veto`. Unless a run broke safety, also revises the verdict if the rate
- * of needless elections changes. */
 void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
                         const struct scenario *after)
 {
@@ -133,9 +129,6 @@ void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *b
         weigh_needless_elections(verdict, before, after);
 }
 
-/* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
- * timeout is risky. The words are milder if the only doubt is that the scenario's delays were
- * assumed rather than measured. */
 const char *risky_timeout_headline(const struct change_verdict *verdict)
 {
     const struct harm_comparison *harms = &verdict->harms;
@@ -144,11 +137,6 @@ const char *risky_timeout_headline(const struct change_verdict *verdict)
     return only_untested ? "FASTER ON ASSUMED DELAYS" : NOT_ADVISED_HEADLINE;
 }
 
-/* Lets a change pass a CI gate if its only drawback comes from the choice of timeout. Returns
- * VERDICT_PASS in two cases, and `otherwise` in all others:
- * - The changed scenario is faster because its timeout is too short. That earns only a warning,
- *   because the runs themselves show no regression.
- * - The changed scenario is slower because it raises a timeout that was too short. */
 enum verdict pass_if_only_issue_is_timeout(const struct change_verdict *verdict,
                                            enum verdict otherwise)
 {

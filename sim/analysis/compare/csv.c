@@ -5,7 +5,6 @@
 
 #include "sim/analysis/compare/report.h"
 
-/* Asks the runs to measure the extra metrics that the CSV output has columns for. */
 void compare_csv_request_metrics(struct runs *runs)
 {
     static const char *const metrics[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
@@ -113,7 +112,6 @@ static void write_run(const struct compare_report *report, const uint32_t *order
     text_close(&words);
 }
 
-/* Writes the comparison as CSV, with one row per run. */
 void print_comparison_csv(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;

@@ -10,7 +10,6 @@
 
 enum { NAME_COLUMNS = 60 };
 
-/* Copies the finite values of a sorted sample for plotting. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample)
 {
     struct drawn_samples samples = {.all = sample->count};
@@ -30,16 +29,12 @@ struct drawn_samples samples_to_draw(const struct sample *sample)
     return samples;
 }
 
-/* Returns the comparison of the metric to plot. That is the metric that decided the verdict. If
- * that metric has no samples, it is the first metric that the report prints. */
 const struct comparison *comparison_to_chart(const struct compare_report *report)
 {
     const struct comparison *c = report->variants[1].change.deciding;
     return c->samples[0].count + c->samples[1].count ? c : report_comparison(report, 1, 0);
 }
 
-/* Appends a legend label such as "B: ...", followed by what distinguishes that scenario: its own
- * settings, its file, or "unchanged". */
 void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
                                struct text *text)
 {
@@ -172,8 +167,6 @@ static enum drawn draw_headline_bars(const struct compare_report *report, const 
     return drawn;
 }
 
-/* Draws the distribution and the tail of the main metric under both scenarios. Also draws a bar
- * chart if the verdict rests on an amount, such as the number of runs that lost data. */
 enum drawn draw_comparison_charts(const struct compare_report *report, const char *folder,
                                   const char *name, struct error *error)
 {

@@ -4,8 +4,6 @@
 
 #include "sim/analysis/compare/report.h"
 
-/* Counts the runs that have this verdict in one compared scenario, and picks an example seed.
- * `side` is the scenario's index: 0 for the original, 1 or more for a changed one. */
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict)
 {
     struct side_failure failure = {0};
@@ -46,8 +44,6 @@ static uint32_t describe_failed_scenarios(const struct compare_report *report, e
     return shown;
 }
 
-/* Prints how many runs broke safety, had no leader or were undecided, each with a command to replay
- * one. Also reports seeds that crashed raftsim or were not run. */
 void compare_print_failures(const struct compare_report *report, struct doc *doc)
 {
     const struct {
@@ -84,7 +80,6 @@ void compare_print_failures(const struct compare_report *report, struct doc *doc
                  runs->done + runs->lost < all ? ", interrupted" : "");
 }
 
-/* Returns true if a run of any compared scenario broke safety. */
 bool compare_is_unsafe(const struct runs *runs)
 {
     for (uint32_t side = 0; side < runs->side_count; side++)

@@ -77,7 +77,6 @@ static const char *why_not_applicable(const struct cluster_spec *cluster, const 
     return "does not apply to A";
 }
 
-/* Generates the scenarios of both clusters for every standard fault. */
 bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
 {
     struct cluster_fault rows[CLUSTER_FAULTS_MAX];

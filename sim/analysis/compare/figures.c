@@ -97,7 +97,6 @@ static struct result_summary summarise_statistic(const struct comparison *c,
     return summary;
 }
 
-/* Returns both scenarios' values of the statistic or rate that best shows how a metric changed. */
 struct result_summary summarise_metric_change(const struct comparison *c)
 {
     static const int statistics[] = {CHANGE_P99, CHANGE_P999, CHANGE_P90, CHANGE_P50, CHANGE_MEAN};
@@ -135,7 +134,6 @@ static struct result_summary summarise_objective(const struct compare_report *re
     return summary;
 }
 
-/* Rewrites counts such as "3 of 20" as percentages, and then removes the unit from the title. */
 void result_summary_use_percentages(struct result_summary *summary)
 {
     for (int side = 0; side < 2; side++) {
@@ -149,7 +147,6 @@ void result_summary_use_percentages(struct result_summary *summary)
     }
 }
 
-/* Leaves the title alone if it contains '.' or '_', as a metric's key does. */
 void result_summary_capitalise_title(struct result_summary *summary)
 {
     if (!strpbrk(summary->title, "._"))
@@ -162,9 +159,6 @@ const char *chart_metric_name(const struct comparison *c)
     return is_key && c->tolerance.title ? c->tolerance.title : plain_name(c);
 }
 
-/* Returns true if the report should begin with any objective or check that the changed scenario
- * misses. Returns false if a run broke safety, or if the comparison with the original scenario has
- * a more serious verdict, which then comes first. */
 bool is_missed_objective_reported_first(const struct compare_report *report)
 {
     const struct variant *variant = &report->variants[1];
@@ -172,8 +166,6 @@ bool is_missed_objective_reported_first(const struct compare_report *report)
            objectives_verdict(&variant->objectives, VERDICT_PASS) <= change_gate(&variant->change);
 }
 
-/* Returns both scenarios' values of the objective, harm or metric that the report's opening verdict
- * names first. */
 struct result_summary summarise_main_result(const struct compare_report *report)
 {
     const struct change_verdict *change = &report->variants[1].change;

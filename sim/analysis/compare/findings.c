@@ -6,7 +6,6 @@
 
 /* ---- their order ---- */
 
-/* Returns the worst rating of any scenario compared with the original. */
 enum rating compare_verdict(const struct compare_report *report)
 {
     enum rating verdict = RATING_SAME;
@@ -15,8 +14,6 @@ enum rating compare_verdict(const struct compare_report *report)
     return verdict;
 }
 
-/* Returns whether a changed scenario passes, fails or is undecided when `compare` is used as a CI
- * check. Both its objectives and its comparison with the original scenario count. */
 enum verdict scenario_gate_verdict(const struct variant *variant)
 {
     return objectives_verdict(&variant->objectives, change_gate(&variant->change));
@@ -84,8 +81,6 @@ static void insert_sorted(const struct compare_report *report, struct compare_fi
     findings->items[at] = finding;
 }
 
-/* Returns the findings about each changed scenario's harms, untested settings and metrics, worst
- * first. The caller frees `items`. */
 struct compare_findings findings_in_order(const struct compare_report *report)
 {
     size_t most = (size_t)report->runs->side_count * (report->metric_count + 2);
@@ -122,7 +117,6 @@ static bool affects_a_verdict(const struct compare_report *report, uint32_t crit
     return false;
 }
 
-/* Judges each changed scenario against the original, and selects the metrics to print. */
 void judge_compared_scenarios(struct compare_report *report, double tolerance)
 {
     const struct criteria *criteria = &report->criteria;
@@ -144,8 +138,6 @@ void judge_compared_scenarios(struct compare_report *report, double tolerance)
 
 /* ---- in words ---- */
 
-/* Appends a sentence about an objective or check that a changed scenario misses or leaves
- * undecided. */
 void describe_unmet_objective_or_check(const struct variant *variant, struct text *text)
 {
     const struct objective_answer *undecided =
@@ -162,7 +154,6 @@ void describe_unmet_objective_or_check(const struct variant *variant, struct tex
     }
 }
 
-/* Appends the warning that this scenario's shorter timeout may depose healthy leaders. */
 void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text)
 {
     text_add(text, "%s%s shortens a timeout, which may depose healthy leaders. %s",
@@ -265,7 +256,6 @@ static void add_outweighed_regression(const struct change_verdict *change, struc
     text_add(text, ".");
 }
 
-/* Appends the sentences that report one finding, such as "B IS WORSE: ...". */
 void describe_comparison_finding(const struct compare_report *report,
                                  const struct compare_finding *finding, struct text *text)
 {
@@ -286,7 +276,6 @@ void describe_comparison_finding(const struct compare_report *report,
     }
 }
 
-/* Adds a table of how many runs have each harm, in the original scenario and in scenario `side`. */
 void add_harm_comparison_table(const struct compare_report *report, uint32_t side, struct doc *doc)
 {
     static const struct doc_column columns[] = {{"runs with harm", .at = 2, .heading = true},
@@ -308,8 +297,6 @@ void add_harm_comparison_table(const struct compare_report *report, uint32_t sid
     }
 }
 
-/* Appends the `raftsim explain` command for a run that has the harm that the report names first.
- * Returns false if there is no such run. */
 bool add_harm_command(const struct compare_report *report, uint32_t side, struct text *text)
 {
     const struct harm_comparison *harms = &report->variants[side].change.harms;

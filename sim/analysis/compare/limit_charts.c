@@ -21,8 +21,6 @@ const struct objective_answer *find_matching_objective(const struct objective_an
 /* A configuration's name that is wider than this gets a line of its own in the chart. */
 enum { NAME_COLUMNS = 16 };
 
-/* Adds a horizontal bar for `value` below height `top`, labelled with `words`, and widens the x
- * axis to fit. An unknown or infinite value gets just the label. */
 void bar_add(struct diagram *diagram, double top, struct value value, enum colour colour,
              const char *words)
 {
@@ -78,8 +76,6 @@ static struct diagram build_objective_chart(const struct charted_configurations 
     return diagram;
 }
 
-/* Draws one bar chart per objective, with the objective's limit as a vertical line, and adds the
- * charts to the web page. Returns false if drawing failed. */
 bool draw_objective_charts(const struct charted_configurations *configurations, const char *folder,
                            const char *name, struct doc *page, struct error *error)
 {

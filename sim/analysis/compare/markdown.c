@@ -160,7 +160,6 @@ static void add_warnings(const struct compare_report *report, const char *headli
     free(findings.items);
 }
 
-/* Prints the whole comparison as Markdown, with the details in a collapsed section. */
 void print_comparison_markdown(const struct compare_report *report, FILE *out)
 {
     const struct runs *runs = report->runs;

@@ -30,8 +30,6 @@ struct amount amount_read(const char *text, size_t size)
     return amount;
 }
 
-/* Stores the first `size` bytes of `value` as the setting "PATH=VALUE". Returns false if the
- * parameter is full. */
 bool parameter_add_value(struct parameter *parameter, const char *value, size_t size)
 {
     struct text setting = {0};
@@ -210,7 +208,6 @@ static bool validate_percentages(const struct parameter *parameter, const char *
                   text, plain);
 }
 
-/* Parses a --matrix argument, "PATH=V1,V2", in which each value may be a range. */
 bool parameter_read(struct parameter *parameter, const char *text, struct error *error)
 {
     size_t head = strcspn(text, "=");

@@ -90,8 +90,6 @@ bool parameter_is_boolean(const char *value)
     return strcmp(value, "true") == 0 || strcmp(value, "false") == 0;
 }
 
-/* Returns true if the label of a value, such as "5 nodes" or "pre-vote on", already shows which
- * parameter it belongs to. */
 bool is_parameter_named_in_labels(const struct parameter *parameter)
 {
     return parameter->of_files || is_node_count(parameter) ||
@@ -109,7 +107,6 @@ static bool is_interval(const char *list)
     return low.unit != AMOUNT_NONE && low.unit == high.unit && low.number <= high.number;
 }
 
-/* Appends a value in readable form, without its parameter's name, such as "on" or "150ms-155ms". */
 void parameter_plain_value_text(const char *value, struct text *text)
 {
     size_t start = text->count;
@@ -130,7 +127,6 @@ void parameter_plain_value_text(const char *value, struct text *text)
         text_add(text, "%s", !parameter_is_boolean(value) ? value : *value == 't' ? "on" : "off");
 }
 
-/* Appends a value as a label for a sentence or a legend, such as "pre-vote on" or "5 nodes". */
 void parameter_label_text(const struct parameter *parameter, const char *value, struct text *text)
 {
     struct text plain = {0};

@@ -65,12 +65,14 @@ struct sides_request {
  * case. */
 bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
                              struct error *error);
-/* Reads their scenarios. */
+/* Reads all scenarios to compare, each with its own settings applied. Also sets the parameters'
+ * titles and units. Fails if the scenarios disagree on stopping after the failover. */
 bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
                                  struct error *error);
 /* Returns the scenario whose errors made read_all_compared_scenarios fail, or NULL. */
 const struct scenario *first_invalid_scenario(const struct compare_report *report);
-/* Sets `runs`, in which the caller may ask for metrics. */
+/* Sets up report->runs for seeds `first` to `last`. The caller may then request metrics in the
+ * returned runs. */
 struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last);
 /* Runs the seeds, and judges each side by its own objectives and checks. */
 void run_compared_scenarios(struct compare_report *report, uint32_t jobs);
@@ -89,9 +91,10 @@ uint64_t default_comparison_seed_count(const struct compare_report *report);
 void close_compared_scenarios(struct compare_report *report);
 /* Which value of a parameter a row of a study has. The last parameter changes fastest. */
 uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis);
-/* In JSON and CSV: "A", "B"; in a study "A", "1", "2" .. */
+/* Returns a scenario's id for JSON and CSV: "A" or "B", or in a parameter study "A", "1", "2" and
+ * so on. */
 struct short_text side_id(const struct compare_report *report, uint32_t side);
-/* For people: the same, but a row of a study is named by its values. */
+/* Returns a scenario's label for people: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side);
 /* The sides under which the system would not start; then the first warn_if_transport_is_unrealistic
  * of a side, unless another side runs over TCP. */
@@ -100,7 +103,8 @@ void compare_caveat(const struct compare_report *report, struct text *text);
 void compare_warnings(const struct compare_report *report, struct text *text);
 /* The notes of each side. */
 void compare_notes(const struct compare_report *report, struct doc *doc);
-/* Does it only name the file whose settings are shown in full (scenario.deployed)? */
+/* Returns true if this KEY=VALUE setting only names a real cluster's configuration file, as
+ * --settings does. That file's settings are shown in full (scenario.deployed). */
 bool is_config_file_setting(const char *setting);
 /* Adds the command that explains a seed on one side. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
@@ -111,7 +115,9 @@ void add_seed_command(const struct compare_report *report, uint32_t side, uint64
 struct side_failure {
     uint64_t runs, seed; /* the least */
 };
-/* The runs of a side with that verdict. Broken safety counts also where the scenario expects it. */
+/* Counts the runs that have this verdict in one compared scenario, and picks an example seed.
+ * `side` is the scenario's index, 0 for the original. Broken safety counts even if the scenario
+ * expects it. */
 struct side_failure side_failure(const struct runs *runs, uint32_t side, enum verdict verdict);
 /* Did a run of any side break safety? */
 bool compare_is_unsafe(const struct runs *runs);
@@ -123,14 +129,15 @@ void compare_print_failures(const struct compare_report *report, struct doc *doc
 
 /* Judges each side, and chooses the metrics to print. */
 void judge_compared_scenarios(struct compare_report *report, double tolerance);
-/* The verdict of a gate on one side: its change against A, and its objectives. */
+/* Returns whether a changed scenario passes, fails or is undecided when `compare` is used as a CI
+ * gate. Both its objectives and its comparison with the original scenario count. */
 enum verdict scenario_gate_verdict(const struct variant *variant);
 /* Adds a sentence if the side misses an objective or a check, or an objective is undecided. */
 void describe_unmet_objective_or_check(const struct variant *variant, struct text *text);
-/* The worst of all sides. */
+/* Returns the worst verdict of any scenario compared with the original. */
 enum rating compare_verdict(const struct compare_report *report);
 enum light comparison_traffic_light(const struct compare_report *report);
-/* Adds the sentences that say why this side is vetoed. */
+/* Appends the sentences that say why this scenario's shorter timeout may depose healthy leaders. */
 void describe_risky_timeout(const struct compare_report *report, uint32_t side, struct text *text);
 
 struct compare_finding {
@@ -144,9 +151,11 @@ struct compare_findings {
     uint32_t count;
 };
 
-/* Of all sides, the worst first. The caller frees `items`. */
+/* Returns the findings about each changed scenario's harms, untested settings and metrics, worst
+ * first. The caller frees `items`. */
 struct compare_findings findings_in_order(const struct compare_report *report);
-/* "B IS WORSE: acknowledged data lost in ..." */
+/* Appends the sentences that report one finding, such as "B IS WORSE: acknowledged data lost in
+ * ...". */
 void describe_comparison_finding(const struct compare_report *report,
                                  const struct compare_finding *finding, struct text *text);
 /* How many runs of A and of this side have each harm. */
@@ -172,7 +181,8 @@ void compare_limits(const struct compare_report *report, struct doc *doc);
 void compare_page(const struct compare_report *report, FILE *out);
 /* The caller owns it. */
 struct cJSON *compare_tree(const struct compare_report *report);
-/* The same in short, as a comment on a pull request. */
+/* Prints the comparison as Markdown for a comment on a pull request, with the details in a
+ * collapsed section. */
 void print_comparison_markdown(const struct compare_report *report, FILE *out);
 /* Before the runs: asks for the metrics that only the CSV has. */
 void compare_csv_request_metrics(struct runs *runs);
@@ -182,7 +192,8 @@ void print_comparison_csv(const struct compare_report *report, FILE *out);
 void compare_print_results(const struct compare_report *report, struct doc *doc);
 #define CURVES_SUFFIX "-curves"
 #define BARS_SUFFIX "-verdict"
-/* The deciding criterion, or the first printed one if that has no values. */
+/* Returns the comparison of the metric that decided the verdict, or of the first printed metric if
+ * the deciding one has no samples. */
 const struct comparison *comparison_to_chart(const struct compare_report *report);
 /* Draws that metric into the folder. NAME.svg has the tails of A and B, and NAME-curves.svg their
  * whole curves. If a harm or another amount decides, NAME-verdict.svg has its two bars. */
@@ -191,7 +202,7 @@ enum drawn draw_comparison_charts(const struct compare_report *report, const cha
 /* Adds the charts of the sides' objectives to a page. False: drawing failed. */
 bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
                                 const char *name, struct doc *page, struct error *error);
-/* Copies the finite values of a sample. The caller frees `items`. */
+/* Copies the finite values of a sorted sample. The caller frees `items`. */
 struct drawn_samples samples_to_draw(const struct sample *sample);
 /* Adds "B: cluster.raft.pre_vote=false", as in the key of a chart. */
 void add_scenario_legend_label(const struct compare_report *report, uint32_t side,
@@ -201,7 +212,8 @@ void add_scenario_legend_label(const struct compare_report *report, uint32_t sid
 enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
                                  struct error *error);
 void compare_declare_files(struct out_folder *folder, const char *name);
-/* A page's banner from "VERDICT: the rest". */
+/* Adds a verdict box to the page. `sentence` has the form "VERDICT: the rest"; the text before the
+ * first colon becomes the heading. */
 void web_add_verdict_box(struct doc *doc, enum light light, const char *sentence);
 /* The table of one comparison: its quantiles under A and B, and which changes are significant. */
 void compare_table(const struct comparison *c, const char *title, struct doc *doc);

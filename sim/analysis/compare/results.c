@@ -228,8 +228,6 @@ static void print_row_per_scenario(const struct compare_report *report, struct d
     }
 }
 
-/* Prints each scenario's convergence, term churn and failover, in a layout that fits the width.
- * Prints nothing if no seed was run. */
 void compare_print_results(const struct compare_report *report, struct doc *doc)
 {
     must(report->runs->with_results);

@@ -27,7 +27,6 @@ static bool add_files_parameter(struct compare_report *report, const struct side
     return fits;
 }
 
-/* Parses the parameters to vary, and counts the scenarios to compare. */
 bool plan_compared_scenarios(struct compare_report *report, const struct sides_request *request,
                              struct error *error)
 {
@@ -57,8 +56,6 @@ bool plan_compared_scenarios(struct compare_report *report, const struct sides_r
            refuse(error, "--matrix allows at most %d combinations", SIDES_MAX - 1);
 }
 
-/* Returns which value of parameter number `axis` is used in combination number `row`. The last
- * parameter varies fastest. */
 uint32_t parameter_value_index(const struct compare_report *report, uint32_t row, uint32_t axis)
 {
     for (uint32_t later = axis + 1; later < report->axis_count; later++)
@@ -152,8 +149,6 @@ const struct scenario *first_invalid_scenario(const struct compare_report *repor
     return NULL;
 }
 
-/* Reads all scenarios to compare, each with its own settings applied. Also sets the parameters'
- * titles and units. Fails if the scenarios disagree on stopping after the failover. */
 bool read_all_compared_scenarios(struct compare_report *report, const struct sides_request *request,
                                  struct error *error)
 {
@@ -174,7 +169,6 @@ bool read_all_compared_scenarios(struct compare_report *report, const struct sid
     return true;
 }
 
-/* Sets up the runs of all compared scenarios, for seeds `first` to `last`. */
 struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last)
 {
     struct runs *runs = allocate(1, sizeof *runs);
@@ -188,7 +182,6 @@ struct runs *open_comparison_runs(struct compare_report *report, uint64_t first,
     return runs;
 }
 
-/* Returns the default number of seeds, raised if any scenario's objectives need more. */
 uint64_t default_comparison_seed_count(const struct compare_report *report)
 {
     uint64_t runs = SWEEP_DEFAULT_SEEDS;
@@ -197,7 +190,6 @@ uint64_t default_comparison_seed_count(const struct compare_report *report)
     return runs;
 }
 
-/* Runs all compared scenarios, and evaluates their objectives and sweep checks. */
 void run_compared_scenarios(struct compare_report *report, uint32_t jobs)
 {
     struct runs *runs = report->runs;
@@ -231,8 +223,6 @@ static void close_results(struct compare_report *report)
     report->metric_count = 0;
 }
 
-/* Runs all scenarios on the requested seeds and judges each changed scenario against the original,
- * discarding earlier results. */
 void run_and_judge_scenarios(struct compare_report *report,
                              const struct comparison_request *request)
 {
@@ -262,7 +252,6 @@ void close_compared_scenarios(struct compare_report *report)
 
 /* ---- in words ---- */
 
-/* Returns "A", "B", or the scenario's number in a parameter study. */
 struct short_text side_id(const struct compare_report *report, uint32_t side)
 {
     struct short_text id = {"A"};
@@ -273,7 +262,6 @@ struct short_text side_id(const struct compare_report *report, uint32_t side)
     return id;
 }
 
-/* Returns a scenario's label: its parameter values in a study, otherwise "A" or "B". */
 struct short_text side_name(const struct compare_report *report, uint32_t side)
 {
     enum { NAME_COLUMNS = 36 };
@@ -307,14 +295,11 @@ struct short_text side_name(const struct compare_report *report, uint32_t side)
     return name;
 }
 
-/* Returns true if this KEY=VALUE setting names a real cluster's configuration file, as --settings
- * does. */
 bool is_config_file_setting(const char *setting)
 {
     return setting_has_key(setting, DEPLOYED_KEY);
 }
 
-/* Appends the `explain` command that replays one seed of a compared scenario. */
 void add_seed_command(const struct compare_report *report, uint32_t side, uint64_t seed,
                       struct text *text)
 {

@@ -48,7 +48,6 @@ static void add_run_to_totals(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
-/* Executes the runs, and stores in `missed` each scenario's first failed check of sweep.expect. */
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed)
 {
     const struct seed_range range = {runs->first, runs->last, .shards = 1};
@@ -66,8 +65,6 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
             missed[i] = first_failed_check(runs->sides[i].listener.context);
 }
 
-/* Returns the name and measured value of the first missed objective. The name is empty if no
- * objective was missed. */
 struct missed_limit describe_first_missed_objective(const struct objective_answers *answers)
 {
     const struct objective_answer *answer = objectives_find(answers, OBJECTIVE_MISSED);

@@ -92,8 +92,6 @@ static void add_distribution_charts(const struct compare_report *report, const c
     text_close(&curves);
 }
 
-/* Draws one chart per objective, with a bar for each compared scenario, and adds the charts to the
- * page. Returns false if drawing failed. */
 bool draw_comparison_objectives(const struct compare_report *report, const char *folder,
                                 const char *name, struct doc *page, struct error *error)
 {
@@ -161,7 +159,6 @@ void compare_declare_files(struct out_folder *folder, const char *name)
     draw_file_names(&folder->declared, "%s" BARS_SUFFIX, name);
 }
 
-/* Writes the comparison's charts and its index.html into the folder. */
 enum drawn write_comparison_html(const void *report, const char *folder, const char *name,
                                  struct error *error)
 {
@@ -169,7 +166,6 @@ enum drawn write_comparison_html(const void *report, const char *folder, const c
     return write_index_html(report, folder, name, error) ? drawn : DRAWN_FAILED;
 }
 
-/* Adds a verdict box to the page, with the text before the first colon as its heading. */
 void web_add_verdict_box(struct doc *doc, enum light light, const char *sentence)
 {
     const char *colon = strstr(sentence, ": ");

@@ -182,9 +182,6 @@ static void add_advice_for_cause(const struct incident *incident, enum lost_caus
     }
 }
 
-/* Writes advice for each outage cause into incident->advice. If the advice is to change a setting,
- * such as turning on pre-vote, the change is first simulated with the logged faults on up to
- * `seeds` seeds. */
 void prepare_outage_advice(struct incident *incident, uint32_t seeds)
 {
     bool occurs[LOST_COUNT + 1] = {false};
@@ -195,7 +192,6 @@ void prepare_outage_advice(struct incident *incident, uint32_t seeds)
             add_advice_for_cause(incident, cause, seeds, &incident->advice[cause]);
 }
 
-/* Appends advice that would have prevented or shortened the outage, if there is any. */
 void append_outage_advice(const struct incident *incident, const struct logged_outage *outage,
                           struct text *text)
 {

@@ -76,8 +76,6 @@ static bool ends_without_controller(const struct logged_brokers *brokers)
     return incident->outage_count && !incident->outages[incident->outage_count - 1].after;
 }
 
-/* Returns true if a partition is unhealthy, or a broker lost its partitions other than by a
- * preferred election or a reassignment. */
 bool brokers_have_trouble(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
@@ -87,8 +85,6 @@ bool brokers_have_trouble(const struct logged_brokers *brokers)
                           brokers->healths[HEALTH_HEALTHY] + brokers->healths[HEALTH_UNKNOWN];
 }
 
-/* Returns true if more logs would help: it is unknown why a broker lost its partitions, or there is
- * a problem and the state of some partitions is unknown. */
 bool brokers_need_more_logs(const struct logged_brokers *brokers)
 {
     for (size_t i = 0; brokers && i < brokers->handover_count; i++)
@@ -335,7 +331,6 @@ static void describe_broker_history(const struct logged_brokers *brokers, struct
         text_add(text, " These logs do not show why.");
 }
 
-/* Appends a few sentences on the partitions' final state and on what happened to the brokers. */
 void append_brokers_summary(const struct logged_brokers *brokers, struct text *text)
 {
     if (!brokers)
@@ -474,7 +469,6 @@ static void print_broker_events(struct doc *doc, const struct logged_brokers *br
     map_close(&already_printed);
 }
 
-/* Prints the sections PARTITIONS and BROKERS, each if it has something to add to the summary. */
 void print_broker_sections(struct doc *doc, const struct logged_brokers *brokers, bool verbose)
 {
     if (!brokers || (!brokers_have_trouble(brokers) && !logs_show_partition_leaders(brokers)))
@@ -557,7 +551,6 @@ static cJSON *lost_partitions_to_json(const struct logged_brokers *brokers,
     return tree;
 }
 
-/* Adds the arrays "partitions" and "handovers" (brokers losing their partitions) to `object`. */
 void json_add_brokers(cJSON *object, const struct logged_brokers *brokers)
 {
     if (!brokers)

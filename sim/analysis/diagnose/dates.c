@@ -34,8 +34,6 @@ bool spans_days(const struct logs *logs)
     return span.low_ns / DAY_NS < span.high_ns / DAY_NS;
 }
 
-/* Returns the date of `at`, such as "2026-03-04". A time just before midnight may be printed as
- * 00:00:00 after rounding; the date is then that of the next day. */
 struct short_text date_text(struct time_range at)
 {
     struct short_text text;
@@ -45,7 +43,6 @@ struct short_text date_text(struct time_range at)
     return text;
 }
 
-/* Returns the time of day, preceded by the date if the logs span several days. */
 struct short_text time_text(const struct logs *logs, struct time_range at)
 {
     struct short_text text = clock_text(at);
@@ -61,7 +58,6 @@ static struct time_range whole_second_containing(uint64_t at_ns)
     return (struct time_range){at_ns, at_ns + NS_PER_S - 1};
 }
 
-/* Returns the dates that the logs cover, such as "2026-03-02" or "2026-03-02 to 2026-03-08". */
 struct short_text date_range_text(const struct logs *logs)
 {
     struct time_range span = logged_time_span(logs);
@@ -71,7 +67,6 @@ struct short_text date_range_text(const struct logs *logs)
     return spans_days(logs) ? both : first;
 }
 
-/* Appends the times given with --since and --until, as " from DATE TIME until DATE TIME". */
 void append_since_and_until(const struct logs *logs, struct text *text)
 {
     struct time_range since = whole_second_containing(logs->since.at_ns),
@@ -82,8 +77,6 @@ void append_since_and_until(const struct logs *logs, struct text *text)
         text_add(text, " until %s %s", date_text(until).text, clock_text(until).text);
 }
 
-/* Sets `day` to the date of `at`. Returns true if a table needs a new date heading, because the
- * logs span several days and the date has changed. */
 bool update_day_heading(const struct logs *logs, struct time_range at, struct short_text *day)
 {
     struct short_text before = *day;

@@ -152,8 +152,6 @@ static void add_host_reboots(const struct incident *incident, struct text *text)
     }
 }
 
-/* Describes the cluster at the end of the logs: whether it has a leader, and any remaining
- * problem. */
 void describe_cluster_at_end(const struct incident *incident, struct text *text)
 {
     const struct obstacle obstacle = find_election_obstacle(incident);

@@ -250,7 +250,6 @@ static void add_leaderships(const struct incident *incident, uint64_t node, size
     }
 }
 
-/* Returns the member's roles over time, for its row in a timeline. The caller frees `items`. */
 struct lane compute_roles_over_time(const struct incident *incident, const struct member *member)
 {
     const struct logs *logs = incident->logs;

@@ -51,8 +51,6 @@ static bool has_remote_peer(const struct logs *logs, const struct member *member
     return false;
 }
 
-/* Returns the log line that shows the member listening only on a loopback address although its
- * peers are on other hosts, or NULL. */
 const struct fact *loopback_listener(const struct incident *incident, const struct member *member)
 {
     const struct logs *logs = incident->logs;

@@ -49,9 +49,6 @@ static void names_close(struct names *names)
         text_close(&names->items[i]);
 }
 
-/* Appends the names of the voters that are in this state at the end of the logs, such as "m1 and
- * m2" for ACTIVITY_DOWN. Returns their number. Non-voters are included only for ACTIVITY_NOT_VOTER,
- * or if they are down with a fatal error. */
 size_t append_members_in_state(const struct incident *incident, enum activity activity,
                                struct text *text)
 {
@@ -67,7 +64,6 @@ size_t append_members_in_state(const struct incident *incident, enum activity ac
     return names.count;
 }
 
-/* Appends the name of the peer that the link's node cannot reach, or else the peer's host. */
 void append_unreachable_peer_name(const struct logs *logs, const struct broken_link *link,
                                   struct text *text)
 {
@@ -127,7 +123,6 @@ static bool voter_lists_differ(const struct incident *incident)
     return false;
 }
 
-/* Returns true if the logs prove that too many voters are down for a quorum. */
 bool lacks_quorum(const struct incident *incident)
 {
     return logs_prove(incident, STATEMENT_QUORUM_DOWN);
@@ -175,7 +170,6 @@ struct obstacle find_election_obstacle(const struct incident *incident)
 
 /* ---- describing the obstacle ---- */
 
-/* Appends the failure reason that the log line gives, such as "connections time out". */
 void append_logged_failure_reason(const struct logs *logs, const struct fact *fact,
                                   struct text *text)
 {
@@ -316,8 +310,6 @@ static void describe_down_members(const struct incident *incident, const struct 
                  incident->voters);
 }
 
-/* Appends a clause that says what keeps the cluster from electing a leader, or a member from taking
- * part, at the end of the logs. An example is "m1 is down". */
 void describe_election_obstacle(const struct incident *incident, const struct obstacle *obstacle,
                                 struct text *text)
 {
@@ -396,8 +388,6 @@ static void describe_voter_list_conflict(const struct incident *incident, struct
             }
 }
 
-/* Appends a sentence about members that listen only on loopback, and one about conflicting voter
- * lists, if the logs show these mistakes. */
 void describe_misconfigurations(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;

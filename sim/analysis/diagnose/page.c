@@ -140,8 +140,6 @@ static void describe_election_settings(const struct incident *incident, struct t
     text_add(text, logs->prevote ? ". Pre-vote is on." : ".");
 }
 
-/* Appends a sentence that lists the analysed logs, and notes such as clock skew. If `verbose` is
- * set, also appends the election timeout and other settings found in the logs. */
 void describe_analysed_logs(const struct incident *incident, bool verbose, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -175,8 +173,6 @@ void describe_analysed_logs(const struct incident *incident, bool verbose, struc
                 .text);
 }
 
-/* Prints only the unrecognised errors and warnings, and the line counts. It is used when too little
- * of the logs was recognised for a diagnosis. */
 void print_only_log_errors(const struct logs *logs, FILE *out)
 {
     struct doc doc = doc_terminal();

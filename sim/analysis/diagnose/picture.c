@@ -696,7 +696,6 @@ static char *warnings_html(const struct incident *incident)
     return doc_take(&doc);
 }
 
-/* Writes the diagnosis to `path` as an HTML page with a timeline. */
 bool write_diagnosis_html(const struct incident *incident, const char *command, const char *path,
                           struct error *error)
 {

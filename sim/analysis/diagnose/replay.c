@@ -652,8 +652,6 @@ static bool write_best_match(struct replay *replay, struct text *text, struct li
     return true;
 }
 
-/* Builds a scenario with the logged faults. Returns false if the logs show no leader, or the
- * resulting scenario is invalid. */
 bool build_replay_scenario(const struct incident *incident, struct scenario *scenario)
 {
     if (!incident->leadership_count)
@@ -667,8 +665,6 @@ bool build_replay_scenario(const struct incident *incident, struct scenario *sce
     return read;
 }
 
-/* Writes to `text` the JSON of a scenario that behaves like the logged cluster, and to
- * `match_summary` how well its run matches the logs. */
 bool write_replay_scenario_json(const struct incident *incident, struct text *text,
                                 struct text *match_summary, struct error *error)
 {

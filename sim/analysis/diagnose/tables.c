@@ -35,8 +35,6 @@ static struct short_text elapsed_ms_text(struct time_range from, struct time_ran
     return number;
 }
 
-/* Returns the first campaign during this outage, or NULL. It considers only pre-votes if `prevote`
- * is set, and otherwise only real votes. */
 const struct logged_campaign *first_campaign_in_outage(const struct incident *incident,
                                                        const struct logged_outage *outage,
                                                        bool prevote)
@@ -60,7 +58,6 @@ static struct time_range first_campaign_time(const struct incident *incident,
                  : (struct time_range){0, 0};
 }
 
-/* Appends the outage's cause as a table label, such as "crash of m1" or "cold start". */
 void append_outage_cause_label(const struct incident *incident, const struct logged_outage *outage,
                                struct text *text)
 {
@@ -140,8 +137,6 @@ void print_election_table(struct doc *doc, const struct incident *incident)
     print_member_name_legend(doc, incident->logs);
 }
 
-/* Prints the last ROWS_MAX outages that began with a lost leader, and a legend of the shortened
- * member names. `count` is the total number of such outages. */
 void print_outage_table(struct doc *doc, const struct incident *incident, size_t count)
 {
     enum { ROWS_MAX = 6 };

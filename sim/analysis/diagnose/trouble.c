@@ -200,7 +200,6 @@ static void append_sentence(struct text *text, const char *words)
     text_add(text, "%s%s", text->count ? " " : "", words);
 }
 
-/* Appends the recovery steps for the problem at the end of the logs. */
 void append_recovery_steps(const struct incident *incident, struct text *text)
 {
     struct recovery_steps recovery_steps = {.count = 0};

@@ -72,8 +72,6 @@ static bool contradicts_unreachable_peer(const struct logs *logs, const struct u
            !mentions_network_error(group->text);
 }
 
-/* Returns a group of unrecognised errors that casts doubt on the cluster's diagnosed final state,
- * or NULL. For example, certificate errors contradict the finding that a peer is unreachable. */
 const struct unrecognised *find_errors_against_final_state(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -118,7 +116,6 @@ find_errors_against_outage_cause(const struct incident *incident,
     return NULL;
 }
 
-/* Marks an outage's cause as unproven if unrecognised errors in the logs contradict it. */
 void downgrade_contradicted_causes(struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
@@ -126,7 +123,6 @@ void downgrade_contradicted_causes(struct incident *incident)
             !find_errors_against_outage_cause(incident, &incident->outages[i]);
 }
 
-/* Returns true if an outage's cause is unproven or the cluster's final state is unexplained. */
 bool is_diagnosis_uncertain(const struct incident *incident)
 {
     const struct obstacle obstacle = find_election_obstacle(incident);
@@ -221,8 +217,6 @@ static void add_file_and_line(const struct unrecognised *group, struct text *tex
     text_add(text, ":%" PRIu64 ")", group->line);
 }
 
-/* Appends a sentence about the most important error phrase, such as "no such host", that occurs in
- * otherwise unrecognised lines, if any does. If there is a leader, INFO lines are ignored. */
 void report_unrecognised_failure(const struct logs *logs, bool has_leader, struct text *text)
 {
     for (size_t i = 0; i < logs->unrecognised_count; i++) {
@@ -278,8 +272,6 @@ static void add_short_stalls(const struct incident *incident, struct text *text)
     }
 }
 
-/* Appends a warning if lines with different prefixes were attributed to one member. The prefixes
- * may be the names of different members. */
 void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
 {
     const struct merged *merged = &logs->merged;
@@ -298,8 +290,6 @@ void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
     text_add(text, "). If the prefixes are member names, use one file per member.");
 }
 
-/* Appends the summary of the diagnosis, with warnings about anything that could make it wrong:
- * unrecognised errors, or lines of several members that were taken for those of one. */
 void append_summary_with_caveats(const struct incident *incident, struct text *text)
 {
     const struct unrecognised *against = find_errors_against_final_state(incident);
@@ -435,8 +425,6 @@ static bool is_warning_already_explained(const struct incident *incident,
     return found;
 }
 
-/* Prints a summary of each group of recognised warnings, with a sample line unless the report
- * already explains that kind of warning. */
 void print_known_warnings(struct doc *doc, const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
@@ -511,7 +499,6 @@ void print_unrecognised_lines(struct doc *doc, const struct logs *logs, enum quo
 static const char *const fate_names[] = {FATES(X)};
 #undef X
 
-/* Prints a table that counts the log lines by kind, unless all lines were recognised and used. */
 void print_line_counts(struct doc *doc, const struct logs *logs)
 {
     static const struct doc_column columns[] = {
@@ -529,7 +516,6 @@ void print_line_counts(struct doc *doc, const struct logs *logs)
     doc_cell(doc, "total");
 }
 
-/* Appends a sentence that counts the skipped log lines by kind, if there are any. */
 void append_skipped_line_counts(const struct logs *logs, struct text *text)
 {
     size_t listed = 0;

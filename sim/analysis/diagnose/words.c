@@ -39,7 +39,6 @@ static uint64_t round_to_decimals(uint64_t ns, int decimals, uint64_t *unit)
     return (ns + NS_PER_S / *unit / 2) / (NS_PER_S / *unit);
 }
 
-/* Formats a time of day as precisely as it is known: "20:24:07.076", "20:24:07.1" or "20:24:07". */
 struct short_text clock_text(struct time_range at)
 {
     struct short_text text;
@@ -55,13 +54,11 @@ struct short_text clock_text(struct time_range at)
     return text;
 }
 
-/* Returns the time between the midpoints of the two ranges, or 0 if `to` is not later. */
 uint64_t elapsed_ns(struct time_range from, struct time_range to)
 {
     return midpoint_ns(to) > midpoint_ns(from) ? midpoint_ns(to) - midpoint_ns(from) : 0;
 }
 
-/* Formats the time between two events, such as "951 ms" or "about 1 s". */
 struct short_text elapsed_text(struct time_range from, struct time_range to)
 {
     struct short_text text;
@@ -77,7 +74,6 @@ struct short_text elapsed_text(struct time_range from, struct time_range to)
     return text;
 }
 
-/* Lowercases the letter at `start`, so that the sentence there continues the one before it. */
 void lower_initial(struct text *text, size_t start)
 {
     text->data[start] = (char)tolower((unsigned char)text->data[start]);
@@ -91,7 +87,6 @@ struct time_range leader_loss_time(const struct logged_outage *outage)
     return (struct time_range){outage->low_ns, outage->high_ns};
 }
 
-/* Returns when the next leader was elected, or the end of the logs if none was. */
 struct time_range next_leader_time(const struct incident *incident,
                                    const struct logged_outage *outage)
 {
@@ -102,7 +97,6 @@ struct time_range next_leader_time(const struct incident *incident,
                        : (struct time_range){0, 0};
 }
 
-/* Returns true if the estimated length of the outage may be off by more than a second. */
 bool is_length_uncertain(const struct incident *incident, const struct logged_outage *outage)
 {
     struct time_range elected = next_leader_time(incident, outage);
@@ -112,7 +106,6 @@ bool is_length_uncertain(const struct incident *incident, const struct logged_ou
            (outage->least_ns + slack_ns < ns || ns + slack_ns < outage->most_ns);
 }
 
-/* Formats the outage's length, such as "951 ms", or "2 s to 7 s" if it is uncertain. */
 struct short_text outage_length_text(const struct incident *incident,
                                      const struct logged_outage *outage)
 {
@@ -143,7 +136,6 @@ static void add_when_lost(const struct logs *logs, const struct logged_outage *o
         text_add(text, "%s", time_text(logs, leader_loss_time(outage)).text);
 }
 
-/* Returns the longest outage that began with a lost leader, or NULL if there is none. */
 const struct logged_outage *longest_outage(const struct incident *incident)
 {
     const struct logged_outage *longest = NULL;
@@ -233,8 +225,6 @@ static void describe_forced_step_down(const struct incident *incident, const str
              search_first(logs, &silence) ? ", which had been silent, came back" : " answered it");
 }
 
-/* Appends a summary of one outage: which leader was lost, when and why, and who was elected
- * next. */
 void append_outage_summary(const struct incident *incident, const struct logged_outage *outage,
                            struct text *text)
 {
@@ -297,7 +287,6 @@ static void add_item_to_or_list(struct text *text, const char *item, uint32_t po
              item);
 }
 
-/* Returns how certain the outage's cause is: "confirmed", "likely" or "unknown". */
 const char *certainty_name(const struct logged_outage *outage)
 {
     if (outage->unseen || outage_sole_possible_cause(outage) == LOST_COUNT)
@@ -305,7 +294,6 @@ const char *certainty_name(const struct logged_outage *outage)
     return outage->is_proven ? "confirmed" : "likely";
 }
 
-/* Appends the outage's cause and how certain it is, or the possible causes if it is unknown. */
 void append_cause_and_certainty(const struct logged_outage *outage, struct text *text)
 {
     enum { LISTED_MAX = 6 };
@@ -437,8 +425,6 @@ static bool add_missing_logs_request(const struct incident *incident, uint64_t a
     return count || unnamed;
 }
 
-/* If the outage's cause is unknown, appends which logs the user should collect, and for which
- * period. */
 void suggest_logs_for_outage(const struct incident *incident, const struct logged_outage *outage,
                              struct text *text)
 {
@@ -529,7 +515,6 @@ static bool logs_show_received_message(const struct incident *incident)
     return search_first(incident->logs, &received) != NULL;
 }
 
-/* Appends which logs to collect, if nothing explains why no leader is known at the end. */
 void suggest_logs_for_final_state(const struct incident *incident, struct text *text)
 {
     if (incident->end.leading == LEADING_YES ||
@@ -612,7 +597,6 @@ static void add_outage_history(const struct incident *incident, struct text *tex
         add_failed_campaigns(incident, text);
 }
 
-/* Appends the summary of the diagnosis: the state at the end of the logs, and the outages. */
 void append_diagnosis_summary(const struct incident *incident, struct text *text)
 {
     const struct logs *logs = incident->logs;
@@ -637,8 +621,6 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
         append_brokers_summary(incident->brokers, text);
 }
 
-/* Returns true if the cause of a lost leader is unknown, no leader is confirmed at the end of the
- * logs, or the diagnosis of Kafka's brokers needs more logs. */
 bool diagnosis_is_inconclusive(const struct incident *incident)
 {
     for (size_t i = 0; i < incident->outage_count; i++)
@@ -656,7 +638,6 @@ static const char *file_name(const char *path)
     return slash && slash[1] ? slash + 1 : path;
 }
 
-/* Appends the file and line number of a log line, such as "m1.log:72". */
 void append_file_and_line(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     const struct log_source *source = &logs->sources[fact->source];
@@ -669,8 +650,6 @@ void append_file_and_line(const struct logs *logs, const struct fact *fact, stru
     text_add(text, ":%" PRIu64, fact->line);
 }
 
-/* Appends the message of a log line, with JSON punctuation removed. The start of the line, such as
- * its timestamp, is left out. */
 void append_log_message(const struct fact *fact, struct text *text)
 {
     /* The punctuation between JSON values, and what is printed instead. */
@@ -703,7 +682,6 @@ void append_log_message(const struct fact *fact, struct text *text)
     text_close(&plain);
 }
 
-/* Appends a log line with its file, line number and time. */
 void append_quoted_log_line(const struct logs *logs, const struct fact *fact, struct text *text)
 {
     append_file_and_line(logs, fact, text);

@@ -98,7 +98,6 @@ static struct blamed_fault fault_of_link(const struct explain *explain,
     return blamed;
 }
 
-/* Returns the node or link fault that most likely delayed the selected messages. */
 struct blamed_fault fault_delaying_messages(const struct explain *explain,
                                             struct message_filter messages)
 {
@@ -115,12 +114,12 @@ struct blamed_fault fault_delaying_messages(const struct explain *explain,
     return messages.peer ? likelier_fault(blamed, fault_of_link(explain, messages)) : blamed;
 }
 
-/* Returns the fault that most likely delayed a client's messages, if any. A client shares the links
- * of the nodes that it runs next to, and uses the best of those links. So a fault is blamed only if
- * every such link is faulty. The mildest of these faults is returned. */
 struct blamed_fault fault_delaying_client(const struct explain *explain, uint32_t client,
                                           struct message_filter messages)
 {
+    /* A client shares the links of the nodes that it runs next to, and uses the best of those
+     * links. So a fault is blamed only if every such link is faulty. The mildest of these faults is
+     * returned. */
     const struct raft_set *near = &explain->page.scenario->clients[client - 1].near;
     struct blamed_fault least = {0};
     for (messages.peer = 0; (messages.peer = raft_set_next(near, messages.peer));) {
@@ -135,7 +134,6 @@ struct blamed_fault fault_delaying_client(const struct explain *explain, uint32_
     return least;
 }
 
-/* Appends a sentence that names this fault as the likely cause. */
 void append_blame_sentence(const struct explain *explain, const struct blamed_fault *blamed,
                            struct text *text)
 {

@@ -163,7 +163,6 @@ static void store_injected_message_drop(void *state, const struct cluster_state 
     seen->drops[seen->drop_count++] = *record;
 }
 
-/* Clears the data collected on brokers, and starts observing a new run. */
 void brokers_seen_open(struct brokers_seen *seen, const struct cluster_state *cluster)
 {
     size_t count = (size_t)cluster->node_count + 1;

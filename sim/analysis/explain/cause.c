@@ -17,12 +17,11 @@ static const struct deed *fault_delaying_write(const struct explain *explain, ui
     return from_ns == NONE_NS ? NULL : fault_find(explain->cluster, query);
 }
 
-/* Returns the injected fault that caused this outage, or NULL. If the timeline entry fired several
- * times, picks its last firing before the outage began. If that firing had already ended, prefers
- * the next firing: an outage can begin while the leader waits for replies or a commit, just before
- * the fault makes that wait fail. */
 const struct deed *fault_causing_outage(const struct explain *explain, const struct episode *outage)
 {
+    /* If the timeline entry fired several times, pick its last firing before the outage began. If
+     * that firing had already ended, prefer the next one: an outage can begin while the leader
+     * waits for replies or a commit, just before the fault makes that wait fail. */
     const struct cluster_state *cluster = explain->cluster;
     size_t outage_index = (size_t)(outage - explain->page.episodes);
     const struct deed *found =
@@ -42,8 +41,6 @@ const struct deed *fault_causing_outage(const struct explain *explain, const str
     return found;
 }
 
-/* Appends a sentence that names the fault that caused this outage. If the previous sentence has
- * already described that fault, only appends the fault's line number in the scenario. */
 void outage_fault_text(const struct explain *explain, const struct episode *outage,
                        struct text *text)
 {
@@ -207,8 +204,6 @@ static const struct deed *obstacle_to_transfer(const struct explain *explain,
     return certain ? certain : fault_find(cluster, query);
 }
 
-/* If the outage was a failed leadership transfer, appends the fault that stopped the transfer and
- * the number of dropped commands. */
 void failed_transfer_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
@@ -229,8 +224,6 @@ void failed_transfer_text(const struct explain *explain, uint32_t outage_index, 
                  dropped == 1 ? "command was" : "commands were");
 }
 
-/* Appends a sentence for each simulated bug in the node's host, which is the application around the
- * Raft library. */
 void host_bugs_text(const struct explain *explain, uint32_t node, struct text *text)
 {
     static const char *const helps[] = {
@@ -301,7 +294,6 @@ static void append_why_leader_went_down(const struct explain *explain, const str
         text_add(text, "%s %s", lost, ending_words(how_fault_ends_process(fault))->past);
 }
 
-/* Appends a sentence if several disks were wiped during the outage. */
 void wiped_disks_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
@@ -359,10 +351,10 @@ static const char *leader_failure_phrase(const struct episode *outage,
                                                             : "was deposed";
 }
 
-/* Adds a clause that says how the leader was lost, such as "n1 crashed". It is based on the
- * leader's observed state, because outage->cause is only a guess at the responsible fault. */
 void cause_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
+    /* Use the leader's observed state, because outage->cause is only a guess at the responsible
+     * fault. */
     const struct episode *outage = &explain->page.episodes[outage_index];
     if (outage->cause == CAUSE_START) {
         text_add(text, "%s", cause_info(CAUSE_START)->clause);
@@ -394,8 +386,6 @@ void cause_text(const struct explain *explain, uint32_t outage_index, struct tex
                  leader_failure_phrase(outage, former));
 }
 
-/* Returns true if the leader had stopped working, but its heartbeats kept followers from
- * campaigning. */
 bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outage_index)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
@@ -405,7 +395,6 @@ bool is_stalled_leader_still_heard(const struct explain *explain, uint32_t outag
            former->heard_ns >= outage->begin_ns + outage_duration_ns(explain->run, outage) / 2;
 }
 
-/* Returns the campaign that started the term that deposed the leader, or NO_CAMPAIGN. */
 uint32_t deposing_campaign(const struct explain *explain, uint32_t outage_index)
 {
     const struct campaign *first =
@@ -434,7 +423,6 @@ static uint32_t first_campaign_since_contact(const struct explain *explain, uint
     return first;
 }
 
-/* Appends which node deposed the leader in this outage, and why that node campaigned. */
 void challenger_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
     uint32_t deposing = deposing_campaign(explain, outage_index);
@@ -461,8 +449,6 @@ void challenger_text(const struct explain *explain, uint32_t outage_index, struc
 
 /* ---- all outages ---- */
 
-/* Appends a sentence about the most frequent cause of outages. Appends nothing unless that cause
- * occurred at least three times. */
 void most_frequent_cause_text(const struct explain *explain, struct text *text)
 {
     enum { MANY = 3 };

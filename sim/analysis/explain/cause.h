@@ -25,7 +25,9 @@ void host_bugs_text(const struct explain *explain, uint32_t node, struct text *t
 /* Returns the injected fault or operator action that caused this outage, or NULL. */
 const struct deed *fault_causing_outage(const struct explain *explain,
                                         const struct episode *outage);
-/* Names the injected fault or operator action that caused this outage, if there is one. */
+/* Names the injected fault or operator action that caused this outage, if there is one. If the
+ * previous sentence has already described that fault, only appends its line number in the
+ * scenario. */
 void outage_fault_text(const struct explain *explain, const struct episode *outage,
                        struct text *text);
 /* Adds a sentence about the most frequent cause of outages, if it occurred three times or more. */
@@ -36,8 +38,8 @@ void most_frequent_cause_text(const struct explain *explain, struct text *text);
 /* Returns the index in run->findings of the first failed latency check. Returns UINT32_MAX if no
  * latency check failed, or if any other kind of check also failed. */
 uint32_t find_failed_latency_check(const struct run *run);
-/* Explains a failed latency check: gives the leader's round-trip times to the clients and to a
- * quorum. */
+/* Explains the failed latency check run->findings[finding]: gives the leader's round-trip times to
+ * the clients and to a quorum. Also names a better placed leader, if there is one. */
 void latency_text(const struct explain *explain, uint32_t finding, struct text *text);
 
 /* ---- too few voters (quorum.c) ---- */

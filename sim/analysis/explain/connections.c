@@ -27,7 +27,6 @@ static uint32_t dialed_node(const struct message_wait *wait)
     return wait->dialer == wait->stall.node ? wait->stall.peer : wait->stall.node;
 }
 
-/* Adds a phrase for what happened to a message, such as "was held up for 1.5 s". */
 void delay_phrase_text(const struct explain *explain, const struct message_wait *wait,
                        struct text *text)
 {
@@ -59,7 +58,6 @@ void delay_phrase_text(const struct explain *explain, const struct message_wait 
         text_add(text, " when its connection closed");
 }
 
-/* Appends a sentence about the delayed or lost message. Does nothing if `wait` is NULL. */
 void delayed_message_text(const struct explain *explain, const struct message_wait *wait,
                           struct text *text)
 {
@@ -74,8 +72,6 @@ void delayed_message_text(const struct explain *explain, const struct message_wa
     text_add(text, ".");
 }
 
-/* Filters out a message delay that needs no explanation. Returns NULL if a network partition
- * blocked the message until `until_ns`, and `wait` otherwise. */
 const struct message_wait *ignore_delay_if_partitioned(const struct explain *explain,
                                                        const struct message_wait *wait,
                                                        uint64_t until_ns)
@@ -94,11 +90,10 @@ const struct message_wait *ignore_delay_if_partitioned(const struct explain *exp
 
 /* ---- campaigns ---- */
 
-/* Returns the delayed message that kept the candidate from hearing its leader, or NULL. On a
- * request/response channel, heartbeat replies count too, because a late reply delays the next
- * heartbeat. */
 const struct message_wait *delay_causing_campaign(const struct explain *explain, uint32_t campaign)
 {
+    /* On a request/response channel, heartbeat replies count too, because a late reply delays the
+     * next heartbeat. */
     const struct connections *connections = &explain->page.scenario->connections;
     const struct campaign *begun = &explain->page.campaigns[campaign];
     const struct campaign_start *start = &explain->watch->starts[campaign];
@@ -119,7 +114,6 @@ const struct message_wait *delay_causing_campaign(const struct explain *explain,
     return heartbeat ? heartbeat : find_worst_message_delay(&explain->watch->waits, messages);
 }
 
-/* Returns the delayed request or reply that explains why this voter's vote was missing, or NULL. */
 const struct message_wait *delay_blocking_vote(const struct explain *explain, uint32_t campaign,
                                                const struct watched_vote *ballot)
 {
@@ -138,12 +132,11 @@ const struct message_wait *delay_blocking_vote(const struct explain *explain, ui
     return find_worst_message_delay(&explain->watch->waits, messages);
 }
 
-/* Describes the message delay that kept a vote from arriving. When several messages are stuck on
- * one link, only the oldest is stored. If that message is older than the campaign, this describes
- * the stuck link instead of the message. */
 void delayed_vote_text(const struct explain *explain, uint32_t campaign,
                        const struct watched_vote *ballot, struct text *text)
 {
+    /* When several messages are stuck on one link, only the oldest is stored. If that message is
+     * older than the campaign, describe the stuck link instead of the message. */
     const struct message_wait *wait = delay_blocking_vote(explain, campaign, ballot);
     if (!wait || wait_sent_ns(wait) >= explain->page.campaigns[campaign].at_ns) {
         delayed_message_text(explain, wait, text);
@@ -217,8 +210,6 @@ static void add_delay_lines(const struct explain *explain, struct found_delays f
         delayed_message_text(explain, found.items[i], lines_add(lines, i ? "" : "held up"));
 }
 
-/* Adds one line per voter, for up to WAITS_SHOWN voters, on a delayed message between the old
- * leader and that voter. Of the messages that a network partition blocked, lists only the first. */
 void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
@@ -230,8 +221,6 @@ void add_old_leader_delay_lines(const struct explain *explain, uint32_t outage_i
     add_delay_lines(explain, kept, lines);
 }
 
-/* Adds lines on the delayed messages that slowed the new leader's first commit, at most one per
- * voter. */
 void add_new_leader_delay_lines(const struct explain *explain, uint32_t outage_index,
                                 struct lines *lines)
 {
@@ -285,8 +274,6 @@ static bool append_dial_fault(const struct explain *explain, const struct messag
     return true;
 }
 
-/* Appends sentences on how TCP affected the outage: the failed dials, or else the most relevant
- * message delay. */
 void connections_summary(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];
@@ -364,8 +351,6 @@ static void add_connection_failure_lines(const struct explain *explain, bool dia
     map_close(&reported);
 }
 
-/* Adds lines for the dials and connections that failed during the run, and for the longest message
- * delay. */
 void connection_lines(const struct explain *explain, struct lines *lines)
 {
     const struct waits *waits = &explain->watch->waits;
@@ -379,8 +364,6 @@ void connection_lines(const struct explain *explain, struct lines *lines)
         delayed_message_text(explain, longest, lines_add(lines, "longest"));
 }
 
-/* Adds a line for each link on which TCP is delaying a message right now, up to LINKS_SHOWN. Then
- * adds lines for the dials that have failed so far. */
 void add_current_delay_lines(const struct explain *explain, struct lines *lines)
 {
     enum { LINKS_SHOWN = 6 };

@@ -132,7 +132,6 @@ static void append_coordinator_unreachable(const struct explain *explain, struct
     }
 }
 
-/* Adds sentences on the longest consumer wait, and on unavailable group coordinators. */
 void consumers_summary(const struct explain *explain, struct text *text)
 {
     const struct service_wait *wait =

@@ -238,8 +238,6 @@ static void poll_partitions(void *state, const struct cluster_state *cluster,
     }
 }
 
-/* Discards the previous run's data, and starts tracking Kafka records if the scenario has
- * topics. */
 void deliveries_open(struct deliveries *all, const struct cluster_state *cluster)
 {
     deliveries_close(all);
@@ -273,11 +271,10 @@ void deliveries_close(struct deliveries *all)
     *all = (struct deliveries){0};
 }
 
-/* Returns the producer's first metadata request that timed out while the record was stuck, or NULL.
- * Only requests that timed out have a nonzero to_ns. */
 const struct metadata_request *find_timed_out_metadata_request(const struct deliveries *all,
                                                                const struct delivery *stuck)
 {
+    /* Only requests that timed out have a nonzero to_ns. */
     for (size_t i = 0; i < all->lookup_count; i++) {
         const struct metadata_request *one = &all->lookups[i];
         if (one->to_ns && one->client == stuck->client && one->from_ns >= stuck->from_ns &&
@@ -287,9 +284,6 @@ const struct metadata_request *find_timed_out_metadata_request(const struct deli
     return NULL;
 }
 
-/* Returns where the partition's Kafka records were stuck longest between the two times, such as at
- * the broker's disk. Sums separate waits at the same place, and stores the largest sum in
- * *total_ns. */
 struct delivery find_where_records_stuck_longest(const struct deliveries *all, uint32_t partition,
                                                  uint64_t from_ns, uint64_t to_ns,
                                                  uint64_t *total_ns)

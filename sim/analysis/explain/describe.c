@@ -20,14 +20,12 @@ static struct explain create_explain_context(const struct explained_run *explain
     return explain;
 }
 
-/* Appends a summary of the run in a few sentences. */
 void describe_run(const struct explained_run *explained, struct text *text)
 {
     struct explain explain = create_explain_context(explained);
     summary_text(&explain, text);
 }
 
-/* Appends a clause with the cause of the outage. Appends nothing for the startup election. */
 void describe_episode_cause(const struct explained_run *explained, uint32_t outage_index,
                             struct text *text)
 {
@@ -43,15 +41,12 @@ void describe_episode_cause(const struct explained_run *explained, uint32_t outa
                             name_of(&explain, first->node), first->term);
 }
 
-/* Appends the votes that the campaign got and missed, and how it ended. */
 void describe_campaign(const struct explained_run *explained, uint32_t campaign, struct text *text)
 {
     struct explain explain = create_explain_context(explained);
     campaign_text(&explain, campaign, text);
 }
 
-/* Returns when the candidate's wait for a leader began before this campaign. Returns UINT64_MAX if
- * the campaign was forced, or followed another campaign of the same node. */
 uint64_t last_leader_contact_ns(const struct explained_run *explained, uint32_t campaign)
 {
     const struct campaign *campaigns;
@@ -68,8 +63,6 @@ uint64_t last_leader_contact_ns(const struct explained_run *explained, uint32_t 
     return start->heard ? start->heard_ns : start->restart.at_ns;
 }
 
-/* Appends a clause about the message delay, if any, that kept the candidate from hearing its
- * leader. */
 void describe_delayed_heartbeat(const struct explained_run *explained, uint32_t campaign,
                                 struct text *text)
 {
@@ -89,8 +82,6 @@ void describe_run_record(const struct explained_run *explained, const struct rec
     trace_event_text(&explain, record, text);
 }
 
-/* Fills `found` with the trace events that show the broken safety rule. Returns their number, which
- * is 0 if no rule was broken. */
 size_t find_violation_evidence(const struct explained_run *explained,
                                struct record found[EVIDENCE_MAX])
 {
@@ -98,7 +89,6 @@ size_t find_violation_evidence(const struct explained_run *explained,
     return judge->broken ? evidence_find(explained->watch->evidence, judge, found) : 0;
 }
 
-/* Returns the explanation of one outage as JSON paragraphs. */
 cJSON *episode_paragraphs(const struct explained_run *explained, uint32_t outage_index)
 {
     struct explain explain = create_explain_context(explained);
@@ -133,7 +123,6 @@ static void append_lines_to_json_list(void *list, const char *title, struct line
     cJSON_AddItemToArray(list, lines_to_json(lines));
 }
 
-/* Returns a JSON array with one list of paragraphs for each of the worst partition outages. */
 cJSON *partition_outage_paragraphs(const struct explained_run *explained)
 {
     struct explain explain = create_explain_context(explained);

@@ -46,8 +46,8 @@ struct explained_run {
 
 /* The run in a few sentences. */
 void describe_run(const struct explained_run *told, struct text *text);
-/* What took the leader away: "n1 crashed", and whose campaign, if nothing else did. Episode 0:
- * nothing. */
+/* Appends a clause with the cause of the outage, such as "n1 crashed". If there was no other cause,
+ * says whose campaign deposed the leader. Appends nothing for episode 0, the startup election. */
 void describe_episode_cause(const struct explained_run *told, uint32_t episode, struct text *text);
 /* A campaign with its votes, and what came of it. */
 void describe_campaign(const struct explained_run *told, uint32_t campaign, struct text *text);
@@ -59,7 +59,8 @@ void describe_delayed_heartbeat(const struct explained_run *told, uint32_t campa
                                 struct text *text);
 void describe_run_record(const struct explained_run *told, const struct record *record,
                          struct text *text);
-/* The records that contradict a broken rule; how many. */
+/* Fills `found` with the trace events that show the broken safety rule. Returns their number, which
+ * is 0 if no rule was broken. */
 size_t find_violation_evidence(const struct explained_run *told, struct record found[EVIDENCE_MAX]);
 /* Paragraphs, as [{what, text}, ..]; the caller owns them. */
 cJSON *episode_paragraphs(const struct explained_run *told, uint32_t episode);

@@ -20,8 +20,6 @@ static void drop_finished_messages(struct flights *flights)
     flights->ended = 0;
 }
 
-/* Stores a message between nodes when it is sent, and forgets it at the next trace event with its
- * id. Ignores messages to or from clients. */
 void track_message_in_flight(struct flights *flights, const struct record *record)
 {
     if (!record->node || !record->peer)

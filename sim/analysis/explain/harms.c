@@ -166,7 +166,6 @@ static bool append_wait_cause(const struct explain *explain, const struct servic
     return true;
 }
 
-/* Adds a headline for a client's long wait, with the cause if it is known. */
 void long_wait_headline(const struct explain *explain, const struct service_wait *wait,
                         struct text *text)
 {
@@ -174,7 +173,6 @@ void long_wait_headline(const struct explain *explain, const struct service_wait
     append_wait_cause(explain, wait, ": ", text);
 }
 
-/* Appends full sentences on a client's long wait, and names the faults in effect. */
 void long_wait_summary(const struct explain *explain, const struct service_wait *wait,
                        struct text *text)
 {
@@ -368,8 +366,6 @@ static void append_harm_details(const struct explain *explain, enum harm_id id, 
     (sentences[id] ? sentences[id] : append_faults_during_harm)(explain, id, text);
 }
 
-/* Appends the details of the run's most serious harm. Appends nothing if there was no harm, or if
- * the explanation covers it elsewhere. */
 void worst_harm_summary(const struct explain *explain, struct text *text)
 {
     enum harm_id id = account_most_serious(&explain->run->account);
@@ -379,8 +375,6 @@ void worst_harm_summary(const struct explain *explain, struct text *text)
     text_add(text, " ");
 }
 
-/* Appends sentences on each harm other than the most serious. Skips the harms that the explanation
- * covers elsewhere, such as in its text on outages. */
 void lesser_harms_summary(const struct explain *explain, struct text *text)
 {
     const struct account *account = &explain->run->account;

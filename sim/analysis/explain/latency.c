@@ -14,8 +14,6 @@ static bool is_latency_metric(const char *metric)
     return false;
 }
 
-/* Returns the index in run->findings of the first failed latency check, but only if all failed
- * checks are latency checks. Returns UINT32_MAX otherwise, and if no check failed. */
 uint32_t find_failed_latency_check(const struct run *run)
 {
     uint32_t found = UINT32_MAX;
@@ -96,8 +94,6 @@ static void append_round_trips(const struct round_trips *trips, struct text *tex
              short_span(trips->quorum_ns).text);
 }
 
-/* Appends an explanation of the failed latency check run->findings[finding_index], with the
- * leader's round-trip times. Also names a better placed leader, if there is one. */
 void latency_text(const struct explain *explain, uint32_t finding_index, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;

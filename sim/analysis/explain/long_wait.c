@@ -32,7 +32,6 @@ static bool is_wait_unexplained(const struct run *run, const struct service_wait
     return length_ns - usual_ns >= leaderless_ns + max_u64(leaderless_ns, LONG_WAIT_NS);
 }
 
-/* Returns the longest client wait that a missing leader does not explain, or NULL. */
 const struct service_wait *longest_unexplained_wait(const struct run *run)
 {
     const struct service *service = measures_service(run->measures);
@@ -45,7 +44,6 @@ const struct service_wait *longest_unexplained_wait(const struct run *run)
     return longest;
 }
 
-/* Appends a clause about the wait, such as "the client was not served for 2 min". */
 void long_wait_text(const struct run *run, const struct service_wait *wait, struct text *text)
 {
     client_or_partition_text(run->scenario, wait->flow, text);

@@ -89,10 +89,10 @@ static bool find_double_vote(const struct explain *explain, struct forgotten *fo
     return false;
 }
 
-/* Checks whether the safety violation happened because a node restarted without a vote or an entry
- * that it had stored, and then voted. If so, fills in `forgotten` and returns true. */
 bool find_lost_durable_state(const struct explain *explain, struct forgotten *forgotten)
 {
+    /* Look for a node that restarted without a vote or an entry that it had stored, and then
+     * voted. */
     const struct watch *watch = explain->watch;
     const struct cluster_state *cluster = explain->cluster;
     const struct judge *judge = &cluster->stream->judge;
@@ -171,8 +171,6 @@ static void append_durability_advice(const struct explain *explain, const struct
     text_add(text, ".");
 }
 
-/* Adds a warning and returns true if a voter restarted without its stored entries, although no
- * safety rule has been broken. */
 bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
 {
     const struct watch *watch = explain->watch;
@@ -192,7 +190,6 @@ bool warn_of_lost_entries(const struct explain *explain, struct lines *lines)
     return false;
 }
 
-/* Appends which vote or entry the node lost in its restart, and how that affected an election. */
 void lost_durable_state_text(const struct explain *explain, const struct forgotten *forgotten,
                              struct text *text)
 {

@@ -23,8 +23,6 @@ struct outage_context {
     const struct deed *last_named;
 };
 
-/* Returns Kafka's name for a setting if the scenario uses KRaft's rules, and otherwise raftsim's
- * `own` name. */
 const char *setting_name(const struct explain *explain, const char *kafka, const char *own)
 {
     return explain->page.scenario->elector == &elector_kraft ? kafka : own;
@@ -35,7 +33,6 @@ static uint32_t broker_at_position(const struct outage_context *ctx, uint32_t po
     return metadata_replica(&ctx->explain->page.scenario->layout, ctx->outage->partition, position);
 }
 
-/* Returns the brokers at these positions (a bit mask) in the partition's replica list. */
 struct raft_set replicas_of(const struct explain *explain, uint32_t partition, uint16_t positions)
 {
     struct raft_set nodes = {0};
@@ -314,8 +311,6 @@ static void append_why_leadership_ended(const struct outage_context *ctx, struct
         text_add(text, "%s", words[failover->cause]);
 }
 
-/* Appends a sentence and returns true if the partition stayed leaderless because there was no
- * controller. */
 bool no_controller_text(const struct explain *explain, const struct partition_episode *failover,
                         struct text *text)
 {
@@ -1054,8 +1049,6 @@ static struct outage_context outage_context_of(const struct explain *explain,
         .before = isr_at(isr, outage->partition, outage->from_ns ? outage->from_ns - 1 : 0)};
 }
 
-/* Passes a title and the explanation of each of the worst partition outages to the callback
- * `tell`. */
 void describe_partition_outages(const struct explain *explain,
                                 void (*tell)(void *context, const char *title, struct lines *lines),
                                 void *context)
@@ -1077,8 +1070,6 @@ void describe_partition_outages(const struct explain *explain,
     }
 }
 
-/* Adds a line, labelled with its time, for each of the few events that determined the length of a
- * partition outage. */
 void add_partition_timeline_lines(const struct explain *explain,
                                   const struct partition_outage *outage, struct lines *lines)
 {
@@ -1111,8 +1102,6 @@ void add_partition_timeline_lines(const struct explain *explain,
                  partition_name(explain->page.scenario, outage->partition).text);
 }
 
-/* Returns true if the worst partition outage lasted longer than `least_ns`. If so, also adds a
- * headline for it, unless `text` is NULL. */
 bool partition_headline(const struct explain *explain, uint64_t least_ns, struct text *text)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];
@@ -1173,8 +1162,6 @@ static void append_leader_loss_summary(const struct outage_context *ctx, struct 
     append_why_heartbeat_was_missing(ctx, fencing->broker, fencing->at_ns, text);
 }
 
-/* Appends a description of the worst partition outage. Returns how many partitions lost their
- * leader in it, or UINT32_MAX if no outage lasted longer than `least_ns`. */
 uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_ns,
                                   struct text *text)
 {

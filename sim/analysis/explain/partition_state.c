@@ -4,7 +4,6 @@
 #include "sim/observe/judge/partition_health.h"
 #include "sim/observe/judge/promise.h"
 
-/* Counts the partitions that the running broker `id` leads, except those of the offsets topic. */
 uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id)
 {
     if (!cluster->brokers || !cluster->nodes[id]->running)
@@ -46,8 +45,6 @@ static void add_partition_to_name_list(struct troubled *unhealthy, uint32_t part
         unhealthy->partitions[unhealthy->named++] = partition;
 }
 
-/* Counts the leaderless and the under-replicated data partitions, and lists the first few,
- * leaderless ones first. */
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
 {
     struct troubled unhealthy = {.named = 0}, rest = {.named = 0};
@@ -72,7 +69,6 @@ struct troubled find_unhealthy_partitions(const struct cluster_state *cluster)
     return unhealthy;
 }
 
-/* Appends a sentence with the numbers of leaderless and under-replicated partitions. */
 void unhealthy_partitions_text(const struct cluster_state *cluster,
                                const struct troubled *unhealthy, struct text *text)
 {
@@ -81,7 +77,6 @@ void unhealthy_partitions_text(const struct cluster_state *cluster,
              unhealthy->leaderless, unhealthy->under_replicated);
 }
 
-/* Appends the partition's leader and ISR, as in "orders/1 is led by n2. The ISR is n2, n3, n1." */
 void partition_state_text(const struct cluster_state *cluster, uint32_t partition,
                           struct text *text)
 {

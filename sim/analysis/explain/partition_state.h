@@ -17,10 +17,11 @@ struct troubled {
     uint32_t partitions[UNHEALTHY_NAMED_MAX];
 };
 
-/* Returns the number of partitions for which the node acts as leader. */
+/* Returns the number of partitions for which the running node acts as leader, except those of the
+ * offsets topic. */
 uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id);
-/* Finds the leaderless and under-replicated partitions in the newest metadata that any node has
- * applied. */
+/* Counts the leaderless and under-replicated data partitions in the newest metadata that any node
+ * has applied. Lists the first few, leaderless ones first. */
 struct troubled find_unhealthy_partitions(const struct cluster_state *cluster);
 /* Adds a sentence with the numbers of leaderless and under-replicated partitions. */
 void unhealthy_partitions_text(const struct cluster_state *cluster,

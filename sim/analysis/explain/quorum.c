@@ -111,7 +111,6 @@ void observe_quorum_event(struct watch *watch, const struct cluster_state *clust
                    record->kind);
 }
 
-/* Begins or ends a period without a quorum if the voters' state changed in this step. */
 void quorum_update(struct watch *watch, const struct cluster_state *cluster)
 {
     if (!watch->needs_review)
@@ -136,7 +135,6 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
     watch->no_quorums[watch->no_quorum_count++] = now;
 }
 
-/* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *current_quorum_loss(const struct explain *explain)
 {
     const struct watch *watch = explain->watch;
@@ -153,7 +151,6 @@ static uint64_t outage_overlap_ns(const struct explain *explain, uint32_t outage
     return to_ns > from_ns ? to_ns - from_ns : 0;
 }
 
-/* Returns how long no quorum was connected during the outage. */
 uint64_t quorum_missing_ns(const struct explain *explain, uint32_t outage_index)
 {
     uint64_t all_ns = 0;
@@ -196,12 +193,11 @@ static const struct no_quorum *longest_quorum_loss(const struct explain *explain
     return found;
 }
 
-/* Returns the period without a quorum that explains the outage, or NULL if a missing quorum does
- * not explain it. If the outage never ended, and the ongoing period without a quorum has lasted an
- * election timeout, returns that period. Otherwise the quorum must have been missing for at least a
- * quarter of the outage, and longest_quorum_loss picks the period. */
 const struct no_quorum *quorum_loss_explaining(const struct explain *explain, uint32_t outage_index)
 {
+    /* An outage that never ended is explained by the ongoing period without a quorum, if that
+     * period has lasted an election timeout. Otherwise the quorum must have been missing for at
+     * least a quarter of the outage. */
     enum { PART = 4 };
     const struct episode *outage = &explain->page.episodes[outage_index];
     const struct no_quorum *now = current_quorum_loss(explain);
@@ -480,7 +476,6 @@ static void append_non_voters(const struct explain *explain, const struct no_quo
                                   "were up, but are not members", text);
 }
 
-/* Returns the run's longest disk write if a voter was blocked by writes, and 0 otherwise. */
 uint64_t quorum_slowest_write_ns(const struct explain *explain, const struct no_quorum *missing)
 {
     return raft_set_count(&missing->writing) ? explain->watch->slowest_write_ns : 0;
@@ -538,15 +533,11 @@ static bool append_quorum_loss_period(const struct explain *explain,
     return true;
 }
 
-/* Returns true if only an unfinished membership change prevented a quorum: a majority of the
- * committed voters was connected. */
 bool is_membership_unsettled(const struct no_quorum *missing)
 {
     return raft_set_count(&missing->most) > raft_set_count(&missing->members.voters) / 2;
 }
 
-/* Appends a description of a missing quorum: how many voters were needed, and why some were
- * unavailable. */
 void quorum_text(const struct explain *explain, const struct no_quorum *missing,
                  uint32_t outage_index, struct text *text)
 {

@@ -143,8 +143,6 @@ static void append_loss_reason(const struct explain *explain, const struct recor
                  from, lost->from == lost->to ? "its followers" : to);
 }
 
-/* Returns the number of acknowledged Kafka records that were lost. Also explains the loss, unless
- * `text` is NULL. */
 uint64_t records_lost_summary(const struct explain *explain, struct text *text)
 {
     const struct records_lost *losses, *worst = NULL;
@@ -166,8 +164,6 @@ uint64_t records_lost_summary(const struct explain *explain, struct text *text)
     return sum;
 }
 
-/* Adds a line, with the reason, for each of the first SHOWN_MAX losses of acknowledged Kafka
- * records. */
 void add_lost_records_lines(const struct explain *explain, struct lines *lines)
 {
     const struct records_lost *losses;

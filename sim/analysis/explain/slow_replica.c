@@ -5,8 +5,6 @@
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/partitions.h"
 
-/* Returns the broker that caused at least two thirds of the time that writes waited for slow
- * replicas. Returns 0 if there is none, or if the waits total less than a second. */
 uint32_t slow_replica(const struct explain *explain)
 {
     const struct brokers_seen *seen = &explain->watch->brokers;
@@ -40,8 +38,6 @@ static void append_why_replica_is_slow(const struct explain *explain, uint32_t s
     }
 }
 
-/* If one replica is much slower than the others, adds lines that say which it is, why it is slow,
- * and what would help. */
 void add_slow_replica_lines(const struct explain *explain, struct lines *lines)
 {
     uint32_t slow = slow_replica(explain);

@@ -67,12 +67,11 @@ blocking_snapshot(const struct explain *explain, uint32_t leader, uint32_t node,
     return NULL;
 }
 
-/* Returns the snapshot transfer that delayed the leader's heartbeats and caused the outage, or
- * NULL. Checks the path to the node that deposed the leader (outage->by). If there is no such node,
- * checks only the leader's own network interface. */
 const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explain *explain,
                                                              uint32_t outage_index)
 {
+    /* Check the path to the node that deposed the leader. If there is no such node, check only the
+     * leader's own network interface. */
     const struct episode *outage = &explain->page.episodes[outage_index];
     if (outage->cause != CAUSE_UNPLANNED)
         return NULL;
@@ -83,8 +82,6 @@ const struct snapshot_transfer *snapshot_blocking_heartbeats(const struct explai
                : blocking_snapshot(explain, outage->lost, outage->by, outage->begin_ns);
 }
 
-/* Appends sentences if a snapshot transfer delayed the leader's heartbeats and caused the
- * outage. */
 void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_index,
                              struct text *text)
 {
@@ -105,8 +102,6 @@ void blocked_heartbeats_text(const struct explain *explain, uint32_t outage_inde
 
 /* ---- snapshots that are out of date ---- */
 
-/* Returns the run's worst catch-up of a follower from snapshots, but only if it went wrong: it
- * never finished, or a snapshot was already out of date when restored. Returns NULL otherwise. */
 const struct catch_up *worst_failing_catch_up(const struct run *run)
 {
     const struct catch_up *worst = find_worst_catch_up(measures_catch_ups(run->measures));
@@ -121,8 +116,6 @@ static bool belongs_to_catch_up(const struct snapshot_transfer *snapshot_transfe
            snapshot_transfer->sent_ns <= one->end_ns;
 }
 
-/* Among the snapshots of this catch-up that were out of date when restored, returns the one during
- * whose transfer the most entries were written, or NULL. */
 const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *all,
                                                        const struct catch_up *one)
 {
@@ -136,7 +129,6 @@ const struct snapshot_transfer *most_outdated_snapshot(const struct catch_ups *a
     return most;
 }
 
-/* Appends sentences on the follower that had most trouble catching up from snapshots, if any. */
 void catch_up_summary(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
@@ -183,8 +175,6 @@ static void describe_snapshot_transfer(const struct explain *explain,
                  short_count(snapshot_transfer->outdated_by).text);
 }
 
-/* Adds lines on the run's worst catch-up of a follower from snapshots: its transfers and its
- * result. Also says how often a snapshot delayed heartbeats so that the leader was lost. */
 void snapshot_lines(const struct explain *explain, struct lines *lines)
 {
     const struct catch_ups *all = catch_ups_of(explain);

@@ -34,8 +34,6 @@ static bool find_split_vote_campaigns(const struct explain *explain, const struc
            (rivals[0]->failure == FAILURE_SPLIT || rivals[1]->failure == FAILURE_SPLIT);
 }
 
-/* Appends an explanation and returns true if two KRaft controllers split the vote in this outage
- * because their fetch timeouts expired together. Otherwise appends nothing and returns false. */
 bool split_vote_text(const struct explain *explain, uint32_t outage_index, struct text *text)
 {
     const struct episode *outage = &explain->page.episodes[outage_index];

@@ -267,7 +267,6 @@ static void add_offline_partition_advice(const struct explain *explain,
     text_close(&erased_names);
 }
 
-/* Lists the steps that an operator can take to recover from a lasting outage. */
 void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice)
 {
     add_quorum_recovery_advice(explain, advice);

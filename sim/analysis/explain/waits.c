@@ -77,8 +77,6 @@ static void store_message_delay(struct waits *waits, struct message_wait wait)
     }
 }
 
-/* Finds the oldest undelivered message of these kinds from link[0] to link[1]. Returns true, and
- * fills in `wait`, if that message is noticeably delayed and both nodes are running. */
 bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
                         const uint32_t link[2], uint64_t kinds, struct message_wait *wait)
 {
@@ -168,8 +166,6 @@ static void dispatch_transport_event(void *state, const struct cluster_state *cl
         store_delays_on_links_of(waits, cluster, record->node);
 }
 
-/* Discards the previous run's data, and starts tracking message delays if the scenario simulates
- * TCP. */
 void waits_open(struct waits *waits, const struct cluster_state *cluster)
 {
     waits_close(waits);
@@ -245,8 +241,6 @@ delay_overlapping_period_longest(const struct wait_list *list,
     return best;
 }
 
-/* Among the selected messages, returns the one whose delay covers the largest share of the filter's
- * period, or NULL. */
 const struct message_wait *find_worst_message_delay(const struct waits *waits,
                                                     struct message_filter messages)
 {

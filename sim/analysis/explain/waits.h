@@ -55,8 +55,8 @@ struct waits {
 void waits_open(struct waits *waits, const struct cluster_state *cluster);
 void waits_close(struct waits *waits);
 
-/* Finds the oldest message of these kinds that is currently delayed on the link. Returns false if
- * there is none. */
+/* Finds the oldest message of these kinds that is currently delayed from link[0] to link[1].
+ * Returns false if there is none, or if either node is down. */
 bool find_current_delay(const struct waits *waits, const struct cluster_state *cluster,
                         const uint32_t link[2], uint64_t kinds, struct message_wait *wait);
 

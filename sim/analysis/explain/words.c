@@ -12,19 +12,16 @@ const char *name_of(const struct explain *explain, uint32_t node)
     return node ? explain->page.scenario->nodes[node].name : "nobody";
 }
 
-/* Returns the name of the messages that show followers that the leader is alive. */
 const char *leader_heartbeat_noun(const struct explain *explain)
 {
     return scenario_is_kraft(explain->page.scenario) ? "fetch replies" : "heartbeats";
 }
 
-/* Returns the name of the timeout that started the campaign. */
 const char *timeout_name(const struct campaign_start *start)
 {
     return start->fetch_timeout ? "fetch timeout" : "election timeout";
 }
 
-/* Lists the nodes' names, as in "n1, n2 and n3". For many nodes, gives only their number. */
 void names_text(const struct explain *explain, const struct raft_set *set, struct text *text)
 {
     enum { NAMED_MAX = 6 };
@@ -41,8 +38,6 @@ void names_text(const struct explain *explain, const struct raft_set *set, struc
                  name_of(explain, id));
 }
 
-/* Appends a reference to a timeline entry: its line number, as in " (line 24)", or its JSON path if
- * it has no line. `entry_number` is 1 + the entry's index; 0 appends nothing. */
 void scenario_line_text(const struct explain *explain, uint32_t entry_number, struct text *text)
 {
     if (!entry_number)
@@ -54,7 +49,6 @@ void scenario_line_text(const struct explain *explain, uint32_t entry_number, st
         text_add(text, " (%s)", place->path);
 }
 
-/* Formats a phrase such as "3 other partitions". */
 struct short_text format_count_of_others(uint64_t count, const char *noun)
 {
     struct short_text result;
@@ -177,7 +171,6 @@ static void append_network_partition_groups(const struct explain *explain, const
         append_preposition_and_nodes(explain, "from", &sides[!swaps], text);
 }
 
-/* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *fault)
 {
     static const struct {
@@ -198,8 +191,6 @@ const char *dial_failure_phrase(const struct deed *fault)
     return dial_obstacle(fault);
 }
 
-/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
- * named, so that later sentences need not repeat it. */
 void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text)
 {
     const struct scenario *scenario = explain->page.scenario;
@@ -233,8 +224,6 @@ void fault_phrase_text(const struct explain *explain, const struct deed *fault, 
         map_put(explain->named, fault->began_ns, fault->item + 1, 1);
 }
 
-/* Appends a phrase that names the fault and says when it was in effect, such as "the crash of n1
- * (line 11, from 20.000 s to 40.000 s)". */
 void fault_with_times_text(const struct explain *explain, const struct deed *fault,
                            const struct fault_query *query, struct text *text)
 {
@@ -251,15 +240,13 @@ void fault_with_times_text(const struct explain *explain, const struct deed *fau
     text_add(text, ")");
 }
 
-/* Returns true if the explanation has already named this fault and should not repeat it. With -v
- * and several faults in the run, always returns false, so that each outage names its own fault. */
 bool is_fault_already_named(const struct explain *explain, const struct deed *fault)
 {
+    /* With -v and several faults in the run, each outage names its own fault. */
     return explain->named && (is_brief(explain) || explain->cluster->deed_count == 1) &&
            map_find(explain->named, fault->began_ns, fault->item + 1);
 }
 
-/* Appends a sentence that blames the fault, unless the explanation has already named the fault. */
 void likely_cause_text(const struct explain *explain, const struct deed *fault,
                        const struct fault_query *query, struct text *text)
 {
@@ -273,8 +260,6 @@ void likely_cause_text(const struct explain *explain, const struct deed *fault,
     text_add(text, ".");
 }
 
-/* Appends a clause such as " because of a crash (line 24)". Does nothing if `fault` is NULL, or if
- * the short explanation has already named the fault. */
 void because_of_fault_text(const struct explain *explain, const struct deed *fault,
                            struct text *text)
 {
@@ -284,7 +269,6 @@ void because_of_fault_text(const struct explain *explain, const struct deed *fau
     scenario_line_text(explain, fault->item + 1, text);
 }
 
-/* Inserts the fault's scenario line, such as " (line 24)", before the last full stop of `text`. */
 void cite_fault_line(const struct explain *explain, const struct deed *fault, struct text *text)
 {
     drop_trailing_char(text, '.');
@@ -292,8 +276,6 @@ void cite_fault_line(const struct explain *explain, const struct deed *fault, st
     text_add(text, ".");
 }
 
-/* Among the faults that match the filter `query`, returns the one that was in effect longest in
- * `query.during`. Returns NULL if none lasted `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns)
 {
@@ -310,8 +292,6 @@ const struct deed *longest_fault(const struct explain *explain, struct fault_que
     return found;
 }
 
-/* Returns true if the node is down, and a fault that never ends keeps it down or fails its
- * writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node)
 {
     const struct fault_query down = {

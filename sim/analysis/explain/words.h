@@ -49,7 +49,8 @@ void drop_trailing_char(struct text *text, char last);
 const char *fault_noun(const struct deed *fault);
 /* Returns why the fault makes new connections fail, such as "the certificate was rejected". */
 const char *dial_failure_phrase(const struct deed *fault);
-/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". */
+/* Appends a phrase that names the fault, as in "the crash of n1 (line 24)". Also marks the fault as
+ * named, so that later sentences need not repeat it. */
 void fault_phrase_text(const struct explain *explain, const struct deed *fault, struct text *text);
 /* Appends a phrase such as "the crash of n1 (line 11, from 20.000 s to 40.000 s)". A fault can end
  * at different times on different nodes or links, so `query` selects the node or link whose end
@@ -63,7 +64,7 @@ bool is_fault_already_named(const struct explain *explain, const struct deed *fa
 void likely_cause_text(const struct explain *explain, const struct deed *fault,
                        const struct fault_query *query, struct text *text);
 /* Adds a clause such as " because of a crash (line 24)" to a sentence that already names the node.
- * Does nothing if `fault` is NULL. */
+ * Does nothing if `fault` is NULL, or if the short explanation has already named the fault. */
 void because_of_fault_text(const struct explain *explain, const struct deed *fault,
                            struct text *text);
 /* Appends the fault's scenario line, such as "(line 24)", to the previous sentence. Use it when
@@ -73,7 +74,8 @@ void cite_fault_line(const struct explain *explain, const struct deed *fault, st
  * period `query.during`. Returns NULL if none lasted `least_ns`. */
 const struct deed *longest_fault(const struct explain *explain, struct fault_query query,
                                  uint64_t least_ns);
-/* Returns true if the node is down and nothing in the scenario restarts it. */
+/* Returns true if the node is down and nothing in the scenario brings it back: a fault that never
+ * ends keeps it down or fails its writes. */
 bool is_permanently_down(const struct explain *explain, uint32_t node);
 /* Returns the duration of an outage. An open outage counts up to the end of the run. */
 uint64_t outage_duration_ns(const struct run *run, const struct episode *outage);

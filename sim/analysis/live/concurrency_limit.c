@@ -10,21 +10,17 @@ struct concurrency_limit concurrency_limit_initial(uint32_t jobs, uint32_t proce
     return (struct concurrency_limit){.limit = first < jobs ? first : jobs, .jobs = jobs};
 }
 
-/* Returns true if another real run may start. Fewer than pace->limit runs must be running, memory
- * must be free, and more than half of the CPU time must be spare. Not all idle time counts as
- * spare: the hypervisor is assumed to steal the same fraction of it as it steals of busy time. */
 bool concurrency_limit_allows_run(const struct concurrency_limit *pace, uint32_t running,
                                   struct system_load before, struct system_load now)
 {
+    /* More than half of the CPU time must be spare. Not all idle time counts as spare: the
+     * hypervisor is assumed to steal the same fraction of it as it steals of busy time. */
     uint64_t all = now.ticks - before.ticks, idle = now.idle_ticks - before.idle_ticks;
     uint64_t stolen = now.steal_ticks - before.steal_ticks;
     uint64_t spare = stolen ? idle - idle * stolen / (all - idle) : idle;
     return running < pace->limit && now.free_bytes > MEMORY_RESERVE && 2 * spare > all;
 }
 
-/* Adapts the limit on concurrent runs after a run ends. If machine load disturbed the run, the
- * limit drops to half of `running`. Otherwise it grows by one. `number` is the run's position in
- * start order. */
 void concurrency_limit_update(struct concurrency_limit *pace, uint64_t number, uint32_t running,
                               bool disturbed)
 {

@@ -18,8 +18,9 @@ struct concurrency_limit concurrency_limit_initial(uint32_t jobs, uint32_t proce
  * load. */
 bool concurrency_limit_allows_run(const struct concurrency_limit *pace, uint32_t running,
                                   struct system_load before, struct system_load now);
-/* Adapts the limit after a run has ended. `number` is the value of `begun` when that run began.
- * `running` still includes the run. */
+/* Adapts the limit after a run has ended: lowers it if machine load `disturbed` the run, and
+ * otherwise raises it. `number` is the value of `begun` when that run began. `running` still
+ * includes the run. */
 void concurrency_limit_update(struct concurrency_limit *pace, uint64_t number, uint32_t running,
                               bool disturbed);
 

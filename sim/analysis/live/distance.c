@@ -189,7 +189,6 @@ static double min_detectable_shift(const struct metric_sample_list *samples, dou
     return least;
 }
 
-/* Tests whether a metric's real samples differ from its simulated ones, and by how much. */
 struct distance compare_real_with_simulated(const struct metric_sample_list *real,
                                             const struct metric_sample_list *simulated,
                                             struct live_metric_tolerance tolerance)

@@ -15,7 +15,6 @@ static size_t chart_priority(const struct live_study *study, size_t at)
     return kind == LIVE_METRIC_FAILOVER ? 1 + study->real[at].count : kind == LIVE_METRIC_TIME;
 }
 
-/* Returns the index of the metric to chart, or LIVE_METRICS if there is nothing to draw. */
 size_t live_study_pick_chart_metric(const struct live_study *study)
 {
     size_t best = LIVE_METRICS;
@@ -35,7 +34,6 @@ static struct drawn_samples finite_prefix_of_sorted(const struct metric_sample_l
     return drawn;
 }
 
-/* Draws a chart of one metric's real and simulated distributions into `folder`. */
 enum drawn live_study_draw(const void *of, const char *folder, const char *name,
                            struct error *error)
 {

@@ -102,7 +102,6 @@ static void add_run_statistics(cJSON *object, const struct live_study *study)
     tree_add_number(runs, "steal_share", study->steal_share);
 }
 
-/* Prints the comparison of real and simulated runs to `out`, as JSON. */
 void live_study_print_json(const struct live_study *study, FILE *out)
 {
     struct text reason = {0};

@@ -9,11 +9,10 @@
 
 enum { FAULTS_FILE, TRACE_FILE, FIRST_LOG };
 
-/* Registers the names of the files that `live --keep` writes, so that `folder` knows which files
- * belong to raftsim and may be replaced. If a node's name must be altered to form a file name, its
- * id is appended, so that two nodes cannot share a file. */
 void kept_files_declare_names(struct out_folder *folder, const struct scenario *scenario)
 {
+    /* If a node's name must be altered to form a file name, its id is appended, so that two nodes
+     * cannot share a file. */
     out_folder_declare(folder, "faults.tsv");
     out_folder_declare(folder, "trace.jsonl");
     for (uint32_t id = 1; id <= scenario->node_count; id++) {
@@ -26,7 +25,6 @@ void kept_files_declare_names(struct out_folder *folder, const struct scenario *
     }
 }
 
-/* Creates the output folder of `live --keep`, and opens the log, fault and trace files. */
 bool kept_files_open(struct kept_files *kept_files, const char *folder,
                      const struct scenario *scenario, struct error *error)
 {
@@ -47,7 +45,6 @@ bool kept_files_open(struct kept_files *kept_files, const char *folder,
     return ok;
 }
 
-/* Appends a line to the saved log of node `id`. */
 void kept_files_write_log_line(void *context, uint32_t id, const char *line)
 {
     const struct kept_files *kept_files = context;
@@ -98,7 +95,6 @@ static void write_event_to_kept_files(void *state, const struct cluster_state *c
     text_close(&sentence);
 }
 
-/* Starts writing the cluster's trace events to the files of `live --keep`, if they are open. */
 void kept_files_subscribe(struct kept_files *kept_files, const struct cluster_state *cluster)
 {
     kept_files->narrates = cluster_knows(cluster, KNOWS_MESSAGES);
@@ -116,7 +112,6 @@ static bool save_or_discard_file(struct file_out *file, bool ok, struct error *e
     return ok;
 }
 
-/* Closes the files of `live --keep`, and moves them to their final place. */
 bool kept_files_close(struct kept_files *kept_files, struct error *error)
 {
     bool ok = save_or_discard_file(&kept_files->trace,

@@ -334,7 +334,6 @@ static void add_ordinary_metric_samples(const struct sample_source *source)
     }
 }
 
-/* Appends a finished run's samples of all compared metrics to `serialised`. */
 void live_metrics_serialise_samples(const struct run *run, const struct machine_stalls *stalls,
                                     struct bytes *serialised)
 {
@@ -357,7 +356,6 @@ void metric_sample_list_add(struct metric_sample_list *samples, double value, do
     samples->late_ms[at] = late_ms;
 }
 
-/* Adds the serialised samples of one run to `samples`, which has one list per metric. */
 void live_metrics_deserialise_samples(const struct bytes *serialised,
                                       struct metric_sample_list *samples)
 {
@@ -396,7 +394,6 @@ void metric_sample_list_close(struct metric_sample_list *samples)
 
 /* ---- statistics ---- */
 
-/* Returns a percentile of the sorted samples, with its confidence interval. */
 struct metric_estimate quantile_with_confidence(const struct metric_sample_list *samples,
                                                 uint64_t percent)
 {

@@ -124,7 +124,6 @@ static void add_detectable_difference(const struct live_study *study, struct tex
         text_add(text, "no figure differs, but no failover or client wait could be measured");
 }
 
-/* Appends the reason for the verdict, such as which metric differs and by how much. */
 void live_study_describe_verdict(const struct live_study *study, struct text *text)
 {
     switch (study->agreement) {
@@ -276,7 +275,6 @@ static void add_verdict(const struct live_study *study, struct doc *doc)
                  study->plan.server->system->has_topics ? "" : ". Add a client that writes often");
 }
 
-/* Writes the text report that compares the real runs with the simulated ones. */
 void live_study_write_report(const struct live_study *study, struct doc *doc)
 {
     struct text *text = doc_paragraph(doc, "", 0);

@@ -60,7 +60,6 @@ static bool add_simulated_run(void *context, uint64_t job, const struct bytes *r
     return true;
 }
 
-/* Runs the scenario in the simulation, and then on real servers. */
 enum live_end live_study_run(struct live_study *study)
 {
     interrupt_watch();
@@ -84,7 +83,6 @@ static bool is_observable_on_real_servers(const struct live_study *study, enum l
            use == (study->unseen_stalls > 0 ? USE_FROM_FAULT : USE_FROM_LOSS);
 }
 
-/* Returns true if metric `at` has real and simulated samples that can be compared. */
 bool live_study_can_compare_metric(const struct live_study *study, size_t at)
 {
     const struct live_metric *metric = live_metric_at(at);
@@ -95,13 +93,11 @@ bool live_study_can_compare_metric(const struct live_study *study, size_t at)
            real->items[real->count - 1] > 0 || simulated->items[simulated->count - 1] > 0;
 }
 
-/* Returns true if metric `at` can be compared and counts towards the verdict. */
 bool live_study_is_metric_judged(const struct live_study *study, size_t at)
 {
     return live_metric_at(at)->criterion && live_study_can_compare_metric(study, at);
 }
 
-/* Returns a word for how the real samples of metric `at` compare with the simulated ones. */
 const char *live_study_metric_verdict(const struct live_study *study, size_t at)
 {
     return study->distances[at].differs             ? "differs"
@@ -178,8 +174,6 @@ static size_t count_finite_samples(const struct metric_sample_list *samples)
     return count;
 }
 
-/* Returns how many real failovers the verdict rests on, or the number of usable runs if no failover
- * time is compared. */
 uint64_t live_study_sample_count(const struct live_study *study)
 {
     uint64_t fewest = UINT64_MAX;

@@ -31,7 +31,6 @@ static enum live_end run_on_real_processes(struct live_trial *trial)
     return interrupt_signal() ? LIVE_INTERRUPTED : LIVE_FAILED;
 }
 
-/* Runs the scenario once on real processes, and saves the logs if trial->folder is set. */
 enum live_end live_trial_run(struct live_trial *trial)
 {
     struct error error, later;

@@ -573,8 +573,6 @@ static uint32_t choose_x_parameter(const struct matrix *matrix)
     return NO_AXIS;
 }
 
-/* Draws all charts of a parameter study into `folder`, and adds them to the HTML `page`. The
- * objectives' charts come first if an objective is missed, and otherwise last. */
 enum drawn matrix_draw(const struct matrix *matrix, const char *folder, const char *name,
                        struct doc *page, struct error *error)
 {
@@ -619,8 +617,6 @@ static void declare_chart_file_names(struct paths *names, const char *name, cons
     text_close(&suffix);
 }
 
-/* Registers the names of all files that a parameter study may write into the output folder, so that
- * clashes with existing files are found before the runs. */
 void matrix_declare_files(struct out_folder *folder, const char *name, const char *const *metrics,
                           uint32_t metric_count)
 {

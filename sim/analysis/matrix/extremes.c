@@ -53,11 +53,10 @@ static uint64_t unbeaten_rows(const struct matrix *matrix, uint64_t rows, bool a
     return rows;
 }
 
-/* Returns true if each of two parameter combinations has a drawback compared with the other. Call
- * it only if neither is better overall (is_better_row). RATING_WORSE for `other` then implies that
- * `row` has a drawback too, or `row` would be better. */
 bool matrix_is_trade_off(const struct matrix *matrix, uint32_t row, uint32_t other)
 {
+    /* Neither row is better overall, so RATING_WORSE for `other` implies that `row` has a drawback
+     * too. */
     enum rating rating = matrix_compare_rows(matrix, row, other)->rating;
     return rating == RATING_MIXED || rating == RATING_WORSE;
 }

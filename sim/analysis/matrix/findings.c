@@ -96,8 +96,6 @@ static bool describe_rows(const struct matrix *matrix, uint64_t rows, const char
     return true;
 }
 
-/* Appends a phrase for the parameter combinations in the bit set `rows`, such as "with 5 nodes",
- * "in every row" or "in 4 of 9 rows". */
 void matrix_describe_rows(const struct matrix *matrix, uint64_t rows, struct text *text)
 {
     if (rows == matrix_all_rows_mask(matrix))
@@ -461,8 +459,6 @@ static uint32_t most_extreme_row(const struct matrix *matrix, uint64_t rows, boo
     return found;
 }
 
-/* Returns the index of the best parameter combination; the main metric breaks ties. Also returns 0
- * if none is best, so check extremes.best. */
 uint32_t matrix_best_row(const struct matrix *matrix)
 {
     return matrix->extremes.best ? most_extreme_row(matrix, matrix->extremes.best, false) : 0;

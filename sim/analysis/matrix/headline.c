@@ -18,10 +18,6 @@ static bool has_lower_values(const struct matrix *matrix, uint32_t first, uint32
     return first < second;
 }
 
-/* Finds the parameter combination with the lowest parameter values among those that have a harm.
- * Returns its index and stores its most serious harm in `harm`. Harms that occur in every
- * combination are ignored, unless there are no others. Returns the number of combinations if none
- * has a harm. */
 uint32_t matrix_first_harmed_row(const struct matrix *matrix, enum harm_id *harm)
 {
     uint32_t common = HARMS_ALL;
@@ -206,7 +202,6 @@ static void summarise_failed_checks(const struct matrix *matrix, struct text *te
     text_add(text, ".");
 }
 
-/* Appends the summary paragraph that opens the output. */
 void matrix_headline(const struct matrix *matrix, struct text *text)
 {
     const struct runs *runs = matrix->report->runs;

@@ -46,8 +46,6 @@ static struct row_outcome summarise_run_outcomes(const struct runs *runs, uint32
     return outcome;
 }
 
-/* Returns the name of the first failed check. If no listed check failed, the cause was the
- * scenario's "strict" option, which fails a run on any unexpected harm: returns "strict". */
 const char *matrix_first_failed_check(const struct row_outcome *outcome,
                                       const struct scenario *scenario)
 {
@@ -231,12 +229,11 @@ static struct scale parameter_scale(const struct parameter *axis)
 
 /* ---- all combinations ---- */
 
-/* Selects the metrics by which parameter combinations are compared: `metrics`, or else the
- * defaults. The default metrics measure failovers of one cause, such as a crash. That cause is
- * taken from the first combination that loses a leader, so that it matches the table. */
 void matrix_select_metrics(struct compare_report *report, const char *const *metrics,
                            uint32_t count)
 {
+    /* The default metrics measure failovers of one cause, such as a crash. That cause is taken from
+     * the first combination that loses a leader, so that it matches the table. */
     struct runs *runs = report->runs;
     for (uint32_t i = 0; i < count; i++)
         criteria_add_named(&report->criteria, runs, metrics[i]);
@@ -304,8 +301,6 @@ static void compare_all_combinations(struct matrix *matrix)
     while (reject_best_with_short_timeouts(matrix, &checked));
 }
 
-/* Analyses the finished runs of a parameter study: builds the results table and compares its rows.
- * `base` is the scenario without the varied parameters, or NULL if report->judged is set. */
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
 {
     struct matrix *matrix = allocate(1, sizeof *matrix);
@@ -342,14 +337,12 @@ void matrix_free(struct matrix *matrix)
     free(matrix);
 }
 
-/* Returns true if all seeds have run. */
 bool matrix_is_complete(const struct matrix *matrix)
 {
     const struct runs *runs = matrix->report->runs;
     return runs->done > runs->last - runs->first;
 }
 
-/* Returns the most serious verdict of any run or objective of any parameter combination. */
 enum verdict matrix_verdict(const struct matrix *matrix)
 {
     enum verdict worst = VERDICT_PASS;

@@ -368,8 +368,6 @@ static void add_largest_change_tiles(const struct matrix *matrix, struct doc *do
     doc_print(doc, "</div>\n");
 }
 
-/* Writes index.html, the charts, results.csv and results.json into the folder. `of` points to a
- * struct matrix. */
 enum drawn matrix_write_html_report(const void *of, const char *folder, const char *name,
                                     struct error *error)
 {

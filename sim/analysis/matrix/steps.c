@@ -123,8 +123,6 @@ const struct row_change *matrix_compare_rows(const struct matrix *matrix, uint32
     return change;
 }
 
-/* Returns the change in the most important metric that is rated `rating`, such as RATING_WORSE,
- * between two parameter combinations; or NULL. */
 const struct metric_delta *matrix_main_change(const struct matrix *matrix, uint32_t from,
                                               uint32_t to, enum rating rating)
 {
@@ -169,9 +167,6 @@ static double absolute_change(const struct metric_delta *delta)
     return delta ? fabs(delta->values[1].value - delta->values[0].value) : -1;
 }
 
-/* `delta` is a change in one duration, such as the client wait, between two parameter combinations.
- * Returns the change in another duration, such as the failover time, that moves the same way but
- * more than 3 times as far; or NULL. */
 const struct metric_delta *matrix_much_larger_change(const struct matrix *matrix,
                                                      const struct metric_delta *delta)
 {

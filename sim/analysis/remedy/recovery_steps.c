@@ -4,7 +4,6 @@
 
 #include "sim/scenario/system_tools.h"
 
-/* Appends a step with the short label `what`, and returns its empty text for the caller to fill. */
 struct text *add_recovery_step(struct recovery_steps *recovery, enum recovery_kind kind,
                                const char *what)
 {

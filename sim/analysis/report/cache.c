@@ -97,9 +97,6 @@ static bool rename_old_store(const char *folder, const char *path, struct error 
     return true;
 }
 
-/* Opens or creates the results file in the report's folder. If an existing file does not fit this
- * report, it is deleted if `raftsim report` wrote it, renamed if that is only probable, and
- * otherwise refused. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error)
@@ -141,12 +138,10 @@ enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                : STORE_FAILED;
 }
 
-/* Records the hash of the finished results file in the folder's manifest, so that the next `raftsim
- * report` recognises the file as its own. Errors are ignored: the manifest then keeps the
- * scenario's hash that run_cache_open recorded, which marks the file as probably written by that
- * command. */
 void run_cache_record_final_hash(struct run_cache *cache)
 {
+    /* Errors are ignored: the manifest then keeps the scenario's hash that run_cache_open recorded,
+     * which marks the file as probably written by `raftsim report`. */
     uint64_t hash;
     if (cache->is_own &&
         manifest_hash_file(path_join(cache->folder->path, RUN_CACHE_NAME).text, &hash))

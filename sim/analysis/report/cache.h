@@ -16,7 +16,8 @@ struct run_cache {
 };
 
 /* Opens or creates FOLDER/runs.db. If `raftsim sweep` created that file for the same scenario, the
- * new runs are added to it. */
+ * new runs are added to it. An existing file that does not fit this report is deleted if `raftsim
+ * report` wrote it, renamed if that is only probable, and otherwise refused. */
 enum store_end run_cache_open(struct run_cache *cache, struct store **store,
                               const struct columns *columns, const struct settings *settings,
                               struct error *error);

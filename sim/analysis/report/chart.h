@@ -76,7 +76,8 @@ struct scatter {
     uint64_t hidden; /* runs of a large sweep that are left out, because a dot covers them */
     struct axis x, y;
 };
-/* The caller frees the dots. */
+/* Loads one dot per run from the results file. If there are more than DOTS_MAX, overlapping dots
+ * are dropped. The caller frees the dots. */
 struct scatter load_scatter_plot_dots(const struct study *study);
 
 #endif

@@ -39,7 +39,7 @@ void pictures_close(struct pictures *pictures);
 void add_figures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 void add_pictures(const struct report_page *report_page, enum chart_place place, struct doc *doc);
 
-/* Draws the runs that the study keeps. */
+/* Writes a timeline page for each selected run (study->kept) into PARENT/runs. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
                      struct error *error);
 void run_pages_close(struct run_pages *pages);

@@ -65,8 +65,6 @@ void report_declare_files(struct out_folder *folder, const struct scenario *scen
     text_close(&name);
 }
 
-/* Writes the HTML report into `folder`: its charts, the pages of single runs, and index.html. `of`
- * points to a struct study. */
 enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error)
 {
     (void)name; /* The charts of a report have fixed names. */

@@ -5,7 +5,8 @@
 #include "sim/analysis/report/study.h"
 
 void report_declare_files(struct out_folder *folder, const struct scenario *scenario);
-/* Writes the charts and pages of a struct study, as drawing_wanted.of_folder. */
+/* Writes the HTML report into `folder`: its charts, the pages of single runs, and index.html. `of`
+ * points to a struct study. This is a callback for drawing_wanted.of_folder. */
 enum drawn report_write(const void *of, const char *folder, const char *name, struct error *error);
 
 #endif

@@ -15,7 +15,6 @@ static const struct run_page *find_page(const struct run_pages *pages, uint64_t 
     return NULL;
 }
 
-/* Writes a timeline page for each selected run (study->kept) into PARENT/runs. */
 bool run_pages_write(struct run_pages *pages, const struct study *study, const char *parent,
                      struct error *error)
 {
@@ -43,7 +42,6 @@ void run_pages_close(struct run_pages *pages)
         text_close(&pages->items[i].name);
 }
 
-/* Writes "seed N", as a link if that run has a timeline page. */
 void add_seed(const struct report_page *report_page, uint64_t seed, struct doc *doc)
 {
     const struct run_page *page = find_page(report_page->runs, seed);

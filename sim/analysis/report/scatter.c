@@ -76,8 +76,6 @@ static void fit_axes(struct scatter *scatter, const char *label)
         .label = "run (seed)", .whole = true, .from = first - margin, .to = last + margin};
 }
 
-/* Loads the scatter plot's dots from the results file. Each dot is one run. If there are more than
- * DOTS_MAX, overlapping dots are dropped. The caller frees the dots. */
 struct scatter load_scatter_plot_dots(const struct study *study)
 {
     const struct source *own = &study->own;

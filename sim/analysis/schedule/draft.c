@@ -26,7 +26,6 @@ static const struct hazard hazards[] = {
     {"candidates_refuse", FIELD_BOOL, true, "two candidates can refuse each other term after term"},
 };
 
-/* Returns the number of Raft options that can break safety or liveness by design. */
 size_t unsafe_option_count(void)
 {
     return countof(hazards);
@@ -39,7 +38,6 @@ const struct hazard *unsafe_option_at(size_t index)
     return &hazards[index];
 }
 
-/* Returns the unsafe Raft option with this name, or NULL if the name is not in the table. */
 const struct hazard *unsafe_option_find(const char *option)
 {
     for (size_t i = 0; i < countof(hazards); i++)
@@ -48,7 +46,6 @@ const struct hazard *unsafe_option_find(const char *option)
     return NULL;
 }
 
-/* Returns the option's unsafe value as JSON. */
 cJSON *unsafe_option_value(const struct hazard *hazard)
 {
     return hazard->kind == FIELD_BOOL ? cJSON_CreateBool(hazard->value != 0)
@@ -110,8 +107,6 @@ static bool is_acceptable_change(const struct scenario *next, const struct scena
             timers_are_usable(options, scenario_is_kraft(next)));
 }
 
-/* Sets `key` to `value` if the cluster stays valid and usable. Otherwise restores the old value and
- * returns false. Takes ownership of `value`. */
 bool draft_try_set(struct draft *draft, cJSON *object, const char *key, cJSON *value)
 {
     struct scenario next;
@@ -132,8 +127,6 @@ bool draft_try_set(struct draft *draft, cJSON *object, const char *key, cJSON *v
     return false;
 }
 
-/* Applies `settings` to the cluster's JSON in `draft`, and parses the JSON again. Returns false if
- * the cluster becomes invalid. */
 bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error)
 {
     struct json json;
@@ -150,7 +143,6 @@ bool draft_apply(struct draft *draft, const struct settings *settings, struct er
     return fits && scenario_build(&draft->cluster, draft->file, draft->plan, error);
 }
 
-/* Sets a member of a JSON object, replacing any member of that name. */
 void put_value(cJSON *object, const char *name, cJSON *value)
 {
     cJSON_DeleteItemFromObjectCaseSensitive(object, name);
@@ -237,8 +229,6 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
     return field->kind == FIELD_SPECIAL ? random_value_for_schema(draft, field->schema) : NULL;
 }
 
-/* Sets the field to a random value in `object`. Changes nothing if the field is already set or is
- * an unsafe Raft option, or if the value would make the cluster invalid or unusable. */
 void draft_randomise_field(struct draft *draft, cJSON *object, const struct field *field,
                            uint64_t scale_ns)
 {
@@ -249,8 +239,6 @@ void draft_randomise_field(struct draft *draft, cJSON *object, const struct fiel
         draft_try_set(draft, object, field->name, value);
 }
 
-/* Picks about a quarter of the fields, and sets each to a random value as draft_randomise_field
- * does. */
 void draft_randomise_some_fields(struct draft *draft, cJSON *object, const struct field *fields,
                                  uint64_t scale_ns)
 {

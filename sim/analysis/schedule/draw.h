@@ -65,17 +65,19 @@ struct draft {
     uint64_t unit_ns;        /* of the times in phrases; 0: the greatest election timeout */
 };
 
-/* Sets a key of an object of the plan, unless the reader would refuse the plan, the nodes would run
- * another core or ignore the key, or their timers could not keep a leader. Takes the value. */
+/* Sets a key of an object of the plan. Keeps the old value and returns false if the reader would
+ * refuse the plan, the nodes would run another core or ignore the key, or their timers could not
+ * keep a leader. Takes ownership of `value`. */
 bool draft_try_set(struct draft *draft, cJSON *object, const char *key, cJSON *value);
-/* Replaces the draft's plan and cluster by what the settings make of them. False: they do not fit.
- */
+/* Applies `settings` to the draft's plan, and parses its cluster again. Returns false if the
+ * cluster becomes invalid. */
 bool draft_apply(struct draft *draft, const struct settings *settings, struct error *error);
-/* Offers an edge value for the field, unless the object has it or it is a hazard. Times are drawn
- * from 0 to four times `scale_ns`. */
+/* Sets the field in `object` to a random edge value. Changes nothing if the field is already set or
+ * is an unsafe Raft option, or if the value would make the cluster invalid or unusable. Times are
+ * drawn from 0 to four times `scale_ns`. */
 void draft_randomise_field(struct draft *draft, cJSON *object, const struct field *field,
                            uint64_t scale_ns);
-/* The same for a quarter of the rows of a table. */
+/* Calls draft_randomise_field for about a quarter of the fields. */
 void draft_randomise_some_fields(struct draft *draft, cJSON *object, const struct field *fields,
                                  uint64_t scale_ns);
 
@@ -87,10 +89,11 @@ struct hazard {
     const char *why;
 };
 
-/* The first HOST_FAULT_COUNT are the faults of hosts. */
+/* These list the Raft options that can break safety or liveness by design. The first
+ * HOST_FAULT_COUNT are the faults of hosts. */
 size_t unsafe_option_count(void);
 const struct hazard *unsafe_option_at(size_t index);
-/* NULL: every value of that option is safe. */
+/* Returns the unsafe Raft option with this name, or NULL if every value of that option is safe. */
 const struct hazard *unsafe_option_find(const char *option);
 
 /* JSON values, which the caller owns. Times have three digits. */

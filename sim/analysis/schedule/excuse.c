@@ -6,7 +6,6 @@
 #include "sim/observe/metrics/waits.h"
 #include "sim/observe/run/verdict.h"
 
-/* Returns true if some client keeps sending requests until the run ends. */
 bool clients_send_until_run_ends(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->client_count; i++)
@@ -84,8 +83,6 @@ static bool is_always_excused(enum harm_id id)
            harms_have(HARMS_OF_SCENARIO, id);
 }
 
-/* Sets the scenario's "expected_harms" to `harms` plus those that random faults may always
- * cause. */
 void set_expected_harms(cJSON *plan, uint32_t harms)
 {
     cJSON *names = cJSON_CreateArray();
@@ -105,21 +102,18 @@ static bool harm_ends_with_its_fault(const struct cluster_state *cluster, enum h
            (id == HARM_data_lost && !cluster->scenario->layout.partition_count);
 }
 
-/* Returns true if the random scenario itself explains the harm, so that the harm shows no bug. Some
- * harms are always excused. A missing leader and its effects are excused if a fault began too late
- * for the "heal" action to end it. Unserved clients are excused if they stopped sending early.
- * Lagging followers are excused if faults still affect them. */
 bool schedule_excuses_harm(const struct cluster_state *cluster, enum harm_id id,
                            const struct harm_sign *sign)
 {
+    /* Some harms are always excused. A missing leader and its effects are excused if a fault began
+     * too late for the "heal" action to end it. Unserved clients are excused if they stopped
+     * sending early. Lagging followers are excused if faults still affect them. */
     return is_always_excused(id) ||
            (harm_ends_with_its_fault(cluster, id) && is_leaderless_after_late_fault(cluster)) ||
            (id == HARM_clients_unserved && !clients_send_until_run_ends(cluster->scenario)) ||
            (id == HARM_followers_behind && do_faults_explain_lag(cluster, sign));
 }
 
-/* Returns the set of the run's harms that its random scenario does not explain. These harms point
- * to a bug in the code under test. */
 uint32_t harms_not_explained_by_faults(const struct run *run)
 {
     uint32_t harms = run->account.harms;

@@ -195,8 +195,6 @@ static void add_expectations(struct draft *draft, cJSON *plan, enum loss loss,
                            (may_stay_leaderless || has_random_topics ? HARM_BIT(data_lost) : 0));
 }
 
-/* Returns a random fault scenario with Kafka brokers and topics, or NULL if the user's settings are
- * invalid for the chosen cluster. */
 cJSON *generate_scenario_with_topics(struct draft *draft, const struct swarm *swarm, uint64_t seed,
                                      struct error *error)
 {

@@ -584,13 +584,11 @@ static cJSON *generate_from_user_scenario(const struct swarm *swarm, uint64_t se
     return schedule.plan;
 }
 
-/* Returns true if this seed's random scenario has Kafka topics, and so elects partition leaders. */
 bool random_scenario_has_topics(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && (swarm->elector || (!swarm->backend && seed % 5 == 0));
 }
 
-/* Returns this seed's random fault scenario, or NULL if no random cluster accepts the settings. */
 cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool brief,
                                 struct error *error)
 {
@@ -621,14 +619,11 @@ cJSON *random_scenario_generate(const struct swarm *swarm, uint64_t seed, bool b
     return plan;
 }
 
-/* Returns true if this seed may first get a brief run, which ends soon after the faults. If the
- * brief run passes, the full run is skipped. */
 bool random_scenario_allows_brief_run(const struct swarm *swarm, uint64_t seed)
 {
     return !swarm->base && !random_scenario_has_topics(swarm, seed) && seed % FULL_EVERY != 0;
 }
 
-/* Returns true if the timeline entry has a duration ("for") and is not a membership change. */
 bool is_self_ending_fault(const cJSON *entry)
 {
     return json_member(entry, "for") && !entry_has_effect(entry, EFFECTS_ON_MEMBERS);

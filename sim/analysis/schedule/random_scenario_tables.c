@@ -18,7 +18,6 @@ static uint32_t random_node_except_joiner(struct draft *draft)
 
 /* ---- small clusters ---- */
 
-/* Returns the id of the node that stays down until it is added to the cluster, or 0. */
 uint32_t find_joining_node(const struct scenario *cluster)
 {
     uint32_t last = cluster->node_count;
@@ -52,11 +51,10 @@ static void set_random_membership(struct draft *draft, cJSON *cluster, bool may_
     text_close(&name);
 }
 
-/* Fills the empty `draft` with a small random cluster: its members and Raft options. Most calls
- * into a Raft library are ticks and heartbeats. To keep runs cheap, an election timeout is
- * therefore only 5 to 9 ticks, with one heartbeat per tick. */
 void choose_small_cluster(struct draft *draft, const char *backend)
 {
+    /* Most calls into a Raft library are ticks and heartbeats. To keep runs cheap, an election
+     * timeout is only 5 to 9 ticks, with one heartbeat per tick. */
     draft->plan = cJSON_CreateObject();
     cJSON *cluster = cJSON_AddObjectToObject(draft->plan, "cluster");
     set_random_membership(draft, cluster, !(backend_find(backend)->lacks >> RAFT_CONFIGURE & 1));
@@ -84,10 +82,10 @@ void choose_small_cluster(struct draft *draft, const char *backend)
 #define READER(ask, percent)                                                                       \
     "{'read': {'every': {'exponential': @" #percent "}, 'ask': '" ask "'}, 'timeout': @300}"
 
-/* Adds a random network, disks, snapshots and clients to the cluster in `draft`. Links and disks
- * are slow, so that elections and membership changes last long enough for faults to hit them. */
 void choose_network_disks_and_clients(struct draft *draft)
 {
+    /* Links and disks are slow, so that elections and membership changes last long enough for
+     * faults to hit them. */
     cJSON *plan = draft->plan, *raft = json_member(json_member(plan, "cluster"), "raft");
     cJSON *network = cJSON_AddObjectToObject(plan, "network");
     TRY_ONE_OF(network, "latency", UP_TO(2), UP_TO(4), UP_TO(7));
@@ -183,8 +181,6 @@ static bool has_reading_client(const struct scenario *cluster)
     return false;
 }
 
-/* Adds random faults to the scenario `plan`. Some recur until `until_ns`; others are triggered by
- * an election or a membership change. */
 void add_random_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     const struct scenario *cluster = &draft->cluster;
@@ -217,10 +213,10 @@ void add_random_faults(struct draft *draft, cJSON *plan, uint64_t until_ns)
 #define ALONE AT(0, ON("isolate", "$") ", 'for': @300")
 #define WITH_PRE_VOTE AT(300, ON("restart", "$") ", 'set': {'pre_vote': true}")
 
-/* Adds a restart that turns pre-vote on, for a node that was isolated without it. That node's term
- * is then far ahead of the others, which pre-vote normally prevents. */
 void add_upgrade_to_pre_vote(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
+    /* The isolated node's term ends up far ahead of the others, which pre-vote normally
+     * prevents. */
     static const char upgrade[] = WITHOUT_PRE_VOTE ", " ALONE ", " WITH_PRE_VOTE;
     uint64_t from_ns = until_ns - 3 * swarm_timeout_ns(&draft->cluster);
     template_append_entries(
@@ -236,7 +232,6 @@ void add_upgrade_to_pre_vote(struct draft *draft, cJSON *plan, uint64_t until_ns
 #define REPLACE(node) CHANGE(100, ON("replace-node", node))
 #define ADD_ANY ADD(50, "'random'") ", "
 
-/* Randomly adds membership changes that recur until `until_ns` and can affect any node. */
 void add_random_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns)
 {
     static const struct alternatives changes[] = {
@@ -250,7 +245,6 @@ void add_random_membership_changes(struct draft *draft, cJSON *plan, uint64_t un
             (struct json_template){template_choose_random(draft, group), until_ns, 0});
 }
 
-/* Adds recurring membership changes that never affect nodes 1 to `permanent_voters`. */
 void add_limited_membership_changes(struct draft *draft, cJSON *plan, uint64_t until_ns,
                                     uint32_t permanent_voters)
 {
@@ -267,8 +261,6 @@ void add_limited_membership_changes(struct draft *draft, cJSON *plan, uint64_t u
 #define WRITE(percent) AT(percent, "'do': 'propose', 'count': ?3")
 #define ASK(rest) AT(1, rest ", 'for': @50") ", " WRITE(5)
 
-/* Adds one request at `at_ns`, usually with a short fault that disturbs it. The request is a
- * membership change if `changes` is set, and otherwise a write or a leadership transfer. */
 void add_request_with_short_fault(struct draft *draft, cJSON *plan, uint64_t at_ns, bool changes)
 {
     static const struct alternatives requests = {
@@ -293,8 +285,6 @@ void add_request_with_short_fault(struct draft *draft, cJSON *plan, uint64_t at_
                                node});
 }
 
-/* Adds a random permanent fault at `at_ns`: the leader crashes, or the leader or a minority is
- * isolated. */
 void add_permanent_node_loss(struct draft *draft, cJSON *plan, uint64_t at_ns)
 {
     static const struct alternatives losses = {{AT(0, ON("crash", "'leader'")),

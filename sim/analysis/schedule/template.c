@@ -58,7 +58,6 @@ static cJSON *expand_template(struct draft *draft, struct json_template source)
     return values;
 }
 
-/* Returns true if any node takes a snapshot at least every RARE_SNAPSHOT_INTERVAL entries. */
 bool cluster_compacts_logs(const struct scenario *cluster)
 {
     for (uint32_t id = 1; id <= cluster->node_count; id++) {
@@ -97,7 +96,6 @@ static void use_kraft_message_kinds(cJSON *entry)
                 cJSON_ReplaceItemInArray(kinds, at, cJSON_CreateString(counterparts[i][1]));
 }
 
-/* Expands the JSON template and appends the supported entries to the scenario's list `list`. */
 void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
                              struct json_template source)
 {
@@ -112,7 +110,6 @@ void template_append_entries(struct draft *draft, cJSON *plan, const char *list,
     cJSON_Delete(entries);
 }
 
-/* Expands the JSON template and returns its first value, or NULL. The caller owns the value. */
 cJSON *template_expand_value(struct draft *draft, struct json_template source)
 {
     cJSON *values = expand_template(draft, source), *first = cJSON_DetachItemFromArray(values, 0);
@@ -120,8 +117,6 @@ cJSON *template_expand_value(struct draft *draft, struct json_template source)
     return first;
 }
 
-/* Sets `key` to the value of a random JSON template from `group`. Changes nothing if the template
- * is empty, or if the value would make the cluster invalid or its timers unusable. */
 void try_set_random_choice(struct draft *draft, cJSON *object, const char *key,
                            const struct alternatives *group)
 {

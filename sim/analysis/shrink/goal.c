@@ -1,6 +1,5 @@
 #include "sim/analysis/shrink/goal.h"
 
-/* Returns how the run failed, even if its scenario expects that failure, or VERDICT_PASS. */
 enum verdict failure_kind_of_trial(const struct shrink_trial *trial)
 {
     if (*trial->rule)
@@ -12,7 +11,6 @@ enum verdict failure_kind_of_trial(const struct shrink_trial *trial)
     return *trial->key ? VERDICT_EXPECTATION : VERDICT_PASS;
 }
 
-/* Returns the run's most serious harm, preferring unexpected ones, or HARM_COUNT if it has none. */
 enum harm_id shrink_main_harm(const struct shrink_trial *trial)
 {
     uint32_t unexpected = trial->harms & ~trial->expected;
@@ -38,8 +36,6 @@ static bool ends_with_same_outages(const struct shrink_trial *first,
     return !((first->harms ^ outcome->harms) & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)));
 }
 
-/* Returns true if `outcome`, the run of a smaller scenario, still fails as the original did. With
- * shrink->keeps, the run must also have no fewer faults or nodes, and be no shorter. */
 bool reproduces_original_failure(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
     const struct shrink_trial *first = &shrink->first;

@@ -20,9 +20,6 @@ static bool fails_regardless_of_defaults(const struct suite_case *test_case)
            objectives_find(&test_case->objectives, OBJECTIVE_MISSED);
 }
 
-/* Returns true if the fault's runs finished with harms, but with nothing that always fails. The
- * harms may then be a weakness of the system itself, which runs on a cluster with default settings
- * must confirm. */
 bool may_be_system_weakness(const struct suite_case *test_case)
 {
     return test_case->over && test_case->seeds && harms_of_cluster(test_case) &&
@@ -105,8 +102,6 @@ static enum standard_verdict decide_verdict(const struct suite_case *test_case,
     return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
 }
 
-/* Decides whether the cluster survived this standard fault, and stores the verdict in `row`. Also
- * sets the test case's `kind` to match. */
 void judge_standard_fault(struct standard_row *row, struct reference_results references)
 {
     struct suite_case *test_case = row->test_case;

@@ -16,8 +16,6 @@ struct faults_page {
     const char *final_folder; /* where the files go when they leave the staging folder */
 };
 
-/* Registers the web page's file names with the output folder, which uses them to delete stale
- * output. */
 void standard_faults_declare_files(struct out_folder *folder)
 {
     out_folder_declare(folder, "index.html");
@@ -142,8 +140,6 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     return ok ? drawn : DRAWN_FAILED;
 }
 
-/* Writes the HTML report, with its charts and animations, into `folder`. Returns false on
- * failure. */
 bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
 {
     const struct faults_page page = {standard, folder->path};

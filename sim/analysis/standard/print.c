@@ -49,7 +49,6 @@ static void add_cluster_size(const struct cluster_spec *cluster, struct text *te
     text_add(text, "%s", cluster->combined ? " on the brokers" : "");
 }
 
-/* Adds the one-sentence verdict over all standard faults to `text`. */
 void standard_faults_headline(const struct standard *standard, struct text *text)
 {
     const struct cluster_spec *cluster = standard->cluster;
@@ -159,8 +158,6 @@ static void print_assumed_properties(const struct cluster_spec *cluster, struct 
         text_add(text, ".");
 }
 
-/* Prints the reason for each verdict of "failed", "undecided" or "weakness", and the objectives'
- * results. */
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
 {
     if (!count_faults_with_verdict(standard, STANDARD_FAILED))
@@ -195,8 +192,6 @@ static void print_properties_by_origin(const struct cluster_spec *cluster, unsig
     }
 }
 
-/* Prints the tested cluster: which of its properties were read from files, given by flags or
- * assumed. Also lists the faults that could not be tested. */
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
     const struct cluster_spec *cluster = standard->cluster;
@@ -306,7 +301,6 @@ static void print_explain_commands(const struct standard *standard, struct doc *
         doc_print(doc, "Add -v for the reason and the command of each fault.\n");
 }
 
-/* Prints one fault's verdict, reason and objectives, and the command that explains its run. */
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
     text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
@@ -316,7 +310,6 @@ void standard_faults_print_details(const struct standard_row *row, struct doc *d
     print_explain_command(row, doc);
 }
 
-/* Prints the whole report on the standard faults for the terminal. */
 void standard_faults_print(const struct standard *standard, bool verbose, struct doc *doc)
 {
     standard_faults_headline(standard, doc_paragraph(doc, "", 0));

@@ -87,7 +87,6 @@ static void explain_run_failure(struct standard_row *row, enum suite_kind worst_
     }
 }
 
-/* Fills in why this fault got its verdict, and a seed that shows it. */
 void find_reason_for_verdict(struct standard_row *row)
 {
     const struct suite_case *test_case = row->test_case;
@@ -157,8 +156,6 @@ static void describe_timeout_flaw(const struct cluster_spec *cluster, struct tex
                  short_duration(timeout_ns).text, short_duration(cluster->zones.longest_ns).text);
 }
 
-/* If the cluster failed under any fault, adds a sentence for each flaw in its configuration, such
- * as having only two voters. */
 void describe_cluster_flaws(const struct standard *standard, struct text *text)
 {
     if (!count_faults_with_verdict(standard, STANDARD_FAILED))

@@ -72,7 +72,6 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
     return true;
 }
 
-/* Initialises `standard`, and adds a scenario for each standard fault to the empty suite. */
 bool standard_faults_open(struct standard *standard, const struct cluster_spec *cluster,
                           struct suite *suite, struct error *error)
 {
@@ -209,7 +208,6 @@ static void add_results_table_row(struct results_table *table, const struct stan
     text_add(&line->command, "%s", text_of(&row->command));
 }
 
-/* Runs every standard fault and decides its verdict. */
 void standard_faults_run(struct standard *standard, const struct suite_plan *plan)
 {
     suite_run(standard->suite, plan);

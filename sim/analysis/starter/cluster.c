@@ -4,15 +4,12 @@
 #include "sim/analysis/starter/starter.h"
 #include "sim/scenario/bind.h"
 
-/* Returns the number of voters in a zone. Voters are spread evenly, starting with zone 0. */
 uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone)
 {
     uint64_t zones = given->zones.count;
     return zones ? (given->nodes + zones - 1 - zone) / zones : 0;
 }
 
-/* Returns a cluster of the same system with default settings, and with enough voters and replicas
- * to survive the loss of one node or zone. */
 struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
 {
     struct cluster_spec reference = {
@@ -35,8 +32,6 @@ struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
     return reference;
 }
 
-/* Returns true if the cluster has fewer voters, brokers or replicas than its reference cluster,
- * which can survive the loss of one node or zone. */
 bool cluster_lacks_redundancy(const struct cluster_spec *given)
 {
     const struct cluster_spec reference = reference_cluster_for(given);
@@ -45,8 +40,6 @@ bool cluster_lacks_redundancy(const struct cluster_spec *given)
            given->offsets_replicas < reference.offsets_replicas;
 }
 
-/* Returns a copy of the cluster `given`, with the node counts, replica counts and min ISR of
- * `shape`. */
 struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
                                           const struct cluster_spec *shape)
 {
@@ -85,8 +78,6 @@ static void describe_timers(struct text *text, const struct cluster_spec *given)
         text_add(text, "the defaults of %s", given->preset->name);
 }
 
-/* Fills `properties` with the name, printable value and origin of each property that the cluster
- * has, such as its voters or zones. Returns their number. */
 size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES])
 {
@@ -127,7 +118,6 @@ size_t list_spec_properties(const struct cluster_spec *given,
     return count;
 }
 
-/* Adds where a setting's value came from, such as "etcd.yaml:3", "--nodes" or "assumed". */
 void append_spec_origin(struct text *text, const struct spec_origin *origin)
 {
     text_escape(text, origin->kind == SPEC_ASSUMED ? "assumed" : origin->source);

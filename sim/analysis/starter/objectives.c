@@ -15,11 +15,10 @@ static bool is_decided_under_some_fault(struct objective_answers *const *rows, s
     return false;
 }
 
-/* Marks an undecided objective as met if a fault rarely or never causes what the objective
- * measures. For example, packet loss may cause only two failovers in 400 runs, far too few for a
- * p99. The objective then counts as met, provided that those two failovers are within its limit. */
 void pass_objectives_of_rare_events(struct objective_answers *const *rows, size_t count)
 {
+    /* Packet loss, for example, may cause only two failovers in 400 runs, far too few for a p99.
+     * The objective then counts as met, provided that those two failovers are within its limit. */
     for (size_t row = 0; row < count; row++)
         for (uint32_t i = 0; i < rows[row]->count; i++) {
             struct objective_answer *answer = &rows[row]->items[i];

@@ -43,8 +43,6 @@ static void extend_timing_for_cluster(struct scenario_timing *timing,
     raise_to_at_least(&timing->voters, given->nodes);
 }
 
-/* Begins the JSON of a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. The
- * time counts from the trigger `when`, or from the start of the run if `when` is NULL. */
 void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
                                uint64_t spread_ns)
 {

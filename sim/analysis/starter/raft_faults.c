@@ -302,8 +302,6 @@ static struct long_run choose_long_run_size(const struct cluster_spec *given,
                              min_u64(max_u64(wanted_ns / end_ns, SEEDS_MIN), SEEDS_MAX)};
 }
 
-/* Plans a run without faults, to check whether the simulated cluster changes leader as often as a
- * real cluster did. */
 void plan_long_run(struct fault_plan *plan)
 {
     const struct leader_changes *changes = &plan->given->changes;

@@ -49,8 +49,6 @@ size_t list_standard_faults(const struct cluster_spec *given,
     return list_cluster_faults(given, false, rows);
 }
 
-/* Sets `row` to the fault that --fault names. Returns false and sets `error` if there is no such
- * fault, or if it cannot be tested on this cluster. */
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
                          struct cluster_fault *row, struct error *error)
 {
@@ -72,7 +70,6 @@ uint64_t default_seeds_per_fault(const struct cluster_spec *given)
     return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
 }
 
-/* Appends the `raftsim new` command line that prints this fault's scenario. */
 void append_raftsim_new_command(struct text *text, const char *program,
                                 const struct cluster_spec *given, const struct cluster_fault *row)
 {

@@ -87,7 +87,8 @@ struct cluster_spec reference_cluster_for(const struct cluster_spec *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */
 bool cluster_lacks_redundancy(const struct cluster_spec *given);
-/* Returns `given` with the numbers of voters, brokers and replicas that `shape` has. */
+/* Returns `given` with the numbers of voters, brokers and replicas, and the min ISR, that `shape`
+ * has. */
 struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
                                           const struct cluster_spec *shape);
 /* Returns the number of voters in a zone. The first zone is the largest. */

@@ -314,7 +314,6 @@ static bool validate_partial_scenario(const char *keys, uint64_t *seeds, struct 
                   reason ? reason + 2 : why.text);
 }
 
-/* Adds the JSON scenario for one standard fault to `text`. Returns false if it is invalid. */
 bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
                           const struct cluster_fault *row, enum scenario_use use,
                           struct error *error)
@@ -352,8 +351,6 @@ bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
     return ok;
 }
 
-/* Returns the time limit for each failover that `raftsim new` suggests as an objective. Returns 0
- * if the user gave objectives, or if the fault has no such limit. */
 uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
                                      const struct cluster_fault *row)
 {

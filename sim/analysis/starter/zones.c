@@ -49,14 +49,12 @@ static bool add_zone(struct zones *zones, const char *name, struct error *error)
     return true;
 }
 
-/* Adds zones named a, b, c and so on, until there are `count`. */
 void zones_set_count(struct zones *zones, uint64_t count)
 {
     for (; zones->count < count; zones->count++)
         zones->names[zones->count][0] = (char)('a' + zones->count);
 }
 
-/* Parses the value of --zones: a number of zones, or their names separated by commas. */
 bool zones_read(struct zones *zones, const char *list, struct error *error)
 {
     int64_t count;
@@ -141,7 +139,6 @@ static bool read_all_pair_rtts(struct zones *zones, const char *list, struct tex
                            short_counted(zones->count * (zones->count - 1) / 2, "pair").text);
 }
 
-/* Parses the value of --rtt: one round trip for all nodes, or a list with one per pair of zones. */
 bool zones_read_rtts(struct zones *zones, const char *list, struct error *error)
 {
     uint64_t ns;

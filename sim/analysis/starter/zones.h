@@ -14,7 +14,7 @@ struct zones {
     uint64_t shortest_ns, longest_ns; /* of all round trips */
 };
 
-/* Names the zones a, b, c and so on. */
+/* Adds zones named a, b, c and so on, until there are `count`. */
 void zones_set_count(struct zones *zones, uint64_t count);
 /* Parses a number of zones ("3") or their names ("us-east,eu-west,ap-south"). */
 bool zones_read(struct zones *zones, const char *list, struct error *error);

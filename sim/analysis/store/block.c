@@ -81,8 +81,6 @@ static void add_decoding_view(struct text *sql, const struct columns *columns)
     text_add(sql, "FROM partition_block CROSS JOIN block_place ON place < episodes;\n");
 }
 
-/* Appends the SQL schema for partition outages: the table partition_block, which stores a block of
- * several outages in each row, a helper table, and the view that decodes the blocks. */
 void block_schema(struct text *sql, const struct columns *columns)
 {
     text_add(sql, "CREATE TABLE partition_block (\n"
@@ -111,12 +109,11 @@ static bool attached_db_has_column(struct store *store, const char *table, const
     return has;
 }
 
-/* Copies the partition outages from the attached results file. A file from an older raftsim version
- * is read through partition_episode, a view or table with one row per outage. Each such row becomes
- * one row of partition_block. If the file lacks convergence_ms or failover_ms, they are computed
- * from the outage's other times, such as total_ms. */
 bool copy_partition_blocks(struct store *store, const char *where)
 {
+    /* An older file is read through partition_episode, a view or table with one row per outage.
+     * Each such row becomes one row of partition_block. If the file lacks convergence_ms or
+     * failover_ms, they are computed from the outage's other times, such as total_ms. */
     if (attached_db_has_column(store, "partition_block", "convergence_ms_least"))
         return store_copy_table(store, "partition_block", where);
     struct text numbers = {0};
@@ -240,7 +237,6 @@ static void flush_block(struct store *store, struct block *block, uint64_t seed,
     block->count = 0;
 }
 
-/* Saves the run's partition outages. Returns how many startup elections it left out. */
 uint32_t store_partition_outages(struct store *store, const struct result *run)
 {
     if (run->partition_count == 0)
@@ -297,8 +293,6 @@ static const char *partition_cause_index_to_name(uint32_t cause)
     return partition_cause_name((enum partition_cause)cause);
 }
 
-/* Decodes one SQLite row, which holds a block of partition outages. Appends the serialised outages
- * to `out`, and returns how many there are. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out)
 {
     uint32_t count = (uint32_t)min_u64((uint64_t)sqlite3_column_int64(row, COUNT), BLOCK_MAX);

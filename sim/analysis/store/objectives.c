@@ -8,8 +8,6 @@
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
 
-/* Changes the scenario's objectives by applying the --objective flags. The objectives that the runs
- * were stored with are kept in columns->stored. Returns false if a flag is invalid. */
 bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
                               const struct settings *settings, struct error *error)
 {
@@ -38,7 +36,6 @@ static bool have_same_metric_and_window(const struct expectation *a, const struc
            x.metric == y.metric;
 }
 
-/* Finds the position of a stored objective with the same metric and window as `objective`. */
 bool stored_objective_find(const struct columns *columns, const struct expectation *objective,
                            uint32_t *position)
 {
@@ -247,7 +244,6 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
     }
 }
 
-/* Adds one stored run's samples to the tally of objectives. */
 void stored_objectives_add(struct objective_tally *tally, const struct columns *columns,
                            const struct bytes *packed)
 {

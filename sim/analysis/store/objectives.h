@@ -4,9 +4,10 @@
 
 #include "sim/analysis/store/columns.h"
 
-/* Replaces the scenario's objectives by applying the --objective flags in `settings`. Returns false
- * if a flag is invalid. The scenario's text and hash are left unchanged, so that the scenario still
- * matches its results files. */
+/* Replaces the scenario's objectives by applying the --objective flags in `settings`, and keeps
+ * those that the runs were stored with in columns->stored. Returns false if a flag is invalid. The
+ * scenario's text and hash are left unchanged, so that the scenario still matches its results
+ * files. */
 bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
                               const struct settings *settings, struct error *error);
 /* Looks for an objective with the same metric and window among those that the runs were stored

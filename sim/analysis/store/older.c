@@ -27,9 +27,6 @@ static char *shared_columns(struct store *store, const char *table)
     return columns;
 }
 
-/* Copies the rows that the SQL clause `where` selects from the attached results file into this
- * store, using the columns that both have. Returns false on an error, or if they share no
- * column. */
 bool store_copy_table(struct store *store, const char *table, const char *where)
 {
     char *columns = shared_columns(store, table);
@@ -192,7 +189,6 @@ static bool metric_proves_harm(const struct harm *harm, const char *metric)
             (harm->kind == HARM_EVENT && metric_list_contains(harm->counts_in, metric)));
 }
 
-/* Infers the harms of a run that an older version stored without them, from the run's metrics. */
 void store_derive_harms(const struct columns *columns, struct result *run)
 {
     /* Older versions did not continue a run to see whether the cluster recovers. So a problem that
@@ -214,7 +210,6 @@ void store_derive_harms(const struct columns *columns, struct result *run)
         run->expected = run->harms;
 }
 
-/* Copies all runs from an older version's results file, and computes the columns that it lacks. */
 bool store_import_older(struct store *store, const char *path)
 {
     static const char *const tables[] = {"run", "episode", "asked"};
@@ -227,8 +222,6 @@ bool store_import_older(struct store *store, const char *path)
                              "COMMIT; DETACH part");
 }
 
-/* Combines the seeds and trace hashes of a results file's runs into one hash, which does not depend
- * on their order. Returns 0 if the file cannot be read. */
 uint64_t hash_of_stored_runs(const char *path)
 {
     static const char sql[] = "SELECT seed, hash FROM run, sweep WHERE seed BETWEEN first_seed AND "

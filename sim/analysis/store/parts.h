@@ -38,7 +38,7 @@ const char *store_outcome(uint32_t outcome);
 const char *store_partition_outcome(uint32_t outcome);
 /* The same for enum expectation_sample_kind. */
 const char *store_asked_kind(uint32_t kind);
-/* Which of `count` names the text is; `unknown` if it is none. */
+/* Returns the index below `count` whose name is `text`, or `unknown` if there is none. */
 uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32_t count,
                          uint32_t unknown);
 
@@ -50,30 +50,37 @@ bool store_connect(sqlite3 **handle, const char *path, int flags);
 bool store_attach(struct store *store, const char *path);
 /* Says why the connection's last call failed. Returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error);
-/* The same into the store's own error, unless it has failed before. Returns false. */
+/* Marks the store as failed, and describes SQLite's last error in the store's own error, unless it
+ * has failed before. Returns false. */
 bool store_fail(struct store *store);
 /* Is the database a store, and of a schema that this raftsim knows? */
 bool store_check_format(sqlite3 *handle, const char *path, struct error *error);
 
-/* Copies rows of the attached store `part`, column by column by their names. */
+/* Copies the rows that the SQL clause `where` selects from the attached store `part`, matching
+ * columns by name. Returns false on an error, or if the two tables share no column. */
 bool store_copy_table(struct store *store, const char *table, const char *where);
 /* Runs of an older version get the columns that follow from their others and their episodes. */
 bool store_backfill_columns(struct store *store);
 /* Gives a run that was stored without its harms those that its columns show. */
 void store_derive_harms(const struct columns *columns, struct result *run);
-/* Fills an empty store with the results of another version's. */
+/* Fills an empty store with all runs from an older version's results file, and computes the columns
+ * that the file lacks. */
 bool store_import_older(struct store *store, const char *path);
 
 /* ---- block.c: the episodes of partitions ---- */
 
-/* The table partition_block, and the view partition_episode. */
+/* The SQL schema for partition outages: each row of the table partition_block stores a block of
+ * several outages, and the view partition_episode decodes the blocks. */
 void block_schema(struct text *sql, const struct columns *columns);
 uint32_t block_columns(const struct columns *columns);
-/* Adds the run's episodes, which are next in store->unpacking. Returns how many it omitted. */
+/* Saves the run's partition outages, which are next in store->unpacking. Returns how many startup
+ * elections it left out. */
 uint32_t store_partition_outages(struct store *store, const struct result *run);
-/* Packs the episodes of a row of partition_block. Returns how many. */
+/* Decodes one row of partition_block. Appends the serialised outages to `out`, and returns their
+ * number. */
 uint32_t block_read(const struct columns *columns, sqlite3_stmt *row, struct bytes *out);
-/* As store_copy_table, whether `part` has blocks or is older. */
+/* Copies the partition outages from the attached results file `part`, as store_copy_table does.
+ * Also works for an older file without blocks. */
 bool copy_partition_blocks(struct store *store, const char *where);
 
 #endif

@@ -51,7 +51,6 @@ static struct result_time longest_stuck_leader(const struct packed_results *resu
     return ms > 0 && confirmed ? (struct result_time){true, ongoing, ms} : (struct result_time){0};
 }
 
-/* Begins adding a run to the results, with its per-run metrics. Its outages are added next. */
 void packed_results_begin_run(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
@@ -97,7 +96,6 @@ void packed_results_add_partition(struct packed_results *results,
                                  .convergence_ms = values[results->at.partition_convergence]});
 }
 
-/* Adds one serialised run to the results, unless the simulator process died during that run. */
 void packed_results_add(struct packed_results *results, const struct bytes *packed)
 {
     unpack_begin(&results->unpacking, results->columns, packed);
@@ -116,7 +114,6 @@ void packed_results_add(struct packed_results *results, const struct bytes *pack
     results_end_run(results->tally);
 }
 
-/* Frees the accumulator's buffers, and returns the results of the runs that were added. */
 struct results packed_results_finish(struct packed_results *results)
 {
     unpack_close(&results->unpacking);

@@ -22,7 +22,7 @@ struct packed_results {
 };
 
 void packed_results_open(struct packed_results *results, const struct columns *columns);
-/* Adds one serialised run to the results. */
+/* Adds one serialised run to the results, unless raftsim crashed during that run. */
 void packed_results_add(struct packed_results *results, const struct bytes *packed);
 /* Returns the results of all added runs, and frees what `results` holds. */
 struct results packed_results_finish(struct packed_results *results);

@@ -69,7 +69,6 @@ static uint64_t ms_column_as_ns(sqlite3_stmt *row, int column)
     return (uint64_t)fmin(fmax(ns, 0), (double)INT64_MAX);
 }
 
-/* Returns the index below `count` whose name is `text`, or `unknown` if there is none. */
 uint32_t store_find_name(const char *text, const char *(*name)(uint32_t), uint32_t count,
                          uint32_t unknown)
 {
@@ -160,7 +159,6 @@ static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
     bytes_add(&scan->packed, scan->rows.data, scan->rows.size);
 }
 
-/* Calls `each` with every stored run that the SQL clause `where` selects, in the order of seeds. */
 bool store_each_run(struct store *store, const char *where,
                     void (*each)(void *context, const struct bytes *packed), void *context)
 {

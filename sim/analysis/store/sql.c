@@ -36,7 +36,6 @@ bool store_connect(sqlite3 **handle, const char *path, int flags)
     return code == SQLITE_OK && sqlite3_busy_timeout(*handle, STORE_WAIT_S * 1000) == SQLITE_OK;
 }
 
-/* Attaches another results file to the connection, under the name "part". */
 bool store_attach(struct store *store, const char *path)
 {
     char *literal = literal_path(path), *sql = sqlite3_mprintf("ATTACH %Q AS part", literal);
@@ -47,7 +46,6 @@ bool store_attach(struct store *store, const char *path)
     return ok;
 }
 
-/* Describes SQLite's last error in `error`. Like refuse(), it always returns false. */
 bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
 {
     int code = sqlite3_extended_errcode(handle);
@@ -75,7 +73,6 @@ bool store_refuse(sqlite3 *handle, const char *path, struct error *error)
     }
 }
 
-/* Marks the store as failed, keeps the message of its first error, and returns false. */
 bool store_fail(struct store *store)
 {
     if (!store->failed)
@@ -120,8 +117,6 @@ sqlite3_stmt *store_prepare(struct store *store, const char *format, ...)
     return statement;
 }
 
-/* Executes one step of the statement, and returns true if that produced a row. An error marks the
- * store as failed. */
 bool store_step(struct store *store, sqlite3_stmt *statement)
 {
     int code = statement ? sqlite3_step(statement) : SQLITE_ERROR;
@@ -130,14 +125,12 @@ bool store_step(struct store *store, sqlite3_stmt *statement)
     return code == SQLITE_ROW;
 }
 
-/* Returns a column of the current row as text, or "" for null. */
 const char *store_text(sqlite3_stmt *statement, int column)
 {
     const unsigned char *text = sqlite3_column_text(statement, column);
     return text ? (const char *)text : "";
 }
 
-/* Commits the open transaction, if there is one. Returns false if the store has had an error. */
 bool store_save(struct store *store)
 {
     if (store->failed)

@@ -33,8 +33,8 @@ bool store_ask(struct store *store, uint64_t first, uint64_t last);
 /* Calls `each` with every seed of first..last that has a result, ascending. */
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
                      void (*each)(void *context, uint64_t seed), void *context);
-/* Calls `each` with the runs that `where` (SQL about `seed`) selects, packed as they were added.
- * Only their `events` are not stored. */
+/* Calls `each` with the runs that `where` (SQL about `seed`) selects, in the order of seeds and
+ * packed as they were added. Only their `events` are not stored. */
 bool store_each_run(struct store *store, const char *where,
                     void (*each)(void *context, const struct bytes *packed), void *context);
 /* Runs that are added from now on lack the successful first elections of partitions, unless
@@ -67,7 +67,8 @@ bool store_absorb(struct store *store, const char *path, bool *two_runs, struct 
 
 /* Whether the path is a readable SQLite file. */
 bool store_file_exists(const char *path);
-/* The combined hash of the runs that were last asked for, as reports up to 0.5.0 print it. */
+/* Returns the combined hash of the runs that were last asked for, as reports up to 0.5.0 print it.
+ * The hash does not depend on the order of the runs. Returns 0 if the file cannot be read. */
 uint64_t hash_of_stored_runs(const char *path);
 
 #endif

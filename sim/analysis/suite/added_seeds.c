@@ -73,8 +73,6 @@ static void report_added_seed(const struct suite *suite, struct suite_case *one,
         report_unexpected_harm(suite, one, harms_pop_most_serious(&harms, now->outweighed), seed);
 }
 
-/* Reports the missed objectives, failed checks and harms found on the extra seeds that the baseline
- * check ran. */
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)
 {
     const struct runs *runs = one->baseline->runs;

@@ -18,11 +18,10 @@ static void find_shared_seeds(struct suite_case *one)
     one->shared = first <= last ? last - first + 1 : 0;
 }
 
-/* Prepares the check against the scenario's baseline, if it has one. The check ignores --strict:
- * that flag would make the scenario differ from the saved one, and turn old harms into new
- * failures. */
 void suite_baseline_open(struct suite *suite, struct suite_case *one)
 {
+    /* The check ignores --strict: that flag would make the scenario differ from the saved one, and
+     * turn old harms into new failures. */
     struct error error;
     if (suite->quick || one->swarm || !baseline_exists(one->scenario.file))
         return;
@@ -133,10 +132,6 @@ static void add_failure_key(const struct baseline_check *check, struct text *key
         baseline_name_worst_regression(check, key);
 }
 
-/* Compares the scenario's runs with its baseline. Returns true if the check can be completed now,
- * whether or not it passes. Returns false if a setting differs from the baseline but was never
- * exercised in these runs. The result must then wait for the suite's other scenarios, which may
- * exercise that setting. */
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
@@ -149,8 +144,6 @@ bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
     return !check->change.unexercised.count;
 }
 
-/* Completes the baseline check, records its result and any failure in the test case, and frees the
- * check. */
 void suite_baseline_finish(struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;

@@ -37,11 +37,10 @@ enum suite_kind suite_kind_of(enum verdict verdict)
     return kinds[verdict];
 }
 
-/* Returns the index of the test case that a job (one run) belongs to: the last whose first_job is
- * at most `job`. This skips invalid scenarios, which have no jobs and share their first_job with
- * the next test case. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job)
 {
+    /* Find the last test case whose first_job is at most `job`. This skips invalid scenarios, which
+     * have no jobs and share their first_job with the next test case. */
     uint32_t low = 0, high = suite->count;
     while (high - low > 1) {
         uint32_t middle = low + (high - low) / 2;
@@ -53,16 +52,11 @@ uint32_t suite_case_of(const struct suite *suite, uint64_t job)
     return low;
 }
 
-/* Returns the index of the first job (run) that only compares the scenario with its baseline. These
- * jobs follow the run of the scenario's own seed and the runs of the sweep. */
 uint64_t suite_first_baseline_job(const struct suite_case *one)
 {
     return one->first_job + 1 + one->seeds;
 }
 
-/* Returns the seed that a job runs. A test case's first job runs the scenario's own seed. The next
- * jobs run the sweep's seeds, and the last jobs run those of the baseline's seeds that the sweep
- * lacks. With random scenarios, the first job also uses the sweep's first seed. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
 {
     if (job >= suite_first_baseline_job(one)) {
@@ -75,15 +69,11 @@ uint64_t suite_seed_of(const struct suite_case *one, uint64_t job)
     return job == one->first_job ? one->scenario.seed : first + (job - one->first_job - 1);
 }
 
-/* Returns true if this run of the sweep also counts for the baseline check, because the baseline
- * has the same seed. */
 bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job)
 {
     return job != one->first_job && suite_seed_of(one, job) - one->first_shared < one->shared;
 }
 
-/* Appends a failure to the test case, and returns it for the caller to fill in. `key` names the
- * rule, harm or check that failed. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key)
 {
@@ -95,8 +85,6 @@ struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind 
     return failure;
 }
 
-/* Returns the failure of individual runs that has this kind and key, and adds it if there is none.
- * Failures of the whole sweep or of the baseline check do not match. */
 struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum suite_kind kind,
                                                 const char *key)
 {
@@ -107,7 +95,6 @@ struct suite_failure *suite_find_or_add_failure(struct suite_case *one, enum sui
     return suite_add_failure(one, kind, SUITE_OF_RUNS, key);
 }
 
-/* Records that the test case has this harm, with a description and a seed that shows it. */
 void suite_set_harm(struct suite_case *one, enum harm_id id, const char *words, uint64_t seed)
 {
     must(id < HARM_COUNT);
@@ -125,7 +112,6 @@ uint32_t suite_count(const struct suite *suite, enum suite_kind kind)
     return count;
 }
 
-/* Counts the test cases that have this harm and do not expect it. */
 uint32_t suite_count_harm(const struct suite *suite, enum harm_id id)
 {
     uint32_t count = 0;
@@ -164,7 +150,6 @@ static uint32_t severity_rank(const struct suite_case *one)
            harms_first_in_table(one->unexpected ? one->unexpected : one->harms);
 }
 
-/* Returns the indexes of all test cases, most serious outcome first. The caller frees the array. */
 uint32_t *suite_most_serious_first(const struct suite *suite)
 {
     uint32_t *order = allocate(suite->count + 1U, sizeof *order);
@@ -176,7 +161,6 @@ uint32_t *suite_most_serious_first(const struct suite *suite)
     return order;
 }
 
-/* Returns the most serious outcome among the failed test cases, or SUITE_PASSED if none failed. */
 enum suite_kind suite_most_serious(const struct suite *suite)
 {
     for (enum suite_kind kind = 0; suite_kind_fails(kind); kind++)

@@ -168,15 +168,16 @@ struct suite {
 /* Returns the index of the test case that a job (one run) belongs to. */
 uint32_t suite_case_of(const struct suite *suite, uint64_t job);
 /* Returns the seed that a job runs. A test case's jobs run the scenario's own seed, then the
- * sweep's seeds, then the baseline's remaining seeds. */
+ * sweep's seeds, then the baseline's remaining seeds. With random scenarios, the first job also
+ * uses the sweep's first seed. */
 uint64_t suite_seed_of(const struct suite_case *one, uint64_t job);
 /* Returns the index of the first job (run) that only compares the scenario with its baseline. */
 uint64_t suite_first_baseline_job(const struct suite_case *one);
 /* Returns true if this run of the sweep also counts for the baseline check, because the baseline
  * has the same seed. */
 bool suite_job_counts_for_baseline(const struct suite_case *one, uint64_t job);
-/* Adds a failure for the caller to fill in. The pointer is valid until the next failure is
- * added. */
+/* Adds a failure for the caller to fill in. `key` names the rule, harm or check that failed. The
+ * pointer is valid until the next failure is added. */
 struct suite_failure *suite_add_failure(struct suite_case *one, enum suite_kind kind,
                                         enum suite_source source, const char *key);
 /* Returns the failure with this kind and key, adding it if there is none. Considers only failures

@@ -80,8 +80,6 @@ static bool refuse_empty_folder(const struct suite_files *files, struct error *e
                   files->path, *why.text ? "; " : "", why.text);
 }
 
-/* Fills `files` with the scenario files that the command-line argument files->operand refers to,
- * and with any baselines that have no scenario. Returns false if no scenario is found. */
 bool suite_files_open(struct suite_files *files, struct error *error)
 {
     files->path = files->by_name ? NULL : scenario_find_by_path(files->operand);
@@ -108,7 +106,6 @@ void suite_files_close(struct suite_files *files)
     paths_close(&files->orphans);
 }
 
-/* Returns a sentence that says what to do about a baseline without a scenario. */
 struct error suite_orphan_advice(const char *baseline)
 {
     struct error sentence;

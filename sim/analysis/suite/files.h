@@ -22,8 +22,9 @@ struct suite_files {
     struct paths orphans;
 };
 
-/* Finds the files. Returns false if `operand` does not exist, or is a folder without scenarios.
- * Close `files` in either case. */
+/* Finds the scenario files that files->operand refers to, and any baselines without a scenario.
+ * Returns false if `operand` does not exist, or is a folder without scenarios. Close `files` in
+ * either case. */
 bool suite_files_open(struct suite_files *files, struct error *error);
 void suite_files_close(struct suite_files *files);
 

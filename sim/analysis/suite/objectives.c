@@ -32,7 +32,6 @@ static void add_objective_failure(const struct suite *suite, struct suite_case *
     failure->detail = doc_take(&doc);
 }
 
-/* Completes the evaluation of the test case's objectives, and adds a failure if one is not met. */
 void suite_objectives_finish(const struct suite *suite, struct suite_case *one, uint32_t workers)
 {
     if (one->seeds && one->objectives.count)
@@ -42,7 +41,6 @@ void suite_objectives_finish(const struct suite *suite, struct suite_case *one, 
         add_objective_failure(suite, one, answer);
 }
 
-/* Prints the objectives of all test cases as one table, in the given order. */
 void suite_objectives_table(const struct suite *suite, const uint32_t *order, struct doc *doc)
 {
     enum { ROWS_MAX = 600 };

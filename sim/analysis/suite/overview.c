@@ -122,7 +122,6 @@ static void add_outcome_counts(const struct suite *suite, struct text *text)
         text_add(text, " because %s more runs", undecided == 1 ? "it needs" : "they need");
 }
 
-/* Adds a headline such as "3 of 40 scenarios failed, and 1 more has a harm". */
 void overview_title(const struct suite *suite, struct text *text)
 {
     uint32_t failed = suite_count_failed(suite);
@@ -147,7 +146,6 @@ void overview_title(const struct suite *suite, struct text *text)
                  short_counted(vetoed, "scenario").text);
 }
 
-/* Adds sentences on what the suite did not run or check. */
 void overview_caveats(const struct suite *suite, struct text *text)
 {
     uint32_t not_run = suite_count(suite, SUITE_NOT_RUN);
@@ -327,8 +325,6 @@ void overview_declare_files(struct out_folder *folder)
     web_declare_table(folder);
 }
 
-/* Writes the suite's web page and its files to a staging folder, and moves them into the output
- * folder unless that failed or was interrupted. */
 bool overview_write(struct overview *overview, struct out_folder *folder, struct error *error)
 {
     const char *stage = out_folder_begin(folder, error);

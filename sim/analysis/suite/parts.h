@@ -37,10 +37,12 @@ void suite_work(const struct suite *suite, void *worker, uint64_t job, struct by
  * of the case. */
 void suite_baseline_open(struct suite *suite, struct suite_case *one);
 void suite_baseline_close(struct suite_case *one);
-/* Call it when all runs are in. False: the case must wait for the others, which may exercise a
- * changed setting that it did not. */
+/* Compares the case's runs with its baseline; call it when all of them have finished. Returns true
+ * if the check can be completed now, whether or not it passes. Returns false if the case must wait
+ * for the others, which may exercise a changed setting that it did not. */
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one);
-/* After that: a change for the worse, or what keeps it undecided, is a failure of the case. */
+/* Completes and frees the baseline check; call it after suite_baseline_try_judge. A change for the
+ * worse, or an undecided check, is recorded as a failure of the case. */
 void suite_baseline_finish(struct suite *suite, struct suite_case *one);
 
 /* Takes what columns_pack said of a run of the sweep. False: suite->store_error. */
@@ -83,8 +85,9 @@ void suite_default_limits(const struct suite *suite, struct doc *doc);
 
 /* ---- added_seeds.c ---- */
 
-/* Call this after baseline_check_retry_undecided. The case's objectives may then point into
- * `gated`. */
+/* Reports the missed objectives, failed checks and harms found on the extra seeds that the baseline
+ * check ran. Call this after baseline_check_retry_undecided. The case's objectives may then point
+ * into `gated`. */
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one);
 
 #endif

@@ -102,8 +102,6 @@ static void shrink_and_print(const struct suite *suite, struct chosen chosen, co
     shrink_close(&shrink);
 }
 
-/* Shrinks one failure, taken from the most serious test case that has a failure that can be shrunk.
- * Prints a command that replays the result. Does nothing if there is no such failure. */
 void suite_print_shrunk_failure(const struct suite *suite, FILE *out)
 {
     struct scenario generated = {0};

@@ -52,16 +52,12 @@ static bool generate_scenario_text(const struct settings *settings, uint64_t see
     return true;
 }
 
-/* Returns the Raft library that --backend gives to all nodes, or NULL. */
 const struct raft_backend *suite_user_library(const struct settings *settings)
 {
     const char *name = swarm_of_settings(SUITE_SWARM, settings).backend;
     return name ? library_find(name) : NULL;
 }
 
-/* Returns "/scenarios/elector/" if the user tests an elector, "/scenarios/library/" if the user
- * tests a Raft library, or else NULL. Testing a folder whose path contains this string also runs
- * the random scenarios. */
 const char *suite_folder_for_user_code(const struct settings *settings)
 {
     if (swarm_of_settings(SUITE_SWARM, settings).elector)
@@ -69,7 +65,6 @@ const char *suite_folder_for_user_code(const struct settings *settings)
     return suite_user_library(settings) ? "/scenarios/library/" : NULL;
 }
 
-/* Returns how many random scenarios to run if --runs is not given. */
 uint64_t suite_random_scenario_count(const struct settings *settings)
 {
     const struct raft_backend *library = suite_user_library(settings);
@@ -78,16 +73,12 @@ uint64_t suite_random_scenario_count(const struct settings *settings)
     return !library || library_shares_process(library) ? LIBRARY_SCENARIOS : PROGRAM_SCENARIOS;
 }
 
-/* Returns true if this seed's random scenario may first get a brief run, which ends soon after the
- * faults. If that passes, the full run is skipped. Most seeds qualify, unless their scenario has
- * Kafka topics. */
 bool suite_seed_allows_brief_run(const struct settings *settings, uint64_t seed)
 {
     const struct swarm swarm = swarm_of_settings(SUITE_SWARM, settings);
     return random_scenario_allows_brief_run(&swarm, seed);
 }
 
-/* Returns the file name for this seed's random scenario, such as "swarm-17.json". */
 struct short_text suite_random_scenario_file(uint64_t seed)
 {
     struct short_text file;
@@ -95,7 +86,6 @@ struct short_text suite_random_scenario_file(uint64_t seed)
     return file;
 }
 
-/* Generates and parses this seed's random scenario. */
 bool suite_generate_random_scenario(const struct settings *settings, uint64_t seed, bool brief,
                                     struct scenario *scenario, struct error *error)
 {
@@ -108,7 +98,6 @@ bool suite_generate_random_scenario(const struct settings *settings, uint64_t se
     return read;
 }
 
-/* Writes this seed's random scenario to a file in the current directory. */
 bool suite_save_random_scenario(const struct settings *settings, uint64_t seed, struct error *error)
 {
     struct text text = {0};

@@ -82,9 +82,6 @@ static struct answer compute_checked_statistic(const struct totals *totals,
                            .samples = count};
 }
 
-/* Gives each numeric check in sweep.expect an initial value, as if its metric had no stored
- * samples. sweep_compute_check_values later overwrites the value if the metric has samples. A check
- * on a time window keeps the initial value, because the runs report its samples separately. */
 void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
 {
     const struct expectations *expect = &sweep->scenario->sweep_expect;
@@ -98,7 +95,6 @@ void sweep_init_check_values(struct sweep *sweep, const struct totals *totals)
     }
 }
 
-/* Computes the value of each check in sweep.expect that refers to this summary's metric. */
 void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
                                 const struct summary *summary, const struct samples *samples)
 {

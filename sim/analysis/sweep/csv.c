@@ -102,7 +102,6 @@ static void write_run_row(void *context, const struct bytes *packed)
     csv_end_row(csv);
 }
 
-/* Writes a header and one CSV row for each stored run in the range of seeds. */
 void sweep_write_csv(const struct columns *columns, struct store *store,
                      const struct seed_range *range, FILE *out)
 {

@@ -71,8 +71,6 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     text_close(&why);
 }
 
-/* Returns the JSON for `sweep --curves`: the percentiles of failover and startup times, and the
- * worst seeds. */
 cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves)
 {
     const struct results *results = &sweep->results;

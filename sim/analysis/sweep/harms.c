@@ -5,7 +5,6 @@
 #include "sim/show/json/tree.h"
 #include "sim/show/objectives.h"
 
-/* Returns the set of harms that occurred in any run. */
 uint32_t sweep_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
@@ -14,7 +13,6 @@ uint32_t sweep_harms(const struct sweep *sweep)
     return harms;
 }
 
-/* Returns the set of harms that occurred, except mere consequences of a more serious harm. */
 uint32_t sweep_primary_harms(const struct sweep *sweep)
 {
     uint32_t harms = 0;
@@ -31,8 +29,6 @@ uint32_t sweep_unexpected_harms(const struct sweep *sweep)
     return harms;
 }
 
-/* Returns the number of runs that failed because the scenario's "strict" option forbids one of
- * their harms. */
 uint64_t sweep_count_strict_failures(const struct sweep *sweep)
 {
     uint64_t runs = 0;
@@ -42,7 +38,6 @@ uint64_t sweep_count_strict_failures(const struct sweep *sweep)
     return runs;
 }
 
-/* Returns the sweep's traffic-light colour. `status` is its exit status. */
 enum light sweep_light(const struct sweep *sweep, int status)
 {
     return light_of(status == verdict_status(VERDICT_PASS),
@@ -63,15 +58,12 @@ static const char *warning_about_objectives(const struct sweep *sweep)
     return other_reason ? NULL : objectives_amber_reason(&sweep->objectives);
 }
 
-/* Returns the words between "PASS" and the warning of a sweep that passes with a warning: ", but "
- * or ", with expected harm: ". */
 const char *sweep_pass_warning_prefix(const struct sweep *sweep)
 {
     return separator_before_harms(!are_all_harms_expected(sweep) ||
                                   warning_about_objectives(sweep));
 }
 
-/* Adds a phrase such as " in 3 of 20 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text)
 {
     must(runs > 0 && runs <= sweep->runs);
@@ -83,8 +75,6 @@ void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text
         text_add(text, " in %s of %s runs", short_count(runs).text, short_count(sweep->runs).text);
 }
 
-/* Returns true if the sweep has unsafe runs, and all of them are failures of the user's code, such
- * as a crash, rather than violations of another safety rule. */
 bool sweep_only_library_failed(const struct sweep *sweep)
 {
     uint64_t runs = 0;
@@ -100,10 +90,10 @@ const char *sweep_unsafe_headline(const struct sweep *sweep)
                                             : "SAFETY BROKEN";
 }
 
-/* Describes one harm, and how many runs had it. An expected harm is marked "as expected", unless
- * all harms are expected: then the headline already says so. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text)
 {
+    /* An expected harm is marked "as expected", unless all harms are expected: then the headline
+     * already says so. */
     const struct harm_runs *harm = &sweep->news[id];
     text_add(text, "%s %s", format_runs_out_of_total(harm->runs, sweep->runs).text,
              harm_summary_phrase(id, sweep_only_library_failed(sweep) ? sweep->scenario : NULL));
@@ -139,7 +129,6 @@ static enum harm_id describe_next_harm(const struct sweep *sweep, uint32_t *left
     return id;
 }
 
-/* Prints a sentence for each of `harms`, most serious first. `opening` begins the first one. */
 void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                                 enum paint paint, struct doc *doc)
 {
@@ -161,7 +150,6 @@ void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, const
     }
 }
 
-/* Adds the sweep's harms as a list separated by semicolons. */
 void sweep_harms_text(const struct sweep *sweep, struct text *text)
 {
     if (sweep->runs == 0)
@@ -172,8 +160,6 @@ void sweep_harms_text(const struct sweep *sweep, struct text *text)
     }
 }
 
-/* Appends to `text` why the sweep passes only with a warning: its harms, or an objective that is
- * undecided or has a value outside its limit. */
 void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
 {
     if (warning_about_objectives(sweep))
@@ -181,8 +167,6 @@ void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
     sweep_harms_text(sweep, text);
 }
 
-/* Adds a sentence on the runs that recovered only after their end, and one on the runs whose
- * liveness check was skipped, if there are such runs. */
 void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text)
 {
     if (sweep->recovered_late)
@@ -197,8 +181,6 @@ void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text
     text_add(text, ", which ended in conditions that do not guarantee a leader.");
 }
 
-/* Adds to the JSON object the sweep's traffic-light colour, its harms, and the number of runs whose
- * liveness was checked. */
 void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int status)
 {
     cJSON_AddStringToObject(object, "light", light_name(sweep_light(sweep, status)));

@@ -71,7 +71,6 @@ static enum join_end add_shard(struct joining *joining, const char *path, const 
     return JOIN_TWO_RUNS;
 }
 
-/* Summarises the runs in several shards' results files as one sweep. */
 enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
                          const struct shards *shards, struct error *error)
 {

@@ -110,14 +110,11 @@ static void print_outage_summary(const struct sweep *sweep, bool verbose, struct
         describe_partition_outages(sweep, doc_paragraph(doc, "OUTAGES", COLUMN));
 }
 
-/* Prints the sweep's lost records, snapshot catch-up and partition outages, if it had any. */
 void sweep_print_outages(const struct sweep *sweep, struct doc *doc)
 {
     print_outage_summary(sweep, true, doc);
 }
 
-/* Prints the sweep's lost records and snapshot catch-up, if it had any. Also prints the partition
- * outages if they clearly outlast the failover. */
 void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc)
 {
     print_outage_summary(sweep, false, doc);

@@ -88,8 +88,8 @@ struct short_text sweep_number(double number);
 /* The same of a rate, in groups of digits: it may be of any size. */
 struct short_text sweep_rate(double number);
 
-/* What the three results do not say: lost records, snapshots, and the times in which partitions
- * could not acknowledge, also under a leader. */
+/* Prints what the three main results omit: lost records, snapshot catch-up, and the times in which
+ * partitions could not acknowledge writes, even with a leader. */
 void sweep_print_outages(const struct sweep *sweep, struct doc *doc);
 /* The same without outages that the failover accounts for. */
 void sweep_print_outages_briefly(const struct sweep *sweep, struct doc *doc);

@@ -90,11 +90,11 @@ void summary_cut_short(struct summary *summary, const struct cut_short *cut);
 
 /* ---- answers.c ---- */
 
-/* Answers the expectations about windows. The others get the answer for a metric that no run had
- * anything to say about, a count of 0 and nothing else, until sweep_compute_check_values has their
- * samples. */
+/* Computes the checks on time windows in sweep.expect. Every other numeric check gets the value for
+ * a metric without samples (a count of 0 and nothing else), until sweep_compute_check_values has
+ * its samples. */
 void sweep_init_check_values(struct sweep *sweep, const struct totals *totals);
-/* Answers what sweep.expect asks of that summary's metric. */
+/* Computes the value of each check in sweep.expect that refers to this summary's metric. */
 void sweep_compute_check_values(struct sweep *sweep, const struct totals *totals,
                                 const struct summary *summary, const struct samples *samples);
 

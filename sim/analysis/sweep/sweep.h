@@ -155,7 +155,8 @@ int sweep_status(const struct sweep *sweep, const struct expectation_result *fin
 
 /* The harms that any run has, and those that any run has without expecting them. */
 uint32_t sweep_harms(const struct sweep *sweep);
-/* Those that pages print: see `news`. */
+/* The primary harms, which reports print, leave out mere consequences of a more serious harm: see
+ * `news`. */
 uint32_t sweep_primary_harms(const struct sweep *sweep);
 uint32_t sweep_unexpected_harms(const struct sweep *sweep);
 /* Strict runs that failed for an unexpected harm. */
@@ -165,21 +166,25 @@ enum light sweep_light(const struct sweep *sweep, int status);
 /* What follows "PASS" in amber, before sweep_describe_pass_warning: ", but " or ", with expected
  * harm: ". */
 const char *sweep_pass_warning_prefix(const struct sweep *sweep);
-/* Adds why it is amber: its harms, or else an undecided objective. */
+/* Appends why the sweep passes only with a warning (amber): its harms, or else an objective that is
+ * undecided or has a value outside its limit. */
 void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text);
-/* Is each of the unsafe runs one in which the library failed, and no rule broke before? */
+/* Returns true if the sweep has unsafe runs, and in each of them the user's library failed, such as
+ * by crashing, before any safety rule was broken. */
 bool sweep_only_library_failed(const struct sweep *sweep);
 /* For the unsafe runs: "SAFETY BROKEN", "LIBRARY FAILED" or "ELECTOR FAILED". */
 const char *sweep_unsafe_headline(const struct sweep *sweep);
 /* Adds "term churn in 3 of 40 runs" for one of sweep->news. */
 void sweep_harm_text(const struct sweep *sweep, enum harm_id id, struct text *text);
-/* Adds that for all of them, the gravest first, and what an older store lacks; or nothing. */
+/* Adds sweep_harm_text for each of the sweep's harms, if any, most serious first and separated by
+ * semicolons. Also says what an older results file lacks. */
 void sweep_harms_text(const struct sweep *sweep, struct text *text);
-/* The same for these harms, each as a sentence on its own line. `opening` begins the first, unless
- * it is NULL. */
+/* Prints sweep_harm_text for each of `harms`, most serious first, as a sentence on its own line.
+ * `opening` begins the first, unless it is NULL. */
 void sweep_print_harm_sentences(const struct sweep *sweep, uint32_t harms, const char *opening,
                                 enum paint paint, struct doc *doc);
-/* Adds a sentence on the runs whose liveness was judged, unless that is all of them. */
+/* Adds a sentence on the runs that recovered only after their end, and one on the runs whose
+ * liveness check was skipped, if there are such runs. */
 void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text);
 /* Adds " in 3 of 40 runs" or " in all 40 runs". */
 void sweep_runs_text(const struct sweep *sweep, uint64_t runs, struct text *text);
@@ -191,14 +196,16 @@ void sweep_add_harms_to_json(cJSON *object, const struct sweep *sweep, int statu
 /* Runs that are added up one by one, in any order. Their values wait in a temporary file. */
 struct totals;
 struct totals *totals_new(const struct columns *columns, const struct seed_range *range);
-/* The sweep gets no summaries of partition[start], unless it has an expectation of them. In a large
- * cluster they are nearly all samples. Call it before runs are added. */
+/* Excludes each partition's first election (partition[start]) from the statistics, unless an
+ * objective or a check in sweep.expect refers to those elections. In a large cluster they are
+ * nearly all samples. Call it before runs are added. */
 void totals_omit_startup_elections(struct totals *totals);
 /* totals_finish will fill these curves. Call it before runs are added. */
 void totals_keep_curves(struct totals *totals, struct result_curves *curves);
 /* Adds a run, as columns_pack packed it. */
 void totals_add(struct totals *totals, const struct bytes *packed);
-/* Adds all that the store has of the range. False: store_error. */
+/* Adds the stored runs in the sweep's range of seeds. Returns false on failure; store_error then
+ * has the reason. */
 bool totals_read(struct totals *totals, struct store *store);
 /* Fills the sweep, and frees the totals. */
 void totals_finish(struct totals *totals, struct sweep *sweep);
@@ -212,8 +219,8 @@ struct shards {
     struct seed_range range;
 };
 enum join_end { JOINED, JOIN_REFUSED, JOIN_TWO_RUNS };
-/* Reads them as one sweep. Seeds that several have must agree in their hash. The caller closes the
- * sweep, also after a failure, which `error` names. */
+/* Reads the shards' results files as one sweep. A seed that is in several files must have the same
+ * hash in each. Sets `error` on failure. The caller closes the sweep in either case. */
 enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
                          const struct shards *shards, struct error *error);
 

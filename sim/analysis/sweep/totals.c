@@ -8,7 +8,6 @@
 #include "sim/analysis/sweep/parts.h"
 #include "sim/observe/measure/service.h"
 
-/* Returns the index of the metric with this name, or pools->count if there is none. */
 uint32_t pools_find(const struct pools *pools, const char *name)
 {
     uint32_t column = 0;
@@ -51,14 +50,11 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
     return totals;
 }
 
-/* Asks totals_finish to also write percentile curves to `curves`. */
 void totals_keep_curves(struct totals *totals, struct result_curves *curves)
 {
     results_keep_curves(totals->results.tally, curves);
 }
 
-/* Excludes each partition's first election, at startup, from the statistics, unless an objective or
- * a check in sweep.expect refers to those elections. */
 void totals_omit_startup_elections(struct totals *totals)
 {
     totals->without_starts = !columns_need_starts(totals->columns);
@@ -321,7 +317,6 @@ static bool predates_metric(const struct totals *totals, const struct result *ru
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
 
-/* Adds one serialised run to the sweep's statistics. */
 void totals_add(struct totals *totals, const struct bytes *packed)
 {
     unpack_begin(&totals->unpacking, totals->columns, packed);
@@ -361,7 +356,6 @@ static void add_stored_run(void *totals, const struct bytes *packed)
     totals_add(totals, packed);
 }
 
-/* Adds the stored runs in the sweep's range of seeds to its statistics. */
 bool totals_read(struct totals *totals, struct store *store)
 {
     struct text where = {0};
@@ -475,7 +469,6 @@ static void free_totals(struct totals *totals)
     free(totals);
 }
 
-/* Writes the final statistics to `sweep`, and frees `totals`. */
 void totals_finish(struct totals *totals, struct sweep *sweep)
 {
     const struct ranking *worst = choose_worst_runs_ranking(totals);

@@ -47,8 +47,6 @@ static void render_example_run(void *context, const char *delays)
     must(fclose(out) == 0);
 }
 
-/* Returns true if the rate of needless elections is provably within the allowed rate. The proof
- * requires measured delays. */
 bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless)
 {
     return needless->bounds.high <= tune->demands.a_day && !tune->placeholders;
@@ -100,8 +98,6 @@ static void print_election_rate_json(const struct needless *needless, const stru
     cJSON_Delete(tree);
 }
 
-/* Estimates the rate of needless elections with the scenario's current timeouts, prints a report as
- * text or JSON, and returns the estimate. */
 struct needless tune_report_current_timeouts(const struct tune_report *report, bool json, FILE *out)
 {
     struct example example = {run_new(), strip_new(), evidence_new(), .report = report};

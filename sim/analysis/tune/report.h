@@ -17,10 +17,12 @@ struct tune_report {
 };
 
 void tune_page(const struct tune_report *report, FILE *out);
-/* Measures only the scenario's own timeouts, without tune_run, and prints the result. */
+/* Estimates the rate of needless elections with only the scenario's own timeouts, without tune_run.
+ * Prints the result and returns the estimate. */
 struct needless tune_report_current_timeouts(const struct tune_report *report, bool json,
                                              FILE *out);
-/* Placeholder delays cannot show that the rate is within the limit. */
+/* Returns true if the rate of needless elections is provably within the limit. The proof requires
+ * measured delays, not placeholders. */
 bool tune_rate_is_within_limit(const struct tune *tune, const struct needless *needless);
 /* "raftsim-tune/1". The caller owns it. */
 cJSON *tune_tree(const struct tune_report *report);

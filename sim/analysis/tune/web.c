@@ -142,7 +142,6 @@ static bool write_page(const struct tune_report *report, const char *folder, con
     return ok && drawn;
 }
 
-/* Writes the web page for a result of `raftsim tune` into the folder: index.html and its charts. */
 enum drawn tune_web(const void *report, const char *folder, const char *prefix, struct error *error)
 {
     enum drawn drawn = tune_draw(report, folder, prefix, error);

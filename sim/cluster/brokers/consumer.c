@@ -216,7 +216,6 @@ static void on_request_event(struct world *world, struct consumer *consumer,
     }
 }
 
-/* Handles a consumer's poll timer, or an event for one of its requests. */
 void consumer_handle_event(struct world *world, struct event *event)
 {
     struct consumer *consumer = consumer_of(world, (uint32_t)event->number);

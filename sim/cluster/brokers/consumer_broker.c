@@ -189,7 +189,6 @@ static bool receive_request(struct world *world, struct consumer *consumer,
     return true;
 }
 
-/* Handles a consumer's request at its broker, on arrival or after it has waited there. */
 void consumer_serve(struct world *world, struct consumer *consumer,
                     struct consumer_request *request, struct event *event)
 {
@@ -237,7 +236,6 @@ static void on_partition_change(void *state, const struct cluster_state *cluster
     }
 }
 
-/* Subscribes to partition changes, in order to wake the consumers' parked requests. */
 void consumers_watch(struct world *world)
 {
     cluster_subscribe(&world->state,
@@ -265,7 +263,6 @@ static void reset_connections(struct world *world, struct consumer *consumer, ui
     }
 }
 
-/* Resets every consumer's connections to a broker whose process has ended. */
 void consumers_reset_connections(struct world *world, uint32_t broker)
 {
     uint32_t count = world->state.brokers->consumers ? world->state.scenario->client_count : 0;

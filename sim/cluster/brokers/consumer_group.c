@@ -49,7 +49,6 @@ static void send_group_request(struct world *world, struct consumer *consumer)
     request_send(world, consumer, &member->request, api, member->coordinator);
 }
 
-/* Sends the consumer-group request that is due, if any, and updates consumer->blocked. */
 void member_poll(struct world *world, struct consumer *consumer)
 {
     const struct group_member *member = &consumer->member;
@@ -64,10 +63,10 @@ void member_poll(struct world *world, struct consumer *consumer)
     consumer->blocked = blocked;
 }
 
-/* Handles the answer to FindCoordinator: adopts the named coordinator, or retries the lookup later.
- * The back-off between lookups does not grow, because Kafka resets the back-off at each poll. */
 void member_on_coordinator_found(struct world *world, struct consumer *consumer)
 {
+    /* The back-off between lookups does not grow, because Kafka resets the back-off at each
+     * poll. */
     struct group_member *member = &consumer->member;
     uint64_t now_ns = world->state.now_ns;
     if (!member->named)
@@ -99,12 +98,11 @@ static void forget_coordinator_and_back_off(struct world *world, struct consumer
     emit_coordinator_change(world, consumer, COORDINATOR_LOST);
 }
 
-/* Handles the coordinator's answer, or the loss of the connection (ANSWER_NOTHING). A consumer that
- * must rejoin keeps its offsets, whereas a real consumer would rewind to its committed offsets. The
- * rewind is left out because it would delay no new record: a single fetch would return both the old
- * and the new records. */
 void member_on_reply(struct world *world, struct consumer *consumer, enum produce_answer answer)
 {
+    /* A consumer that must rejoin keeps its offsets, whereas a real consumer would rewind to its
+     * committed offsets. The rewind is left out because it would delay no new record: a single
+     * fetch would return both the old and the new records. */
     struct group_member *member = &consumer->member;
     if (answer == ANSWER_NOTHING)
         request_metadata_refresh(world, &consumer->client);

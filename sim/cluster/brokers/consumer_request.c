@@ -1,7 +1,6 @@
 /* Implements a consumer's timer and sends its requests, like Kafka's ConsumerNetworkClient. */
 #include "sim/cluster/brokers/consumer.h"
 
-/* Returns true if `at_ns` has been reached. Otherwise schedules a poll for that time. */
 bool consumer_due_or_schedule(struct world *world, struct consumer *consumer, uint64_t at_ns)
 {
     if (at_ns <= world->state.now_ns)
@@ -38,8 +37,6 @@ struct record make_request_trace_record(enum record_kind kind, const struct cons
                            .value = request->number};
 }
 
-/* Puts one message on the network. `what` selects the request itself (ANSWER_REQUEST), a connection
- * reset in place of an answer (ANSWER_NOTHING), or else the broker's answer. */
 void request_transmit(struct world *world, struct consumer *consumer,
                       const struct consumer_request *request, enum produce_answer what)
 {
@@ -70,7 +67,6 @@ void request_send(struct world *world, struct consumer *consumer, struct consume
     request_transmit(world, consumer, request, ANSWER_REQUEST);
 }
 
-/* Marks the request as no longer in flight. */
 void request_end(struct consumer *consumer, struct consumer_request *request)
 {
     consumer->client.links[request->to].requests -= request->api < API_JOIN;

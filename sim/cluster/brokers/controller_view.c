@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Clears the view for a node that has just started, and increases view->round. */
 void view_reset(struct controller_view *view, const struct metadata *applied,
                 const struct elector_options *options)
 {
@@ -30,7 +29,6 @@ void view_close(struct controller_view *view)
 
 /* ---- sessions ---- */
 
-/* Returns the heartbeat history of the broker's registered incarnation, or {0}. */
 struct view_session view_session_of(const struct controller_view *view, uint32_t broker)
 {
     uint64_t incarnation = view->intended.brokers[broker].incarnation;
@@ -43,11 +41,10 @@ static uint64_t elapsed_ns(const struct controller_view *view, uint64_t at_ns)
     return view->now_ns - min_u64(at_ns, view->now_ns);
 }
 
-/* Returns the longest time without a heartbeat that a correct elector could measure for the broker.
- * Such an elector starts sessions at its election, and ignores heartbeats that arrive out of order
- * or before it is active. */
 uint64_t view_longest_silence_ns(const struct controller_view *view, uint32_t broker)
 {
+    /* The longest time is measured by an elector that starts sessions at its election, and ignores
+     * heartbeats that arrive out of order or before it is active. */
     return elapsed_ns(view, max_u64(view_session_of(view, broker).renewed_ns, view->elected_ns));
 }
 
@@ -134,7 +131,6 @@ static void receive_heartbeat(struct controller_view *view, const struct elector
 
 /* ---- partitions ---- */
 
-/* Returns a mask of the partition's replica positions whose brokers are registered and unfenced. */
 uint16_t view_unfenced_replicas(const struct controller_view *view, uint32_t partition)
 {
     const struct metadata_layout *layout = view->applied->layout;
@@ -222,7 +218,6 @@ static void sync_with_applied_metadata(struct controller_view *view)
     }
 }
 
-/* Updates the view of what the elector knows, after the elector was given `input`. */
 void view_receive(struct controller_view *view, const struct elector_input *input)
 {
     advance_clock(view, input->now_ns);
@@ -269,12 +264,11 @@ static uint32_t apply_to_intended_metadata(struct controller_view *view,
     return metadata_apply(&view->intended, command, view->intended.applied + 1, NULL, NULL);
 }
 
-/* If the command registers, fences or unfences a broker, applies that to view->intended, the
- * metadata that includes commands in flight. Also cancels the permits that would still allow the
- * elector to reverse the command for an outdated reason. Fencing cancels the permit to unfence.
- * Unfencing cancels the permit to fence. Registering cancels both. */
 void view_apply_broker_state(struct controller_view *view, const struct metadata_command *command)
 {
+    /* Besides updating the broker, cancel the permits that would let the elector reverse the
+     * command for an outdated reason. Fencing cancels the permit to unfence, unfencing cancels the
+     * permit to fence, and registering cancels both. */
     if (command->kind == METADATA_CHANGE)
         return;
     struct view_broker *broker = &view->brokers[command->broker];

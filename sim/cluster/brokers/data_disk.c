@@ -103,8 +103,6 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
     return true;
 }
 
-/* If the record or fetch reply must wait for the disk, queues it and returns true. The disk then
- * stores the data later, unless it is full or the broker stops first. */
 bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t record,
                                const struct packet *packet)
 {
@@ -113,7 +111,6 @@ bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t 
            queue_write(world, node, record, packet);
 }
 
-/* Completes the disk write when its timer fires, unless the disk is stalled. */
 void data_disk_written(struct world *world, struct node *node, uint64_t number)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -125,7 +122,6 @@ void data_disk_written(struct world *world, struct node *node, uint64_t number)
         store_batch_and_start_next_write(world, node);
 }
 
-/* Completes an overdue write once the disk stall has ended. */
 void broker_disk_changed(struct world *world, struct node *node)
 {
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
@@ -135,7 +131,6 @@ void broker_disk_changed(struct world *world, struct node *node)
     broker_timer(world, node, BROKER_WRITTEN, world->state.now_ns, disk->writes);
 }
 
-/* Drops the broker's pending writes. */
 void data_disk_forget(struct world *world, uint32_t id)
 {
     struct data_disk *disk = &broker_of(world, id)->disk;
@@ -167,15 +162,12 @@ static void sync_old_dirty_records(struct replica *replica, uint64_t now_ns)
         cache->synced = replica->end;
 }
 
-/* Marks the records that have been dirty for DIRTY_NS as synced, and notes the time of the next
- * append. Call it just before that append. */
 void page_cache_prepare_append(struct replica *replica, uint64_t now_ns)
 {
     sync_old_dirty_records(replica, now_ns);
     replica->cache.stored_ns = now_ns;
 }
 
-/* Marks the whole log as synced, if its topic flushes every write. */
 void page_cache_flush(struct world *world, struct replica *replica, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;
@@ -196,7 +188,6 @@ static uint64_t log_end_after_power_loss(const struct world *world, const struct
     return chance_between(chance_draw(key, node->state.incarnation), synced, replica->end - 1);
 }
 
-/* After a power loss, drops all or some of the broker's unsynced records. */
 void broker_lose_cache(struct world *world, uint32_t id, enum cache_loss loss)
 {
     struct node *node = &world->nodes[id];

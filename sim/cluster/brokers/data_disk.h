@@ -7,8 +7,8 @@
 #include "sim/cluster/world/broker_hooks.h"
 
 /* Call this before storing a client's `record` or a fetch reply (`packet`). If the write must wait
- * for the disk, queues it and returns true. The disk then stores the data later, or loses it if the
- * broker stops first. */
+ * for the disk, queues it and returns true. The disk then stores the data later, unless it is full
+ * or the broker stops first. */
 bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t record,
                                const struct packet *packet);
 /* Handles BROKER_WRITTEN, the timer that ends a write. */

@@ -140,9 +140,6 @@ static void send_fetch(struct world *world, struct node *node, uint32_t leader,
     send_message(world, node, leader, RAFT_MSG_FETCH, draft);
 }
 
-/* Makes the replica fetch from its partition's current leader. Stops fetching if this broker is the
- * leader, or no longer holds the partition. `anew` restarts fetching even if the leader is
- * unchanged. */
 void fetch_update_source(struct world *world, struct node *node, struct replica *replica, bool anew)
 {
     const struct metadata_partition *known =
@@ -165,8 +162,6 @@ void fetch_update_source(struct world *world, struct node *node, struct replica 
     broker_of(world, node->state.id)->fetches_more = true;
 }
 
-/* If the broker follows new partitions, sends a fetch to each leader that has no fetch in
- * flight. */
 void fetch_start_new_partitions(struct world *world, struct node *node)
 {
     struct broker *broker = broker_of(world, node->state.id);
@@ -207,7 +202,6 @@ static bool is_fetch_in_flight(const struct world *world, uint32_t follower, uin
             transport_oldest_undelivered(world, leader, follower, RAFT_MSG_BIT(FETCH_REPLY)));
 }
 
-/* Resends the fetches that seem lost, and schedules the next such check. */
 void fetch_resend_lost(struct world *world, struct node *node)
 {
     for (uint32_t id = 1; id <= world->state.node_count; id++) {
@@ -263,7 +257,6 @@ static bool apply_partition_reply(struct world *world, struct node *node, struct
     return fetched->kind != FETCHED_RECORDS || fetched->count > 0;
 }
 
-/* Applies a fetch reply to the follower's replicas, and sends the next fetch. */
 void fetch_apply_reply(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
@@ -291,7 +284,6 @@ static struct fetch_session *session_of(const struct world *world, const struct 
     return &broker_of(world, node->state.id)->sessions[follower];
 }
 
-/* Returns the incarnation that the follower reported in its latest fetch. */
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower)
 {
     return session_of(world, node, follower)->incarnation;
@@ -428,8 +420,6 @@ static void park_fetch(struct world *world, struct node *node, uint32_t follower
         schedule_next_fetch_expiry(world);
 }
 
-/* Dequeues the oldest waiting fetch, and puts its leader and follower into `event`. Then schedules
- * the next fetch's timeout. */
 void fetch_take_parked(struct world *world, struct event *event)
 {
     struct parked_fetches *all = &world->state.brokers->parked;
@@ -439,7 +429,6 @@ void fetch_take_parked(struct world *world, struct event *event)
     schedule_next_fetch_expiry(world);
 }
 
-/* Answers the follower's waiting fetch if its maximum wait is over. */
 void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t follower)
 {
     struct fetch_session *session = session_of(world, node, follower);
@@ -447,9 +436,6 @@ void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t fo
         send_fetch_reply(world, node, follower, session, NULL);
 }
 
-/* Queues the partition for the next fetch reply to each follower. If `records` is set, the
- * partition has new records. Followers with a waiting fetch are then listed, so that fetch_wake
- * answers them. */
 void fetch_queue_for_followers(struct world *world, struct node *node,
                                const struct replica *replica, bool records)
 {
@@ -469,7 +455,6 @@ void fetch_queue_for_followers(struct world *world, struct node *node,
     }
 }
 
-/* Answers the waiting fetches for which new records have arrived. */
 void fetch_wake(struct world *world, struct node *node)
 {
     struct brokers *brokers = world->state.brokers;
@@ -547,7 +532,6 @@ static void serve_one_partition_of_fetch(struct world *world, struct node *node,
         in_sync_look(world, node, asked->partition, false);
 }
 
-/* Handles a follower's fetch at the leader: answers it now, or holds it until there are records. */
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet)
 {
     const struct fetch_head *head = (const void *)packet->body;
@@ -587,7 +571,6 @@ void fetch_answered(struct world *world, struct node *node, const struct packet 
 
 /* ---- allocation and reset ---- */
 
-/* Allocates every broker's fetch state. */
 void fetch_open(struct brokers *brokers)
 {
     for (uint32_t id = 1; id <= brokers->broker_room; id++) {
@@ -597,7 +580,6 @@ void fetch_open(struct brokers *brokers)
     }
 }
 
-/* Clears the broker's fetch state, both as a follower and as a leader. */
 void fetch_clear_state(struct brokers *brokers, uint32_t id)
 {
     struct broker *broker = &brokers->items[id];
@@ -611,7 +593,6 @@ void fetch_clear_state(struct brokers *brokers, uint32_t id)
     }
 }
 
-/* Resets the sequence numbers of the broker's fetches to 0. */
 void fetch_reset_sequence_numbers(struct brokers *brokers, uint32_t id)
 {
     for (uint32_t other = 1; other <= brokers->broker_room; other++)

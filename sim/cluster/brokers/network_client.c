@@ -45,16 +45,12 @@ uint64_t client_draw(struct network_client *client)
     return chance_draw(~client->key, client->draws++);
 }
 
-/* Draws a back-off that starts at `first_ns` and doubles with each further failure. It has 20 %
- * jitter, and is at most 1 s. */
 uint64_t client_backoff_ns(struct network_client *client, uint64_t first_ns, uint32_t failures)
 {
     uint64_t ns = exponential_backoff_ns(first_ns, failures > 0 ? failures - 1 : 0, BACKOFF_MAX_NS);
     return min_u64(chance_between(client_draw(client), ns - ns / 5, ns + ns / 5), BACKOFF_MAX_NS);
 }
 
-/* Schedules `event` for `at_ns` and stores the time in `*timer_ns`, unless the timer already fires
- * by then. */
 void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, struct event event)
 {
     if (at_ns >= *timer_ns)
@@ -65,8 +61,6 @@ void client_arm_timer(struct world *world, uint64_t *timer_ns, uint64_t at_ns, s
 
 /* ---- connections ---- */
 
-/* Sends a message between a client and a broker. If it is lost and TCP is not simulated, schedules
- * its retransmission. */
 void link_send(struct world *world, struct client_message *message, uint64_t bits, uint32_t losses)
 {
     struct broker_link *link =
@@ -82,7 +76,6 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
                lost);
 }
 
-/* Returns when a request that was sent at `sent_ns` times out. */
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns)
 {
     uint64_t timeout_ns = client->plan->timeout_ns;
@@ -96,15 +89,12 @@ void link_mark_connected(struct network_client *client, uint32_t broker)
     client->links[broker].failures = 0;
 }
 
-/* Marks the connection as established and past Kafka's ApiVersions handshake. */
 void link_mark_ready(struct network_client *client, uint32_t broker)
 {
     link_mark_connected(client, broker);
     client->links[broker].greeted = true;
 }
 
-/* Closes the client's connection to the broker, fails that connection's requests, and starts the
- * back-off. Also requests a metadata refresh. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct broker_link *link = &client->links[broker];
@@ -127,8 +117,6 @@ void link_close(struct world *world, struct network_client *client, uint32_t bro
 
 /* ---- metadata: at the broker ---- */
 
-/* Returns the partition's leader and epoch as this broker tells them to clients. Under the rule
- * `local_fallback`, a broker that knows no leader names itself. */
 struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t broker,
                                            uint32_t partition)
 {
@@ -182,12 +170,12 @@ static void send_metadata_message(struct world *world, struct network_client *cl
     link_send(world, &message, client_draw(client), client->refresh.losses);
 }
 
-/* Returns true while the broker refuses clients because it has not yet read the metadata log. That
- * lasts until the broker knows the assignment of the first partition in the client's topic. Under
- * the rule `local_fallback`, a broker serves clients even without metadata. */
 bool broker_is_starting(const struct world *world, const struct network_client *client,
                         uint32_t broker)
 {
+    /* The port stays closed until the broker knows the assignment of the first partition in the
+     * client's topic. Under the rule `local_fallback`, a broker serves clients even without
+     * metadata. */
     return !partition_known(world, broker, client->topic->first)->assigned &&
            !world->state.brokers->rules->local_fallback;
 }
@@ -230,8 +218,6 @@ static void serve_metadata(struct world *world, struct network_client *client, s
     send_metadata_message(world, client, ANSWER_ACKED);
 }
 
-/* Counts an answered request. If a metadata request was queued behind that request, the broker now
- * serves the metadata request. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker)
 {
     struct refresh *refresh = &client->refresh;
@@ -241,8 +227,6 @@ void link_count_answer(struct world *world, struct network_client *client, uint3
                    metadata_request_event(client, ANSWER_REQUEST));
 }
 
-/* Sends the client a connection reset if the client's metadata request is at this stopped
- * broker. */
 void send_reset_for_metadata_request(struct world *world, struct network_client *client,
                                      uint32_t broker)
 {
@@ -264,8 +248,6 @@ static uint64_t link_load_rank(const struct broker_link *link, uint64_t now_ns)
     return link->retry_ns <= now_ns ? REQUESTS_MAX + link->closed_ns : UINT64_MAX;
 }
 
-/* Returns the least loaded broker, or 0 if none can be asked. The search skips `first` nodes, so it
- * begins at node id `first` + 1, and wraps around. Ties go to the broker found first. */
 uint32_t least_loaded_broker_from(const struct world *world, const struct network_client *client,
                                   uint32_t first)
 {
@@ -330,11 +312,10 @@ static void send_metadata_request(struct world *world, struct network_client *cl
     send_metadata_message(world, client, ANSWER_REQUEST);
 }
 
-/* If the least loaded connection is ready, sends a metadata request that is due but unsent. A
- * request that was assigned to a connection that is still opening is sent on the ready connection
- * instead, as in Kafka's DefaultMetadataUpdater. */
 void send_waiting_metadata_request(struct world *world, struct network_client *client)
 {
+    /* If the least loaded connection is ready, use it even for a request that was assigned to a
+     * connection that is still opening, as Kafka's DefaultMetadataUpdater does. */
     const struct refresh *refresh = &client->refresh;
     bool waits = refresh->to ? !client->links[refresh->to].greeted
                              : refresh->crowded_out || refresh->retry_ns <= world->state.now_ns;
@@ -377,7 +358,6 @@ static void on_metadata_reply(struct world *world, struct network_client *client
     arm_refresh_timer(world, client);
 }
 
-/* Handles a timer or message event of a client's metadata refresh. */
 void handle_metadata_event(struct world *world, struct event *event)
 {
     struct network_client *client = network_client_of(world, (uint32_t)event->number);

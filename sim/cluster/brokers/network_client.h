@@ -105,15 +105,17 @@ void link_send(struct world *world, struct client_message *message, uint64_t bit
 uint64_t link_deadline_ns(const struct network_client *client, uint32_t broker, uint64_t sent_ns);
 /* Marks the link as connected, because a request has reached the broker's port. */
 void link_mark_connected(struct network_client *client, uint32_t broker);
-/* Marks the link as ready, because the broker's process has read a request. */
+/* Marks the link as ready (established and past Kafka's ApiVersions handshake), because the
+ * broker's process has read a request. */
 void link_mark_ready(struct network_client *client, uint32_t broker);
 /* Counts one more answered request on the connection. If a metadata request was queued behind that
  * request, the broker now serves it. */
 void link_count_answer(struct world *world, struct network_client *client, uint32_t broker);
 /* Closes the connection after a failure or timeout, fails that connection's requests, and starts
- * the back-off. */
+ * the back-off. Also requests a metadata refresh. */
 void link_close(struct world *world, struct network_client *client, uint32_t broker);
-/* Returns the partition's leader and epoch as this broker reports them to clients. */
+/* Returns the partition's leader and epoch as this broker reports them to clients. Under the rule
+ * `local_fallback`, a broker that knows no leader names itself. */
 struct leader_and_epoch leader_reported_by(const struct world *world, uint32_t broker,
                                            uint32_t partition);
 /* Requests a metadata refresh, which is sent as soon as the back-off allows. */

@@ -44,8 +44,6 @@ static void save_call_if_first_violation(const struct world *world, bool was_bro
         world->state.stream->blamed = exchange_describe(&world->state, source);
 }
 
-/* If command `id` has just caused the first violation, makes the failure report quote that
- * command. */
 void own_elector_quote_if_violated(const struct world *world, bool was_broken, uint64_t id,
                                    uint32_t partition)
 {
@@ -120,8 +118,6 @@ static enum metadata_reason infer_change_reason(const struct controller_view *vi
     return view->options->rebalance_ns ? METADATA_PREFERRED : METADATA_TIMEOUT;
 }
 
-/* Returns why a user's elector made a partition change, as inferred by infer_change_reason. The
- * change is element `position` of the changes in command `id`. */
 enum metadata_reason own_elector_get_change_reason(const struct own_elector *own, uint64_t id,
                                                    uint32_t position)
 {
@@ -189,8 +185,6 @@ static void record_and_check_command(struct world *world, struct metadata_comman
         command->reason = own->reasons[reasons];
 }
 
-/* Records how a user's elector answered `input`, and passes the commands in that answer to the
- * safety rules. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output)
 {

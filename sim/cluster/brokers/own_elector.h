@@ -43,8 +43,9 @@ struct own_elector *own_elector_new(uint32_t node_count);
 void own_elector_forget_run(struct own_elector *own);
 void own_elector_free(struct own_elector *own);
 
-/* Processes the elector's answer to `input`, and infers a reason for each command and change. Call
- * it before the commands are added to brokers.commands. */
+/* Processes the elector's answer to `input`, infers a reason for each command and change, and
+ * passes the commands to the safety rules. Call it before the commands are added to
+ * brokers.commands. */
 void own_elector_answered(struct world *world, struct node *node, const struct elector_input *input,
                           struct elector_output *output);
 /* Returns the inferred reason for a partition change: element `position` of the changes in command

@@ -158,32 +158,39 @@ void replica_expire(struct world *world, struct node *node, uint32_t partition);
 
 /* ---- sim/cluster/brokers/fetch.c: followers that know leader epochs fetch ---- */
 
-/* The replica fetches from whom its metadata names as leader; `anew`: in another epoch. */
+/* Makes the replica fetch from the leader that its metadata names. Stops fetching if this broker is
+ * the leader, or no longer holds the partition. `anew` is for a new epoch: it restarts fetching
+ * even if the leader is unchanged. */
 void fetch_update_source(struct world *world, struct node *node, struct replica *replica,
                          bool anew);
-/* Fetches what it was told to follow, where no fetch is under way. */
+/* If the broker follows new partitions, sends a fetch to each leader that has no fetch in
+ * flight. */
 void fetch_start_new_partitions(struct world *world, struct node *node);
-/* The next answer to each follower includes this partition; with records, fetch_wake sends it. */
+/* Queues the partition for the next fetch reply to each follower. Set `records` if the partition
+ * has new records; fetch_wake then answers the waiting fetches. */
 void fetch_queue_for_followers(struct world *world, struct node *node,
                                const struct replica *replica, bool records);
 /* The broker has stored a whole request: it answers the parked fetches that now have records. */
 void fetch_wake(struct world *world, struct node *node);
-/* A fetch, or its answer, has arrived. */
+/* These handle the arrival of a fetch at the leader, and of its answer at the follower. The leader
+ * answers at once, or holds the fetch until there are records. */
 void fetch_serve(struct world *world, struct node *node, const struct packet *packet);
 void fetch_answered(struct world *world, struct node *node, const struct packet *packet);
-/* Stores what an answer brings, and fetches on. */
+/* Applies a fetch reply to the follower's replicas, and sends the next fetch. */
 void fetch_apply_reply(struct world *world, struct node *node, const struct packet *packet);
-/* BROKER_FETCH. */
+/* Handles BROKER_FETCH: resends the fetches that seem lost, and schedules the next such check. */
 void fetch_resend_lost(struct world *world, struct node *node);
-/* BROKER_PARKED of no node: it becomes that of the fetch which is due, and the next is planned. */
+/* Handles a BROKER_PARKED event that has no node. Dequeues the oldest waiting fetch, which is due,
+ * and puts its leader and follower into `event`. Then schedules the next fetch's timeout. */
 void fetch_take_parked(struct world *world, struct event *event);
-/* BROKER_PARKED. */
+/* Handles BROKER_PARKED: answers the follower's waiting fetch if its maximum wait is over. */
 void fetch_answer_if_expired(struct world *world, struct node *node, uint32_t follower);
-/* Makes the memory of all brokers. */
+/* Allocates every broker's fetch state. */
 void fetch_open(struct brokers *brokers);
-/* The broker stops: what it knew of fetches is gone. */
+/* Clears the broker's fetch state, both as a follower and as a leader. Call it when the broker
+ * stops. */
 void fetch_clear_state(struct brokers *brokers, uint32_t id);
-/* Another run begins. */
+/* Resets the sequence numbers of the broker's fetches to 0 for a new run. */
 void fetch_reset_sequence_numbers(struct brokers *brokers, uint32_t id);
 /* The session's incarnation: which start of the follower sent its latest fetch; 0: none did. */
 uint64_t fetch_incarnation(const struct world *world, const struct node *node, uint32_t follower);
@@ -201,11 +208,14 @@ void replicate_list(struct world *world, struct node *node, uint32_t partition);
 
 /* ---- sim/cluster/brokers/producer.c ---- */
 
-/* A client's next record. */
+/* Produces the client's next record, for the next partition in round-robin order. */
 void producer_tick(struct world *world, uint32_t number);
-/* EVENT_PRODUCE. */
+/* Handles EVENT_PRODUCE: a producer's timer, or the arrival or loss of one of its requests or
+ * answers. */
 void producer_event(struct world *world, struct event *event);
-/* The broker answers; the client hears of it later. */
+/* Sets the broker's result for one record, and answers the request once all its records have a
+ * result. The client receives the answer later. With acks=0 there is no answer, and a refusal
+ * closes the connection. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
                      enum produce_answer answer);
 /* The broker's process has ended: its machine resets the connections that await an answer. */
@@ -215,7 +225,8 @@ void producers_free(struct world *world);
 
 /* ---- sim/cluster/brokers/prefetch.c ---- */
 
-/* A record is produced to this partition: prefetches what it and the next ones will need. */
+/* Loads the state of this partition and the next few into the CPU caches. Call it when a record is
+ * produced to this partition. */
 void prefetch_partitions(const struct world *world, uint32_t partition);
 
 /* ---- hooks of the world: see sim/cluster/world/broker_hooks.h ---- */

@@ -103,7 +103,6 @@ static void prefetch_pending_reply(const struct brokers *brokers, uint32_t parti
     }
 }
 
-/* Loads the state of the next few partitions into the CPU caches. */
 void prefetch_partitions(const struct world *world, uint32_t partition)
 {
     const struct brokers *brokers = world->state.brokers;

@@ -71,8 +71,6 @@ void producers_free(struct world *world)
     free(world->state.brokers->producers);
 }
 
-/* Returns the total size of `*count` records from `offset` on. Lowers `*count` if they do not fit
- * in one fetch reply. */
 uint64_t records_bytes(const struct world *world, const struct replica *replica, uint64_t offset,
                        uint64_t *count)
 {
@@ -536,7 +534,6 @@ static bool apply_new_metadata(struct world *world, uint32_t number)
 
 /* ---- events ---- */
 
-/* Produces the client's next record, for the next partition in round-robin order. */
 void producer_tick(struct world *world, uint32_t number)
 {
     struct brokers *brokers = world->state.brokers;
@@ -622,7 +619,6 @@ static void on_reply_or_connection_failure(struct world *world, struct producer 
     run_sender(world, producer);
 }
 
-/* Handles a producer's timer, or the arrival or loss of one of its requests or answers. */
 void producer_event(struct world *world, struct event *event)
 {
     uint32_t number = (uint32_t)event->number;

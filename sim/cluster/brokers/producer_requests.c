@@ -25,7 +25,6 @@ static const struct request *requests_end(const struct producer *producer, uint3
     return producer->pipelines[broker].requests + producer->client.links[broker].requests;
 }
 
-/* Returns the produce request that the event refers to, or NULL if it is no longer in flight. */
 struct request *pipeline_find_request(const struct producer *producer, const struct event *event)
 {
     struct request *requests = producer->pipelines[event->node].requests;
@@ -48,8 +47,6 @@ static void emit_for_each_record(struct world *world, uint32_t first, struct rec
     }
 }
 
-/* Sends the message that `what` selects: the produce request (ANSWER_REQUEST), the broker's answer
- * (ANSWER_ACKED), or a connection reset in place of an answer (ANSWER_NOTHING). */
 void pipeline_transmit(struct world *world, const struct request *request, uint32_t broker,
                        enum produce_answer what)
 {
@@ -78,7 +75,6 @@ void pipeline_transmit(struct world *world, const struct request *request, uint3
     link_send(world, &message, chance_draw(key, tries * 2 + asks), request->losses);
 }
 
-/* Resends a lost produce request, or its lost answer. */
 void pipeline_retransmit(struct world *world, const struct producer *producer,
                          struct request *request, uint32_t broker)
 {
@@ -130,11 +126,11 @@ static void handle_produce_request(struct world *world, struct node *node, uint3
     fetch_wake(world, node);
 }
 
-/* Handles a produce request that reaches its broker. The producer does not track requests with
- * acks=0, which get no answer, so a temporary struct stands in for them. */
 void pipeline_on_request_arrival(struct world *world, struct producer *producer,
                                  struct event *event)
 {
+    /* The producer does not track requests with acks=0, which get no answer, so a temporary struct
+     * stands in for them. */
     struct node *node = &world->nodes[event->node];
     const struct pipeline *pipeline = &producer->pipelines[event->node];
     struct request unkept = {.first = (uint32_t)event->number, .tries = 1};
@@ -166,12 +162,12 @@ void pipeline_on_request_arrival(struct world *world, struct producer *producer,
     handle_produce_request(world, node, request->first);
 }
 
-/* Lets the broker handle the next queued request when the producer times out its oldest request and
- * disconnects. A real broker does the same. Its own timeout for the oldest request (DelayedProduce)
- * ends at about that time. It notices the closed connection only when it sends an answer. */
 void pipeline_serve_next_on_timeout(struct world *world, const struct producer *producer,
                                     uint32_t broker)
 {
+    /* A real broker also handles the next queued request. Its own timeout for the oldest request
+     * (DelayedProduce) ends at about this time, and it notices the closed connection only when it
+     * sends an answer. */
     const struct pipeline *pipeline = &producer->pipelines[broker];
     const struct request *next = &pipeline->requests[1];
     struct node *node = &world->nodes[broker];
@@ -201,12 +197,11 @@ static void answer_finished_requests(struct world *world, struct producer *produ
     }
 }
 
-/* Sets the broker's result for one record, and answers the request once all its records have a
- * result. The result is traced now, because the safety rules must check the broker's state at this
- * moment. With acks=0 there is no answer, and a refusal closes the connection. */
 void producer_answer(struct world *world, uint32_t record, uint32_t broker,
                      enum produce_answer answer)
 {
+    /* The result is traced now, because the safety rules must check the broker's state at this
+     * moment. */
     struct produced *produced = record_of(world, record);
     struct producer *producer = producer_of(world, produced->client);
     if (produced->acks == ACKS_NONE && answer != ANSWER_ACKED)
@@ -227,7 +222,6 @@ void producer_answer(struct world *world, uint32_t record, uint32_t broker,
     answer_finished_requests(world, producer, broker);
 }
 
-/* Resets every producer's connection to a broker whose process has ended. */
 void producers_reset(struct world *world, uint32_t broker)
 {
     for (uint32_t number = 1; number <= world->state.brokers->producer_count; number++) {

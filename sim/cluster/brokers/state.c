@@ -33,7 +33,6 @@ static void clear_finished_record_fields(void *rows)
 
 const struct row_type produced_type = {sizeof(struct produced), clear_finished_record_fields, NULL};
 
-/* Appends a record to the run's list of produced records, and returns its number, from 1. */
 uint32_t produced_add(struct brokers *brokers, struct produced produced)
 {
     must(brokers->records.count < UINT32_MAX);
@@ -41,7 +40,6 @@ uint32_t produced_add(struct brokers *brokers, struct produced produced)
     return (uint32_t)brokers->records.count;
 }
 
-/* Returns the running, unblocked broker that leads the partition in the highest epoch, or 0. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;

@@ -289,10 +289,10 @@ static inline struct produced *produced_at(const struct brokers *brokers, uint64
     return packed_at(&brokers->records, &produced_type, number - 1);
 }
 
-/* Appends a produced record, and returns its number. */
+/* Appends a produced record, and returns its number, counted from 1. */
 uint32_t produced_add(struct brokers *brokers, struct produced produced);
 
-/* Returns the running broker that leads the partition in the highest epoch, or 0. */
+/* Returns the running, unblocked broker that leads the partition in the highest epoch, or 0. */
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition);
 /* Returns the broker's replica of the partition, or NULL if it has none. */
 static inline struct replica *broker_replica(const struct cluster_state *cluster, uint32_t broker,

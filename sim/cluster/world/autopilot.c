@@ -149,7 +149,6 @@ static void run_autopilot(struct world *world, const struct node *leader)
                (struct raft_input){.kind = RAFT_PROPOSE, .value = raft_change_id(&change)});
 }
 
-/* Schedules the leader's next membership check, unless one is already scheduled. */
 void autopilot_schedule_check(struct world *world)
 {
     if (!world->autopilot.scheduled)
@@ -170,8 +169,6 @@ void autopilot_run_check(struct world *world)
             autopilot_schedule_check(world);
 }
 
-/* Asks for the removal of a node that is shutting down. Returns true while the node must wait for
- * its removal. */
 bool autopilot_leave(struct world *world, struct node *node)
 {
     const struct cluster_state *cluster = &world->state;
@@ -189,7 +186,6 @@ bool autopilot_leave(struct world *world, struct node *node)
     return true;
 }
 
-/* Stops autopilot from managing this node, so that it does not undo an operator's change. */
 void autopilot_forget(struct world *world, uint32_t id)
 {
     struct seat *seat = &world->nodes[id].seat;

@@ -24,7 +24,6 @@ void bandwidth_free(struct world *world)
     packed_close(&world->bandwidth.command_bytes);
 }
 
-/* Stores the size of the most recently numbered client command, for message_bytes. */
 void set_command_size(struct world *world, uint64_t bytes)
 {
     struct bandwidth *bandwidth = &world->bandwidth;
@@ -35,10 +34,10 @@ void set_command_size(struct world *world, uint64_t bytes)
     *size = (uint32_t)bytes;
 }
 
-/* Returns the message's size, including the commands or snapshot that it carries. The commands are
- * looked up in the sender's log, because only the Raft backend can decode the message body. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label)
 {
+    /* The commands are looked up in the sender's log, because only the Raft backend can decode the
+     * message body. */
     const struct bandwidth *bandwidth = &world->bandwidth;
     uint64_t bytes = label->bytes;
     if (label->kind == RAFT_MSG_SNAPSHOT && !world->nodes[label->from].state.backend.fetches)
@@ -71,11 +70,11 @@ static uint64_t sending_ns(uint64_t bytes, uint64_t rate)
     return seconds * NS_PER_S + rest / rate * NS_PER_MS + rest % rate * NS_PER_MS / rate;
 }
 
-/* Queues the message at the sender, on the link and at the receiver. Its delay is the longest of
- * the three waits, not their sum. Returns false if it is a TCP packet and a buffer is full. */
 bool bandwidth_enqueue(struct world *world, const struct raft_message *label, uint64_t bytes,
                        struct fate *fate)
 {
+    /* The delay is the longest of the waits at the sender, on the link and at the receiver, not
+     * their sum. */
     const struct scenario *scenario = world->state.scenario;
     size_t row = (size_t)label->from * world->state.stride;
     const struct {

@@ -9,7 +9,8 @@ void bandwidth_free(struct world *world);
 
 /* Records the size of the most recently created command. */
 void set_command_size(struct world *world, uint64_t bytes);
-/* Returns the size of a message that is being sent now, including the commands in it. */
+/* Returns the size of a message that is being sent now, including the commands or snapshot in
+ * it. */
 uint64_t message_bytes(const struct world *world, const struct raft_message *label);
 
 /* Queues the bytes at the sender, on the link and at the receiver, and sets fate->queued_ns.

@@ -49,8 +49,6 @@ static bool read_client_message(const struct packet *message, struct client_mess
     return true;
 }
 
-/* Reports the message as lost, and takes ownership of it. If it is a client's request, also
- * schedules the client's failure event. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason)
 {
     const struct raft_message *label = &message->label;
@@ -95,8 +93,6 @@ static void keep_worst_stall(struct packet *message, struct holdup stall)
         message->stall = stall;
 }
 
-/* Queues the message on the TCP stream of the end `name`, and takes ownership of it. Nothing is
- * sent until connection_flush. */
 void connection_write(struct connection *connection, enum end_name name, struct packet *message)
 {
     struct connection_end *end = &connection->ends[name];
@@ -237,7 +233,6 @@ static uint64_t send_due_packets(struct world *world, struct connection *connect
     return world->state.now_ns;
 }
 
-/* Sends the packets that are due at both ends. Returns the time for the next call, or NS_MAX. */
 uint64_t connection_flush(struct world *world, struct connection *connection)
 {
     uint64_t next_ns = NS_MAX;
@@ -264,8 +259,6 @@ static void send_reset(struct world *world, struct connection *connection, enum 
                     &(struct wire){.to = !from, .failure = failure, .tcp.kind = TCP_RESET});
 }
 
-/* Handles an arriving TCP packet, and delivers the messages that it completes. An unreachable end
- * loses the packet, and a closed end answers with a reset. */
 void connection_receive(struct world *world, struct connection *connection, const struct wire *wire)
 {
     struct connection_end *end = &connection->ends[wire->to], *peer = &connection->ends[!wire->to];
@@ -293,8 +286,6 @@ void connection_receive(struct world *world, struct connection *connection, cons
         peer->stall = (struct holdup){0};
 }
 
-/* Closes the end `name`, and records `failure` unless there was an earlier one. With
- * DISCONNECT_RESET, an open and reachable end also sends a reset to its peer. */
 void connection_close(struct world *world, struct connection *connection, enum end_name name,
                       enum disconnect failure)
 {

@@ -15,7 +15,8 @@ struct message_list {
 void messages_push(struct message_list *list, struct packet *message);
 struct packet *messages_pop(struct message_list *list);
 /* Reports the message as lost and takes ownership of it. The reason LOSS_CONNECTION becomes
- * LOSS_DOWN or LOSS_CUT if the receiver is down or the link is cut. */
+ * LOSS_DOWN or LOSS_CUT if the receiver is down or the link is cut. For a client's request, also
+ * schedules the client's failure event. */
 void message_lose(struct world *world, struct packet *message, enum loss_reason reason);
 
 /* The two ends of a connection. SENDER sends requests, and RECEIVER sends replies. Either end may
@@ -60,12 +61,13 @@ static inline bool end_is_closed(const struct connection *connection, enum end_n
 void connection_write(struct connection *connection, enum end_name name, struct packet *message);
 /* Sends what both ends may send now. Returns when to call it again, or NS_MAX for never. */
 uint64_t connection_flush(struct world *world, struct connection *connection);
-/* Handles an arriving packet, and schedules immediate delivery of each message that it
- * completes. */
+/* Handles an arriving packet, and schedules immediate delivery of each message that it completes.
+ * An unreachable end loses the packet, and a closed end answers with a reset. */
 void connection_receive(struct world *world, struct connection *connection,
                         const struct wire *wire);
-/* Closes one end. With DISCONNECT_RESET it sends a reset to the other end, if the machine has
- * power. After a timeout, the other end gets a reset only in reply to its next packet. */
+/* Closes one end, and records `failure` unless there was an earlier one. With DISCONNECT_RESET it
+ * sends a reset to the other end, if the machine has power. After a timeout, the other end gets a
+ * reset only in reply to its next packet. */
 void connection_close(struct world *world, struct connection *connection, enum end_name name,
                       enum disconnect failure);
 

@@ -10,11 +10,10 @@ enum { COMMIT_SYNCS = 2 };
 #define DATABASE_DRAWS (UINT64_C(1) << 42)
 #define SELECT_DRAWS (UINT64_C(1) << 43)
 
-/* Resets the node's database, and decides whether a slow disk can delay applying entries. Applying
- * is never delayed for real processes, users' libraries or brokers, which have their own state
- * machines. */
 void database_start(struct world *world, struct node *node)
 {
+    /* A slow disk never delays applying entries for real processes, users' libraries or brokers,
+     * which have their own state machines. */
     const struct host_options *host = &node->state.host;
     const struct scenario *scenario = world->state.scenario;
     bool waits = host->batch_interval_ns > 0 || host->apply_syncs || host->applies_between_writes;
@@ -104,9 +103,6 @@ static uint64_t commit_before_apply(struct world *world, struct node *node, uint
     return database_is_committing(node) ? 0 : index;
 }
 
-/* Offers the database the entries that Raft has committed, up to `index`. Returns the last index
- * that may be applied now. Returns 0 if no further entry may be applied yet, such as during a
- * database commit. */
 uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t index)
 {
     struct database *database = &node->database;
@@ -130,8 +126,6 @@ uint64_t database_offer_entries(struct world *world, struct node *node, uint64_t
     return index;
 }
 
-/* Starts a database commit, or ends one of its syncs. After the last sync, the node continues to
- * apply entries. A blocked node postpones the event, and a stalled disk postpones a sync's end. */
 void database_handle_event(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
@@ -152,7 +146,6 @@ void database_handle_event(struct world *world, struct event *event)
     }
 }
 
-/* Resumes a database commit that waited for a disk stall to end. */
 void database_resume_after_stall(struct world *world, struct node *node)
 {
     if (!node->database.overdue || node->state.disk.stalls > 0)

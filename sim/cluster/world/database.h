@@ -30,7 +30,9 @@ static inline bool database_blocks_reads(const struct node *node)
     return database_is_committing(node) && !node->state.host.apply_syncs;
 }
 
-/* Handles EVENT_DATABASE, which starts a database commit or ends one of its syncs. */
+/* Handles EVENT_DATABASE, which starts a database commit or ends one of its syncs. After the last
+ * sync, the node continues to apply entries. A blocked node postpones the event, and a stalled disk
+ * postpones a sync's end. */
 void database_handle_event(struct world *world, struct event *event);
 /* Continues a database commit that waited for the end of a disk stall. */
 void database_resume_after_stall(struct world *world, struct node *node);

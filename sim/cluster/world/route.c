@@ -101,8 +101,6 @@ static void arm_timer(struct world *world, struct route *route, uint64_t at_ns)
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_ROUTE, .number = route->number});
 }
 
-/* Schedules the sending and the timeout checks of this route's connections. They run at the current
- * simulated time, after the events that are already due. */
 void route_schedule_due_work(struct world *world, struct route *route)
 {
     arm_timer(world, route, world->state.now_ns);
@@ -208,7 +206,6 @@ static void socket_free(struct world *world, struct packet_state *packet_state,
     world->spare_sockets = socket;
 }
 
-/* Frees the unused sockets that were kept for reuse. */
 void route_free_spares(struct world *world)
 {
     for (struct socket *next; world->spare_sockets; world->spare_sockets = next) {
@@ -785,8 +782,6 @@ void route_start_packet_simulation(struct world *world, struct route *route)
     route_schedule_due_work(world, route);
 }
 
-/* Returns true if the request can skip packet simulation, because the channel would send it at
- * once. If so, and the request is an RPC, also marks that RPC as in flight. */
 bool route_try_fast_path(const struct world *world, struct route *route, uint32_t channel,
                          const struct raft_message *label)
 {
@@ -807,15 +802,11 @@ bool route_try_fast_path(const struct world *world, struct route *route, uint32_
     return true;
 }
 
-/* Returns true if the route still simulates packets although it is healthy again. */
 bool route_is_recovering(const struct world *world, const struct route *route)
 {
     return route->packet_state && is_route_healthy(world, route);
 }
 
-/* Chooses how to simulate the route's connections. On a healthy route (is_route_healthy), messages
- * take the fast path: they are delivered in order, without packets. Otherwise packet simulation
- * starts. Does nothing if packets are already simulated. */
 void route_choose_mode(struct world *world, struct route *route)
 {
     if (route->packet_state)
@@ -831,7 +822,6 @@ void route_choose_mode(struct world *world, struct route *route)
     }
 }
 
-/* Frees the route's connections and messages without emitting trace events. */
 void route_clear(struct world *world, struct route *route)
 {
     struct packet_state *packet_state =
@@ -993,8 +983,6 @@ static void run_due_work(struct world *world, struct route *route)
         arm_timer(world, route, next_ns);
 }
 
-/* Checks timeouts and sends what is due on the route's connections, unless this timer event is
- * outdated. */
 void route_run_due_work_on_timer(struct world *world, struct route *route)
 {
     if (route->packet_state->timer_ns != world->state.now_ns)
@@ -1094,10 +1082,10 @@ static void send_reply(struct world *world, struct packet_state *packet_state,
     mark_call_answered(socket);
 }
 
-/* Queues a request or reply on the connections to its peer. The packets leave in a separate event
- * at the same simulated time, so that messages sent at that time can share a packet. */
 void route_send(struct world *world, struct route *route, struct packet *message)
 {
+    /* The packets leave in a separate event at the same simulated time, so that messages sent at
+     * that time can share a packet. */
     if (world->state.scenario->connections.replies >> message->label.kind & 1)
         send_reply(world, route->packet_state, message);
     else
@@ -1120,8 +1108,6 @@ void route_receive_packet(struct world *world, struct route *route, const struct
     run_due_work(world, route);
 }
 
-/* Remembers the socket of the RPC call that the receiver is about to handle, so that the answer
- * uses it. */
 void route_remember_rpc_socket(struct route *route, const struct packet *request)
 {
     struct socket *socket = socket_find(route->packet_state, request->connection);
@@ -1150,8 +1136,6 @@ void route_answer_ignored_rpc(struct world *world, struct route *route,
 
 /* ---- faults ---- */
 
-/* Closes the route's connections at the end `name`, whose process has exited. A sender loses its
- * waiting messages, and a dialer forgets its back-off. */
 void route_on_process_exit(struct world *world, struct route *route, enum end_name name)
 {
     struct packet_state *packet_state = route->packet_state;
@@ -1176,15 +1160,12 @@ void route_on_process_exit(struct world *world, struct route *route, enum end_na
     route_schedule_due_work(world, route);
 }
 
-/* Makes packets to the end `name` vanish on the existing connections, because its node has a new
- * address. */
 void route_mark_address_changed(struct route *route, enum end_name name)
 {
     for (struct socket *socket = route->packet_state->sockets; socket; socket = socket->next)
         socket->connection.ends[name].moved = true;
 }
 
-/* Closes the channel's idle connection from the sender's side, without counting a failure. */
 void route_hang_up(struct world *world, struct route *route, uint32_t channel)
 {
     struct socket *socket = find_idle_socket(world, route->packet_state, channel);
@@ -1193,8 +1174,6 @@ void route_hang_up(struct world *world, struct route *route, uint32_t channel)
     route_schedule_due_work(world, route);
 }
 
-/* Resets the connections on which one end of the route sends any of these message kinds. `name`
- * selects that end: SENDER or RECEIVER. */
 void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
 {
     const struct connections *connections = &world->state.scenario->connections;

@@ -92,9 +92,11 @@ void route_schedule_due_work(struct world *world, struct route *route);
  * are due. */
 void route_run_due_work_on_timer(struct world *world, struct route *route);
 
-/* Closes the connections at one end, because its process has exited. */
+/* Closes the connections at one end, because its process has exited. A sender loses its waiting
+ * messages, and a dialer's back-off is reset. */
 void route_on_process_exit(struct world *world, struct route *route, enum end_name name);
-/* Makes packets to one end vanish, because its node has changed its address. */
+/* Makes packets to one end vanish on the existing connections, because its node has changed its
+ * address. */
 void route_mark_address_changed(struct route *route, enum end_name name);
 /* Resets the connections on which one end of the route sends any of these message kinds. `name`
  * selects that end: SENDER or RECEIVER. */

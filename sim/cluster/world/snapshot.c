@@ -96,7 +96,6 @@ static void set_next_check_index(struct node *node)
     snapshots->due = snapshots->index ? 0 : min_u64(snapshots->share_at, next_snapshot_index(node));
 }
 
-/* Initializes the snapshot state of a node that has just started. */
 void snapshots_init_node(const struct world *world, struct node *node)
 {
     node->snapshots =
@@ -115,7 +114,6 @@ static void mark_disk_busy(struct world *world, struct node *node, uint64_t take
                                             min_u64(node->state.host.snapshot.sync_ns, takes_ns));
 }
 
-/* Returns the delay that snapshot I/O adds to a log sync that begins now. */
 uint64_t snapshots_extra_log_sync_ns(const struct world *world, const struct node *node)
 {
     uint64_t now_ns = world->state.now_ns;
@@ -134,7 +132,6 @@ static void begin_snapshot_io(struct world *world, struct node *node, uint64_t t
                    (struct event){.kind = EVENT_SNAPSHOT, .node = node->state.id});
 }
 
-/* Copies newly applied entries to the cluster's shared log, and starts a snapshot if one is due. */
 void snapshots_handle_applied(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -157,8 +154,6 @@ void snapshots_handle_applied(struct world *world, struct node *node)
     set_next_check_index(node);
 }
 
-/* Stores the node's own snapshot if it is ready. Returns true if the caller must pass `input` to
- * Raft to compact the log. */
 bool snapshots_store_if_ready(struct world *world, struct node *node, struct raft_input *input)
 {
     struct snapshots *snapshots = &node->snapshots;
@@ -179,8 +174,6 @@ bool snapshots_store_if_ready(struct world *world, struct node *node, struct raf
     return forgotten >= first;
 }
 
-/* Postpones the delivery of a leader's snapshot if the server must restore the snapshot before Raft
- * sees it. Returns true if the event was rescheduled. */
 bool snapshots_delay(struct world *world, struct node *node, struct event *event)
 {
     const struct host_options *host = &node->state.host;
@@ -193,10 +186,10 @@ bool snapshots_delay(struct world *world, struct node *node, struct event *event
     return true;
 }
 
-/* Starts restoring a leader's snapshot. Abandons any snapshot that the node is still making or
- * restoring, because that one is older. */
 void snapshots_receive(struct world *world, struct node *node, const struct raft_write *write)
 {
+    /* Abandon any snapshot that the node is still making or restoring, because that one is
+     * older. */
     struct snapshots *snapshots = &node->snapshots;
     snapshots->making = false;
     snapshots->restoring = write->ticket;
@@ -207,8 +200,6 @@ void snapshots_receive(struct world *world, struct node *node, const struct raft
     set_next_check_index(node);
 }
 
-/* Finishes restoring a snapshot if the time needed for the restore has passed, and the snapshot is
- * durable. Returns true if the restore is now finished. */
 bool snapshots_try_finish_restore(struct world *world, struct node *node)
 {
     struct snapshots *snapshots = &node->snapshots;

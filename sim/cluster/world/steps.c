@@ -16,7 +16,6 @@ static void enable_step_costs(void *state, const struct cluster_state *cluster,
     world->costly_until_ns = add_ns(cluster->now_ns, cluster->shortest_timeout_ns);
 }
 
-/* Subscribes to campaigns and leadership transfers, to simulate processing time during them. */
 void steps_watch_elections(struct world *world)
 {
     world->costly_until_ns = 0;

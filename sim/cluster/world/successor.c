@@ -15,8 +15,6 @@ static uint64_t first_dial_ns(const struct world *world, uint32_t id, uint32_t p
     return from_ns + dials * DIAL_NS;
 }
 
-/* Returns true if the peer runs, the links in both directions are up, and node `id` has had time to
- * dial it. A node is not connected to itself. */
 bool peer_is_connected(const struct world *world, uint32_t id, uint32_t peer)
 {
     return id != peer && world->nodes[peer].state.running && link_up(&world->state, id, peer) &&
@@ -83,7 +81,6 @@ static uint32_t voter_with_longest_log(const struct world *world, const struct n
     return best;
 }
 
-/* Returns the voter to which a stopping leader transfers its leadership, or RAFT_NONE. */
 uint32_t successor_of(const struct world *world, const struct node *node)
 {
     return node->state.host.hands_to_oldest ? longest_connected_voter(world, node)

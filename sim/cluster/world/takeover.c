@@ -81,8 +81,6 @@ static void update_leader_ready_time(void *state, const struct cluster_state *cl
     }
 }
 
-/* Resets the state that delays commands after this node is elected (node->takeover). The first call
- * in a run also subscribes to the elections and commits of all nodes. */
 void takeover_start(struct world *world, struct node *node)
 {
     node->takeover = (struct takeover){.committed = false};
@@ -106,9 +104,6 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
         takeover->proxied_ns = max_u64(takeover->proxied_ns, expires_ns);
 }
 
-/* Reschedules the command if the new leader does not accept commands yet. Drops the command if it
- * was forwarded to a leader that no longer responds. Returns true in both cases, and false if the
- * command may be proposed now. */
 bool takeover_try_delay_command(struct world *world, struct node *node, const struct event *event,
                                 uint64_t command)
 {

@@ -41,7 +41,6 @@ void tcp_listen(struct tcp *tcp)
     init_connection_end(tcp, TCP_LISTENING);
 }
 
-/* Opens this end without a handshake, with `rtt_ns` as its round-trip estimate. */
 void tcp_establish(struct tcp *tcp, uint64_t rtt_ns)
 {
     init_connection_end(tcp, TCP_OPEN);
@@ -129,8 +128,6 @@ static void schedule_probe(struct tcp *tcp, uint64_t now_ns, bool advanced)
     tcp->timeout_ns = NS_MAX;
 }
 
-/* Updates the round-trip estimate as if `count` packets had each been acknowledged after
- * `rtt_ns`. */
 void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
 {
     enum { REMEMBERED = 48 }; /* older samples have less than 0.2 % of their weight left */
@@ -142,7 +139,6 @@ void tcp_add_rtt_samples(struct tcp *tcp, uint64_t count, uint64_t rtt_ns)
     }
 }
 
-/* Marks all sent bytes as acknowledged, without simulating the ACK packets. */
 void tcp_skip_acknowledgements(struct tcp *tcp)
 {
     tcp->acked = tcp->sent;
@@ -453,8 +449,6 @@ static struct tcp_range send_next_segment(struct tcp *tcp, uint64_t now_ns)
     return segment->data;
 }
 
-/* Fills in the next packet to send now, or returns false if there is none. First handles any
- * expired timer, which closes this end after too many retransmissions. */
 bool tcp_output(struct tcp *tcp, uint64_t now_ns, struct tcp_packet *packet)
 {
     if (tcp->state != TCP_OPEN)

@@ -28,10 +28,10 @@ static void simulate_packets_if_unhealthy(void *state, const struct cluster_stat
             route_choose_mode(world, &world->routes[i]);
 }
 
-/* Resets all routes for a new run. If the run simulates TCP, also subscribes to faults and link
- * changes, which start packet simulation on the routes that they disturb. */
 void transport_open(struct world *world)
 {
+    /* A run with TCP subscribes to faults and link changes, which start packet simulation on the
+     * routes that they disturb. */
     clear_routes(world);
     if (!world->state.tcp || world->processes)
         return;
@@ -66,7 +66,6 @@ static struct route *route_of_message(const struct world *world, const struct ra
                                   : route_of(world, label->from, label->to);
 }
 
-/* Returns true, and counts the message as sent, if it can skip packet simulation. */
 bool transport_try_fast_path(struct world *world, const struct raft_message *label)
 {
     const struct connections *connections = &world->state.scenario->connections;
@@ -86,8 +85,6 @@ bool transport_try_fast_path(struct world *world, const struct raft_message *lab
     return true;
 }
 
-/* Returns true if this heartbeat is redundant, because its route already has one scheduled or in
- * flight. */
 bool transport_has_heartbeat(const struct world *world, const struct raft_message *label)
 {
     const struct route *route = route_of_message(world, label);
@@ -110,14 +107,11 @@ static void send_as_packets(struct world *world, struct route *route, struct pac
     route_send(world, route, message);
 }
 
-/* Sends the message over simulated TCP. With `lost`, its first packet is lost. */
 void transport_send(struct world *world, struct packet *message, bool lost)
 {
     send_as_packets(world, route_of_message(world, &message->label), message, lost);
 }
 
-/* Sends a message from or to a client. If the route simulates no packets (the fast path), the
- * message arrives in order, after at least `takes_ns`. Otherwise it is sent as TCP packets. */
 void transport_send_client(struct world *world, const struct client_message *message,
                            uint64_t takes_ns)
 {
@@ -172,8 +166,6 @@ __attribute__((noinline)) void transport_handled(struct world *world, const stru
         route_answer_ignored_rpc(world, route, message);
 }
 
-/* Handles the timer of the connections between two peers: checks their timeouts, and sends what is
- * due. */
 void transport_handle_timer(struct world *world, const struct event *event)
 {
     if (world->routes[event->number].packet_state)
@@ -192,7 +184,6 @@ const struct packet *transport_oldest_undelivered(const struct world *world, uin
     return !request || (reply && reply->sent_ns < request->sent_ns) ? reply : request;
 }
 
-/* Returns true if any route still simulates packets although it is healthy again. */
 bool transport_is_recovering(const struct world *world)
 {
     bool any = false;
@@ -203,11 +194,10 @@ bool transport_is_recovering(const struct world *world)
 
 /* ---- processes and faults ---- */
 
-/* Opens the long-lived streams between the node and each peer, in both directions. Such streams are
- * dialed when the node starts, before any message is sent. Peers that have never started are
- * skipped. */
 void transport_start(struct world *world, uint32_t id)
 {
+    /* Long-lived streams are dialed in both directions when the node starts, before any message is
+     * sent. Peers that have never started are skipped. */
     for (uint32_t peer = 1;
          world->state.scenario->connections.streams && peer < world->state.stride; peer++) {
         struct route *routes[] = {route_of(world, id, peer), route_of(world, peer, id)};
@@ -240,8 +230,6 @@ void transport_stop(struct world *world, uint32_t id)
     }
 }
 
-/* Makes packets to node `id` vanish on its existing connections, on the routes that simulate
- * packets. */
 void transport_change_address(struct world *world, uint32_t id)
 {
     for (uint32_t row = 1; row < world->route_count / world->state.stride; row++) {
@@ -252,9 +240,6 @@ void transport_change_address(struct world *world, uint32_t id)
     }
 }
 
-/* Handles a request that has waited `ns` at its receiver. If that reaches the request timeout, the
- * sender closes its idle connection. Applies only to channels with channel_rule.negotiates, such as
- * KRaft's. */
 void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
                                   uint64_t ns)
 {
@@ -268,7 +253,6 @@ void transport_hang_up_if_overdue(struct world *world, const struct raft_message
         route_hang_up(world, route, channel);
 }
 
-/* Resets the connections that carry these message kinds from `from` to `to`. */
 void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
     if (simulate_packets_if_used(world, route_of(world, from, to)))

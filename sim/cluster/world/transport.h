@@ -10,8 +10,8 @@
 void transport_open(struct world *world);
 void transport_free(struct world *world);
 
-/* Returns true if the message can skip packet simulation. The caller must then deliver it in
- * order. */
+/* Returns true, and counts the message as sent, if it can skip packet simulation. The caller must
+ * then deliver it in order. */
 bool transport_try_fast_path(struct world *world, const struct raft_message *label);
 /* Returns true if this heartbeat would be redundant: `separate_heartbeats` is on, and the route
  * already has a heartbeat scheduled or in flight. */

@@ -54,7 +54,6 @@ static void restart_recovery_wait(void *state, const struct cluster_state *clust
         queue_push(&world->queue, world->until.at_ns, (struct event){.kind = EVENT_UNTIL});
 }
 
-/* Subscribes to the trace events that the scenario's "until" condition waits for. */
 void until_begin(struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;
@@ -74,8 +73,6 @@ void until_begin(struct world *world)
             (struct subscription){.observe = restart_recovery_wait, .state = world});
 }
 
-/* Ends the run if the cluster has recovered: a leader works, no fault is active, and the wait for
- * recovery is over. */
 void until_end_run_if_recovered(struct world *world)
 {
     bool recovered = world->until.served && world->state.now_ns == world->until.at_ns &&

@@ -76,8 +76,6 @@ static unsigned roles_named_in(const char *text)
            (strstr(text, "broker") ? SERVER_IS_BROKER : 0U);
 }
 
-/* Returns the Kafka roles (controller, broker) that a setting such as process.roles names, as
- * SERVER_* bits. */
 unsigned kafka_roles_in_setting(const struct occurrence *occurrence)
 {
     unsigned roles = roles_named_in(occurrence->value);
@@ -357,9 +355,6 @@ static struct shape_count derive_zone_count(const struct evidence *evidence,
     return zones;
 }
 
-/* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
- * found. `is_whole` says that the file holds all of a server's settings, so that missing keys may
- * get their defaults. */
 void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape)
 {

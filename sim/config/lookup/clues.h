@@ -20,7 +20,8 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
                           struct cluster_shape *shape);
 
 /* Returns true if the key appears under one of the paths where it takes effect, such as
- * "/server/ha", and its section is not disabled. */
+ * "/server/ha", and its section is not disabled. For a key that has `needs`, the key's own section
+ * may be disabled. */
 bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue);
 /* Returns the Kafka roles (controller, broker) that the setting names, as SERVER_* bits. Returns 0
  * if its value names no role or contains a variable. */

@@ -42,8 +42,6 @@ static struct reason make_reason(const char *before, const char *name, const cha
     return reason;
 }
 
-/* Adds a setting to the list of ignored settings, with its line and the reason `why`. After
- * UNUSED_SHOWN settings, the list ends in "and more". */
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why)
 {
     struct text *text = &lookup->unused;
@@ -503,8 +501,6 @@ static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax,
     return false;
 }
 
-/* Parses a deployment file and finds the values of the wanted settings. Returns false if the file
- * is refused. */
 bool lookup_find_settings(struct lookup *lookup, const char *text, struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);

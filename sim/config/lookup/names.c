@@ -49,8 +49,6 @@ static bool is_name_of_any_program(struct program_table programs, const char *wo
     return false;
 }
 
-/* Returns what a name in a deployment file, such as a container's name or a key, refers to: the
- * system that `program` describes, a related tool, another system, or none of them. */
 enum name_kind classify_deployment_name(struct program_table programs,
                                         const struct program *program, const char *name,
                                         size_t size)
@@ -84,8 +82,6 @@ enum name_kind classify_deployment_name(struct program_table programs,
     return unknown ? NAME_UNKNOWN : is_other_system ? NAME_OF_OTHER_SYSTEM : NAME_GENERIC;
 }
 
-/* Classifies the last component of a path or image name, such as "etcd" in "/usr/bin/etcd", by the
- * system that it refers to. */
 enum name_kind classify_program_path(struct program_table programs, const struct program *program,
                                      const char *path)
 {
@@ -95,8 +91,6 @@ enum name_kind classify_program_path(struct program_table programs, const struct
     return classify_deployment_name(programs, program, name, strcspn(name, ":@"));
 }
 
-/* Returns true if a word of `name` is in the space-separated list `words`, ignoring case.
- * Non-letters and camelCase separate the words of `name`, which may be NULL. */
 bool has_word(const char *name, const char *words)
 {
     size_t size = name ? strnlen(name, NAME_MAX_SIZE) : 0;
@@ -108,8 +102,6 @@ bool has_word(const char *name, const char *words)
     return false;
 }
 
-/* Returns true if the name refers to a tool that is deployed beside the system. The last recognised
- * word decides: "kafka-streams" is a tool, but "streams-kafka" is a Kafka server. */
 bool is_companion_tool_name(const struct program *program, const char *name)
 {
     if (!program || !name)
@@ -127,8 +119,6 @@ bool is_companion_tool_name(const struct program *program, const char *name)
     return companion;
 }
 
-/* Returns true if `word` ends in `name` at a word boundary, ignoring case and separators. Sets
- * `prefix` to the length of the part before the name. */
 bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefix)
 {
     for (size_t left = strlen(name); left-- > 0;) {
@@ -143,7 +133,6 @@ bool ends_in_name(const char *word, size_t size, const char *name, size_t *prefi
     return !size || !isalnum((unsigned char)word[size - 1]) || begins_camel_word(word, size);
 }
 
-/* Returns true if `text` is `name` spelled as an environment variable, such as ELECTION_TIMEOUT. */
 bool is_variable_of(const char *text, const char *name)
 {
     for (; *name; name++, text++)

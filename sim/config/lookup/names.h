@@ -54,10 +54,12 @@ enum name_kind classify_deployment_name(struct program_table programs,
 enum name_kind classify_program_path(struct program_table programs, const struct program *program,
                                      const char *path);
 
-/* Returns true if any word of `name` is one of `words`. `name` may be NULL. */
+/* Returns true if any word of `name` is in the space-separated list `words`, ignoring case.
+ * Non-letters and camelCase separate the words of `name`, which may be NULL. */
 bool has_word(const char *name, const char *words);
 /* Returns true if the name refers to one of the program's companion tools, as "cruiseControlConfig"
- * does. */
+ * does. The last recognised word decides: "kafka-streams" is a tool, but "streams-kafka" is a Kafka
+ * server. */
 bool is_companion_tool_name(const struct program *program, const char *name);
 
 /* Returns true if `word` ends in `name` at a word boundary, ignoring case and separators. For

@@ -30,7 +30,6 @@ static bool is_our_program(const struct config_scope *scope)
     return is_program_or_command(scope) && scope->name_kind == NAME_OF_SYSTEM;
 }
 
-/* Returns the innermost scope of this kind that is or encloses scope `index`, or NULL. */
 struct config_scope *scopes_find_enclosing(const struct config_scopes *scopes, uint32_t index,
                                            enum config_scope_kind kind)
 {
@@ -59,8 +58,6 @@ static void mark_referenced_config_maps(struct config_scopes *scopes)
     map_close(&used);
 }
 
-/* Marks each scope that contains a program or section named after the simulated system. Call it
- * after the last scopes_add. */
 void scopes_mark_system_parts(struct config_scopes *scopes)
 {
     for (size_t i = scopes->count; i-- > 1;) {
@@ -74,8 +71,6 @@ void scopes_mark_system_parts(struct config_scopes *scopes)
     mark_referenced_config_maps(scopes);
 }
 
-/* Treats each container whose `assumed` flag is set as a server of the simulated system, despite
- * its name. Does the same for all containers that share an image with such a container. */
 void scopes_treat_assumed_as_system(struct config_scopes *scopes)
 {
     struct map images = {0};
@@ -124,10 +119,6 @@ static bool is_section_of_other_software(const struct config_scopes *scopes,
             scopes->items[scope->parent].has_our_children);
 }
 
-/* Decides whether a setting in scope `index` is meant for the simulated system. Returns NULL if so.
- * Otherwise returns the enclosing scope that rules it out: another program, another program's
- * section, or a description. `prefixed` says that the setting has the system's prefix, such as
- * ETCD_; enclosing sections then do not matter. */
 const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
                                                       uint32_t index, bool prefixed)
 {
@@ -153,9 +144,6 @@ const struct config_scope *scopes_find_other_software(const struct config_scopes
 
 /* ---- settings per node ---- */
 
-/* Records which settings a node has (one bit each) and a hash of its role, so that nodes can be
- * checked for differences later. They are stored in the server program or node that encloses scope
- * `index`, or else in the scope of the whole file. */
 void scopes_record_node_settings(struct config_scopes *scopes, uint32_t index,
                                  uint64_t setting_bits, uint64_t role_hash)
 {
@@ -173,8 +161,6 @@ void scopes_record_node_settings(struct config_scopes *scopes, uint32_t index,
     }
 }
 
-/* Returns true, and fills `difference`, if one node has a setting that another node of the same
- * role lacks. */
 bool scopes_find_node_difference(const struct config_scopes *scopes,
                                  struct node_difference *difference)
 {

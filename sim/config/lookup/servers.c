@@ -75,9 +75,6 @@ static bool build_section_path(const struct outline_walk *walk, const struct con
     return true;
 }
 
-/* Returns true if the key appears under one of the paths where it takes effect, such as
- * "/server/ha", and its section is not disabled. For a key that has `needs`, the key's own section
- * may be disabled. */
 bool is_key_in_effect(const struct outline_walk *walk, const struct clue *clue)
 {
     struct text path = {0};

@@ -28,8 +28,6 @@ static void describe_stated_value(size_t part, const struct shape_count *count, 
         text_add(text, "%s", count->state ? "unknown" : "not set");
 }
 
-/* Appends the numbers of voters, brokers, zones and replicas with their sources, as in "; 3 voters
- * (initial-cluster, line 4)". */
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
 {
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
@@ -82,7 +80,6 @@ static bool is_replica_count_setting(const char *key, const char *value)
             ends_in_name(key, size, "replication.factor", &prefix));
 }
 
-/* Records a setting that raftsim does not simulate, so that two files can be compared on it. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line)
 {
@@ -229,8 +226,6 @@ static void report_setting_difference(struct shape_pair *pair, const char *key)
         text_add(text, " on line %u", b->line);
 }
 
-/* Appends the differences between two settings files that the simulation does not reflect. Returns
- * their number. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text)
 {

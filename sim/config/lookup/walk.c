@@ -744,8 +744,6 @@ static void parse_string_for_settings(struct outline_walk *walk, struct excerpt 
         search_text_for_settings(walk, text, outer);
 }
 
-/* Collects every occurrence of a setting in the parsed file. Returns false if the file is too large
- * or too deep once its aliases are expanded. */
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)
 {
     scopes_add(&walk->scopes, (struct config_scope){.name_kind = NAME_GENERIC});

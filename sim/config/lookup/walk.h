@@ -75,7 +75,8 @@ struct outline_walk {
     size_t work; /* counts visited entries and characters, to limit alias expansion */
 };
 
-/* Fills the results in `walk`. Returns false if aliases make the file too large or too deep. */
+/* Collects every occurrence of a setting in the parsed file into `walk`. Returns false if aliases
+ * make the file too large or too deep. */
 bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax);
 
 #endif

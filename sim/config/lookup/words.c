@@ -13,7 +13,6 @@ bool is_assignment(const char *word)
     return name_size(word) && word[name_size(word)] == '=';
 }
 
-/* Returns the item's text, or "" if the item is NULL or is not text. */
 const char *word_of(const struct entry *item)
 {
     return item && item->kind == ENTRY_TEXT ? item->value.text : "";
@@ -24,8 +23,6 @@ const char *base_name(const char *path)
     return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
 }
 
-/* Returns the value of the first word that is one of the space-separated `flags`: the text after
- * '=', or else the next word, or else "". Returns NULL if there is no such flag. */
 const char *flag_value(const struct entry *words, const char *flags)
 {
     for (const struct entry *item = words->first; item; item = item->next) {
@@ -37,7 +34,6 @@ const char *flag_value(const struct entry *words, const char *flags)
     return NULL;
 }
 
-/* Returns the word that names the command's program, or NULL. Skips wrappers such as `sudo`. */
 const struct entry *program_word(struct program_table programs, const struct program *system,
                                  const struct entry *words)
 {

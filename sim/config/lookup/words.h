@@ -12,9 +12,9 @@ bool is_assignment(const char *word);
 const char *word_of(const struct entry *item);
 /* Returns the part of the path after the last slash. */
 const char *base_name(const char *path);
-/* Returns the value of a flag in the command: the part after '=', or else the next word. `flags`
- * lists names separated by spaces, such as "--version --help". The earliest word of the command
- * that matches one of them is used. Returns NULL if none matches. */
+/* Returns the value of a flag in the command: the part after '=', or else the next word, or else
+ * "". `flags` lists names separated by spaces, such as "--version --help". The earliest word of the
+ * command that matches one of them is used. Returns NULL if none matches. */
 const char *flag_value(const struct entry *words, const char *flags);
 /* Returns the word that names the command's program, or NULL. Skips wrappers such as `exec`, `sudo`
  * and `docker run`. */

@@ -256,7 +256,6 @@ static const char *find_json(const char *at)
     return NULL;
 }
 
-/* Parses Prometheus samples, including histogram buckets, from JSON or text. */
 bool buckets_parse(const char *file, const char *text, struct bucket_samples *samples,
                    struct error *error)
 {

@@ -28,8 +28,9 @@ struct bucket_samples {
     size_t plain_count, plain_room;
 };
 
-/* Returns false if the text is a Prometheus error, the result of a range query, or invalid JSON.
- * Close `samples` in either case. */
+/* buckets_parse reads Prometheus samples, including histogram buckets, from JSON or text. Returns
+ * false if the text is a Prometheus error, the result of a range query, or invalid JSON. Close
+ * `samples` in either case. */
 bool buckets_parse(const char *file, const char *text, struct bucket_samples *samples,
                    struct error *error);
 void buckets_close(struct bucket_samples *samples);

@@ -57,7 +57,6 @@ void outline_add_unparsed(struct outline *outline, struct entry *parent, struct 
         outline_add_text(outline, parent, text)->kind = ENTRY_UNPARSED;
 }
 
-/* Returns the map's first member whose key is in the space-separated list `keys`, or NULL. */
 const struct entry *entry_member(const struct entry *map, const char *keys)
 {
     for (const struct entry *member = map ? map->first : NULL; member; member = member->next)
@@ -66,7 +65,6 @@ const struct entry *entry_member(const struct entry *map, const char *keys)
     return NULL;
 }
 
-/* Returns the text of the map's first member whose key is in `keys`, or NULL if it has no text. */
 const char *entry_text(const struct entry *map, const char *keys)
 {
     const struct entry *member = entry_member(map, keys);
@@ -89,7 +87,6 @@ void excerpt_add_range(struct excerpt_builder *draft, struct excerpt from, size_
         excerpt_add_char(draft, from.text[i], from.lines[i]);
 }
 
-/* Returns the built string, which the outline then owns, and empties the builder. */
 struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *outline, uint32_t line)
 {
     size_t size = draft->text.count;
@@ -105,7 +102,6 @@ struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *out
     return (struct excerpt){text, lines, size};
 }
 
-/* Returns the whole text, without copying it, together with the line number of each character. */
 struct excerpt excerpt_of_file(struct outline *outline, const char *text)
 {
     size_t size = strlen(text);
@@ -123,7 +119,6 @@ struct excerpt excerpt_from(struct excerpt excerpt, size_t begin)
     return (struct excerpt){excerpt.text + begin, excerpt.lines + begin, excerpt.size - begin};
 }
 
-/* Returns a copy of the characters [begin, end) of `from`, without the white space around them. */
 struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, size_t begin,
                                size_t end)
 {
@@ -138,7 +133,6 @@ struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, siz
 
 /* ---- words ---- */
 
-/* Returns true if `word` is in the space-separated list `words`, ignoring case. */
 bool is_among(const char *words, const char *word, size_t size)
 {
     while (words && *words) {
@@ -159,7 +153,6 @@ bool is_one_of(const char *words, const char *word)
     return word && is_among(words, word, strlen(word));
 }
 
-/* Returns the number of leading characters that can be part of a setting's name. */
 size_t name_size(const char *text)
 {
     size_t size = 0;
@@ -168,7 +161,6 @@ size_t name_size(const char *text)
     return size;
 }
 
-/* Returns true if the word has an upper-case letter and no lower-case one. */
 bool is_upper_case(const char *word, size_t size)
 {
     bool any = false;

@@ -75,7 +75,8 @@ void excerpt_add_range(struct excerpt_builder *draft, struct excerpt from, size_
 struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *outline,
                               uint32_t line);
 
-/* Returns a whole file's text as an excerpt, with lines numbered from 1. */
+/* excerpt_of_file returns a whole file's text as an excerpt, without copying it, with lines
+ * numbered from 1. */
 struct excerpt excerpt_of_file(struct outline *outline, const char *text);
 struct excerpt excerpt_from(struct excerpt excerpt, size_t begin);
 /* Returns a copy of [begin, end) without the white space around it. */

@@ -94,8 +94,6 @@ static void strip_boms_and_carriage_returns(struct text *text)
     text->count = kept;
 }
 
-/* Reads a text file, decompresses it if it is gzipped, and converts it to UTF-8 with '\n' line
- * endings. */
 bool read_and_decode_text_file(const char *path, size_t limit, struct text *text,
                                struct error *error)
 {

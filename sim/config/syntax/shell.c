@@ -46,15 +46,12 @@ static struct excerpt read_word(struct outline *outline, struct excerpt source, 
     return excerpt_finish(&word, outline, source.lines[i]);
 }
 
-/* Appends the line's words to `list`, removing quotes and escapes as a shell does. */
 void split_words(struct outline *outline, struct excerpt line, struct entry *list)
 {
     for (size_t at = 0; line.text[at += strspn(line.text + at, BLANKS)];)
         outline_add_text(outline, list, read_word(outline, line, &at, BLANKS));
 }
 
-/* Returns the here-document that begins after the newline at *at, and moves *at to the end of its
- * closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter)
 {
     struct excerpt source = parse->source;

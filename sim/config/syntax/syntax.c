@@ -100,7 +100,6 @@ static enum syntax syntax_of_line(const char *line, enum syntax *likely)
     }
 }
 
-/* Guesses a file's syntax from the extension of `name`, or else from its first distinctive line. */
 enum syntax syntax_of(const char *name, const char *text)
 {
     const char *dot = name ? strrchr(name, '.') : NULL;
@@ -135,7 +134,6 @@ static enum syntax fallback_syntax(enum syntax syntax, const char *text)
                                                                        : SYNTAX_UNKNOWN;
 }
 
-/* Parses the source, trying `syntax` first. Returns the syntax that worked, or SYNTAX_UNKNOWN. */
 enum syntax syntax_parse(struct parse *parse, enum syntax syntax)
 {
     if (parse_as(parse, syntax))
@@ -170,8 +168,6 @@ static void explain_unsupported_language(const struct parse *parse)
             parse->outline->file, name);
 }
 
-/* Strips template actions from the file, detects its syntax and parses it into parse->documents.
- * Returns the syntax that worked, or SYNTAX_UNKNOWN with an error. */
 enum syntax syntax_parse_file(struct parse *parse)
 {
     struct entry *actions = outline_add(parse->outline, NULL, ENTRY_LIST, 1);

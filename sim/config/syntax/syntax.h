@@ -59,8 +59,8 @@ void split_words(struct outline *outline, struct excerpt line, struct entry *lis
 /* Returns the here-document that begins after the newline at *at, and moves *at to the end of its
  * closing line. */
 struct excerpt here_document(const struct parse *parse, size_t *at, const char *delimiter);
-/* Removes Go or Jinja template directives, such as {{ .. }}, from parse->source. Returns false if
- * there are none. */
+/* Removes Go or Jinja template directives, such as {{ .. }}, from parse->source, and marks the
+ * lines inside branches as conditional. Returns false if there are no directives. */
 bool strip_template(struct parse *parse);
 
 /* Sets the error to "FILE:LINE: why", with the line of the source's character `at`. Returns

@@ -83,8 +83,6 @@ static void strip_template_action(struct stripper *stripper, size_t begin, size_
     }
 }
 
-/* Replaces parse->source with its text without Go or Jinja template actions, and marks the lines
- * inside branches as conditional. Returns true if there was any action. */
 bool strip_template(struct parse *parse)
 {
     struct excerpt source = parse->source;

@@ -432,12 +432,11 @@ static enum trial collect_needed_overrides(const struct live_plan *plan, const c
     return trial;
 }
 
-/* Returns true if the scenario can run on real processes. Otherwise `refusal` says why, and
- * suggests --set flags if they make the scenario runnable. If those flags only uncover a problem
- * that no flag fixes, `refusal` reports that problem instead. */
 bool live_can_run_scenario(const struct live_plan *plan, const char *file,
                            const struct settings *settings, struct text *refusal)
 {
+    /* If the suggested flags only uncover a problem that no flag fixes, report that problem
+     * instead. */
     struct text fit = {0};
     struct error first, later;
     const enum trial at_first = check_and_suggest_overrides(plan, file, settings, &fit, &first);
@@ -508,7 +507,6 @@ static uint32_t add_builtin_node_overrides(const struct scenario *scenario, stru
                                    "cluster.raft.restart_timeout_factor=0");
 }
 
-/* Appends the overrides that every live run needs, such as TCP, and returns their number. */
 uint32_t live_add_required_overrides(const struct live_plan *plan, const struct scenario *scenario,
                                      struct text *changes)
 {

@@ -45,11 +45,11 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
     return live_send_write(live, client, live->write_count, id);
 }
 
-/* Sends a client's command to node `id`: through the client's process for a server such as etcd, or
- * directly to a built-in node. If that is impossible, the call is refused, except that a built-in
- * node without power gives no answer. */
 void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
 {
+    /* The command goes through the client's process for a server such as etcd, or directly to a
+     * built-in node. If that is impossible, the call is refused, except that a built-in node
+     * without power gives no answer. */
     struct live *live = self;
     struct world *world = live->world;
     const struct node_state *node = &world->nodes[id].state;
@@ -75,7 +75,6 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
     }
 }
 
-/* Ends the open requests to a built-in node that has exited, with an unknown outcome. */
 void clients_abandon_requests_to(struct live *live, uint32_t id)
 {
     struct world *world = live->world;
@@ -106,8 +105,6 @@ static void update_client_lingering(struct live *live)
             lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
 }
 
-/* Sends a test write to a new leader to find out whether the leader can commit. Returns when to
- * call this again, by the run's clock, or NS_MAX. */
 uint64_t clients_probe_new_leader(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -123,7 +120,6 @@ uint64_t clients_probe_new_leader(struct live *live)
     return NS_MAX;
 }
 
-/* Tracks whether there is a working leader, and when the current outage began. */
 void clients_observe_leader(void *self, const struct cluster_state *cluster,
                             const struct record *record)
 {

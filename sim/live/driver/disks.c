@@ -15,11 +15,11 @@ static bool should_add_fsync_delay(const struct live_plan *plan)
     return !plan->data || server_reports_steps(plan->server);
 }
 
-/* Returns true if raftsim must intercept the nodes' fsync calls to delay them. Disk faults always
- * need that. The `disk.fsync` delay needs it only for a server such as etcd whose files are in
- * memory, not on a real disk (--data). Built-in nodes add that delay themselves. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario)
 {
+    /* Disk faults always need interception. The `disk.fsync` delay needs it only for a server such
+     * as etcd whose files are in memory, not on a real disk (--data). Built-in nodes add that delay
+     * themselves. */
     return scenario_has_action_with_effect(scenario, EFFECTS_DELAYING_WRITES) ||
            (!server_reports_steps(plan->server) && !plan->data &&
             distribution_high(&scenario->fsync) > 0);
@@ -79,10 +79,6 @@ static uint64_t release_due_syncs(struct live *live, uint32_t id)
     return next_ns;
 }
 
-/* Lets all nodes' delayed fsyncs finish if they are due, unless the disk is stalled. Forgets the
- * fsyncs of processes that were killed or have exited. Also tells the simulator since when each
- * node has been waiting, so that it can report a hung disk. Returns when to call this again, by the
- * run's clock. */
 uint64_t disks_update_delayed_syncs(struct live *live)
 {
     struct world *world = live->world;

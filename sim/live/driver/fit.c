@@ -9,7 +9,6 @@ struct fitting {
     struct text *changes;
 };
 
-/* Appends "PATH.KEY=VALUE" and a zero byte to `changes`. An empty `key` gives "PATH=VALUE". */
 void add_setting_override(struct text *changes, const char *path, const char *key,
                           const char *value)
 {
@@ -95,13 +94,12 @@ static void visit_overrides(const struct fitting *fitting, const cJSON *root,
     text_close(&path);
 }
 
-/* Suggests overrides that make the option `key` acceptable to the server. Tries these fixes in
- * order, and stops at the first that adds an override: add a missing preset; reset the option in
- * per-node overrides and timeline entries; reset it in cluster.raft; switch to the server's preset.
- * The caller then checks the scenario, and calls again if needed. */
 void suggest_option_overrides(const struct server *server, const cJSON *root, const char *key,
                               struct text *changes)
 {
+    /* Try these fixes in order, and stop at the first that adds an override: add a missing preset;
+     * reset the option in per-node overrides and timeline entries; reset it in cluster.raft; switch
+     * to the server's preset. The caller then checks the scenario, and calls again if needed. */
     const struct fitting fitting = {server, key, changes};
     const cJSON *raft = json_member(json_member(root, "cluster"), "raft");
     const char *preset = raft ? cJSON_GetStringValue(json_member(raft, "preset")) : NULL;

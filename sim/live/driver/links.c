@@ -79,11 +79,10 @@ static bool is_unpowered(const struct world *world, uint32_t host)
     return host <= world->state.node_count && world->nodes[host].unpowered > 0;
 }
 
-/* Applies the current delays and faults to all links. As in the simulation, links to the scenario's
- * clients get the network's latency but none of its faults. Links to raftsim's own probing client
- * get neither. */
 void links_update(struct live *live)
 {
+    /* As in the simulation, links to the scenario's clients get the network's latency but none of
+     * its faults. Links to raftsim's own probing client get neither. */
     const struct scenario *scenario = live->world->state.scenario;
     struct lab_link links[(LAB_HOSTS_MAX + 1) * (LAB_HOSTS_MAX + 1)];
     uint32_t stride = live->host_count + 1;

@@ -237,8 +237,6 @@ struct driver live_driver(struct live *live)
 
 /* ---- the end ---- */
 
-/* Kills all processes and returns the run's results. The results are marked as spoiled if the
- * machine's scheduling delays were too long. */
 const struct live_facts *live_finish(struct live *live)
 {
     struct live_facts *facts = &live->facts;

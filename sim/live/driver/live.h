@@ -18,7 +18,8 @@ struct live *live_new(const struct live_plan *plan);
 /* Returns the open, begin and step callbacks that run the scenario on real processes. They end the
  * run at once after an error or Ctrl-C. */
 struct driver live_driver(struct live *live);
-/* Kills all processes and returns the run's results, which stay valid until live_free. */
+/* Kills all processes and returns the run's results, which stay valid until live_free. The results
+ * are marked as spoiled if the machine's scheduling delays were too long. */
 const struct live_facts *live_finish(struct live *live);
 void live_free(struct live *live);
 

@@ -11,14 +11,12 @@
  * after this time, as an init system would. */
 #define JOIN_AGAIN_NS NS_PER_S
 
-/* Returns true if the node is currently not a member of the cluster. Always returns false for
- * servers that take no operator requests (`operate`), because their membership cannot change. */
 bool is_non_member(const struct live *live, uint32_t id)
 {
+    /* The membership of a server that takes no operator requests cannot change. */
     return live->plan.server->system->operate && !members_have(&live->world->state.members, id);
 }
 
-/* Returns true if the node's process must not start until it has been added to the cluster. */
 bool must_be_added_first(const struct live *live, uint32_t id)
 {
     const struct node_state *node = &live->world->nodes[id].state;
@@ -26,7 +24,6 @@ bool must_be_added_first(const struct live *live, uint32_t id)
            (is_non_member(live, id) && (node->incarnation == 0 || node->disk.wiped));
 }
 
-/* Applies a membership change from a node's log to raftsim's copy of that node's Raft state. */
 void members_apply_record(struct mirror *mirror, const struct record *record)
 {
     struct live *live = mirror->live;
@@ -66,7 +63,6 @@ static void restart_with_empty_disk(struct live *live, uint32_t id)
     node_let_up(world, id);
 }
 
-/* Starts the nodes that were added to the cluster. Returns when to call it again. */
 uint64_t members_start_added(struct live *live)
 {
     uint64_t again_ns = NS_MAX;
@@ -85,7 +81,6 @@ uint64_t members_start_added(struct live *live)
     return again_ns;
 }
 
-/* Notes for the report that node `id` refused an operator's request. */
 void members_report_refused_request(struct live *live, uint32_t id, const char *why)
 {
     struct live_facts *facts = &live->facts;

@@ -97,9 +97,6 @@ struct raft_backend mirror_backend(struct live *live)
                                  .close = close_mirror};
 }
 
-/* Makes the simulator emit trace events for a real node. `mirror` is raftsim's copy of the node's
- * Raft state; each change in it since the last call becomes an event. So does each of the `notes`,
- * which describe what the state does not show, such as a refused vote. */
 void mirror_emit_trace_events(struct mirror *mirror, const struct raft_note *notes, uint32_t count)
 {
     mirror->notes = notes;
@@ -130,10 +127,10 @@ static void store_entries(struct mirror *mirror, const struct member_entries *en
     }
 }
 
-/* Forgets the unsynced disk writes of a process that has ended. Also sets `must_survive_index` to
- * the last durable entry that none of them could have overwritten. */
 void mirror_drop_pending_writes(struct mirror *mirror)
 {
+    /* `must_survive_index` becomes the last durable entry that no pending write could have
+     * overwritten. */
     struct disk *disk = &node_of(mirror)->state.disk;
     mirror->must_survive_index = disk->durable.count;
     for (; disk->count > 0; disk_told(disk))
@@ -245,8 +242,6 @@ static void apply_reported_trace_event(struct mirror *mirror, const struct recor
         live_count_unexpected_event(live, record->node, record->peer, record->detail);
 }
 
-/* Updates raftsim's copy of a built-in node's Raft state from a report that the node's process
- * sent. Returns false if the node panicked. */
 bool mirror_apply_report(struct mirror *mirror, const struct member_report *report)
 {
     bool starts = mirror->live->processes[mirror->id].phase == PROCESS_STARTS;

@@ -42,7 +42,6 @@ static void apply_partition_change(struct world *world, struct record record)
     world_emit(world, record);
 }
 
-/* Applies a broker or partition event from Kafka's log to the simulator's state. */
 void partitions_apply_record(struct live *live, struct record record)
 {
     if (!live->world->state.brokers)
@@ -55,7 +54,6 @@ void partitions_apply_record(struct live *live, struct record record)
         world_emit(live->world, record);
 }
 
-/* Stores the outcome of the producer's Kafka record `number`, and emits it as a trace event. */
 void partitions_set_produce_outcome(struct live *live, uint64_t number, enum call_outcome outcome)
 {
     struct brokers *brokers = live->world->state.brokers;
@@ -71,7 +69,6 @@ void partitions_set_produce_outcome(struct live *live, uint64_t number, enum cal
                                .value = number});
 }
 
-/* Emits RECORD_CONSUMED for a consumer's line "consumed ID CLIENT"; `words` is "ID CLIENT". */
 void partitions_handle_consumed(struct live *live, const char *words)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -89,7 +86,6 @@ static bool send_to_clients(struct live *live, const char *line)
     return lab_send(live->lab, live->world->state.node_count + 1, line, strlen(line));
 }
 
-/* Tells the Kafka clients that all processes are ready and the run has reached time 0. */
 void partitions_start_clients(struct live *live)
 {
     if (live->world->state.brokers)
@@ -157,10 +153,10 @@ static void ignore_wipe(struct world *world, uint32_t id)
     (void)world, (void)id;
 }
 
-/* Returns the broker callbacks for a live run. Those left NULL are never called: they serve only
- * simulated nodes, or scenarios that cannot run live. */
 struct broker_hooks partitions_hooks(void)
 {
+    /* The callbacks left NULL are never called: they serve only simulated nodes, or scenarios that
+     * cannot run live. */
     return (struct broker_hooks){.open = broker_hooks.open,
                                  .close = broker_hooks.close,
                                  .partition_leader = broker_hooks.partition_leader,

@@ -34,8 +34,9 @@ void links_update(struct live *live);
 /* Returns true if raftsim must intercept and delay the nodes' fsync calls in this scenario. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario);
 void disks_handle_sync(struct live *live, const struct lab_event *event);
-/* Lets the delayed fsyncs that are due finish. Returns when to call this again, by the run's
- * clock. */
+/* Lets the delayed fsyncs that are due finish, unless the disk is stalled, and drops those of
+ * processes that have ended. Tells the simulator since when each node has been waiting, so that it
+ * can report a hung disk. Returns when to call this again, by the run's clock. */
 uint64_t disks_update_delayed_syncs(struct live *live);
 
 /* ---- clients.c ---- */
@@ -60,8 +61,8 @@ void server_apply_record(void *live, struct record record);
 /* Ends the leadership transfers that have lasted an election timeout. An etcd leader gives up at
  * that point without logging it. Returns when to call this again, by the run's clock. */
 uint64_t servers_end_transfers(struct live *live);
-/* Marks the leader as having committed in its term. Advances its commit index to `index`, but at
- * least by one. */
+/* Marks the leader as having committed in its term, and emits the trace events. Advances its
+ * estimated commit index to `index`, but at least by one. */
 void server_advance_commit_index(struct mirror *leader, uint64_t index);
 
 /* ---- members.c ---- */

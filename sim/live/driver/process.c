@@ -45,7 +45,6 @@ static uint64_t start_order_key(const struct live *live, uint32_t host)
     return is_node(live, host) ? chance_draw(key, 0) : UINT64_MAX;
 }
 
-/* Returns the next host whose process must start, or 0 if all have started. */
 uint32_t processes_next_to_start(const struct live *live)
 {
     uint32_t first = 0;
@@ -117,12 +116,10 @@ static void signal_node(struct live *live, uint32_t id)
     }
 }
 
-/* Launches and signals processes to match the scenario's current state. Returns the time of the
- * next planned launch, by the monotonic clock, or NS_MAX. Before time 0, most servers start one
- * after another, because new etcd members that start together wait a second for each other. Their
- * clients start once all nodes run. */
 uint64_t processes_update(struct live *live)
 {
+    /* Before time 0, most servers start one after another, because new etcd members that start
+     * together wait a second for each other. Their clients start once all nodes run. */
     const struct server *server = live->plan.server;
     uint32_t first =
         live->zero_ns || server_reports_steps(server) ? 0 : processes_next_to_start(live);
@@ -259,7 +256,6 @@ static void handle_process_exit(struct live *live, const struct lab_event *event
         node_panic(live->world, host, CRASH_EXITED);
 }
 
-/* Handles a process's output, intercepted fsync or exit, or the user's Ctrl-C. */
 void processes_handle_event(struct live *live, const struct lab_event *event)
 {
     if (event->kind == LAB_OUTPUT) {

@@ -85,8 +85,6 @@ static void apply_logged_follower_state(struct mirror *mirror, const struct reco
     mirror_emit_trace_events(mirror, NULL, 0);
 }
 
-/* Marks the leader as having committed in its term, and emits the trace events. Advances the
- * leader's estimated commit index to `index`, but at least by one. */
 void server_advance_commit_index(struct mirror *leader, uint64_t index)
 {
     struct raft_view *view = &leader->view;
@@ -97,8 +95,6 @@ void server_advance_commit_index(struct mirror *leader, uint64_t index)
     mirror_emit_trace_events(leader, NULL, 0);
 }
 
-/* Ends leadership transfers that have lasted an election timeout; etcd does not log that it gave
- * up. Returns when to call it again. */
 uint64_t servers_end_transfers(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
@@ -159,12 +155,11 @@ static void apply_other_record(struct mirror *mirror, struct record record)
     }
 }
 
-/* Applies a parsed log event to raftsim's copy of that node's Raft state. A role change is applied
- * even if its term is old, so that the safety checks can detect a term that goes backwards. Votes
- * and reports of a leader are ignored if their term is old, because they may come from a peer's log
- * and be out of date. */
 void server_apply_record(void *self, struct record record)
 {
+    /* A role change is applied even if its term is old, so that the safety checks can detect a term
+     * that goes backwards. Votes and reports of a leader are ignored if their term is old, because
+     * they may come from a peer's log and be out of date. */
     struct live *live = self;
     struct mirror *mirror = &live->mirrors[record.node];
     if (record.kind == RECORD_STARTED)

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-/* Inserts the stall in order of time, merged with the stalls that it overlaps or touches. */
 void stalls_add(struct machine_stalls *stalls, struct interval stall)
 {
     must(stall.from_ns <= stall.to_ns);
@@ -21,8 +20,6 @@ void stalls_add(struct machine_stalls *stalls, struct interval stall)
     stalls->count = first + 1 + stalls->count - end;
 }
 
-/* Returns the total length of the machine stalls that touch the interval. Each stall counts in
- * full, even its part outside the interval. */
 uint64_t stalls_during_ns(const struct machine_stalls *stalls, struct interval during)
 {
     uint64_t total_ns = 0;

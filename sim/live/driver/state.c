@@ -5,7 +5,6 @@
 
 #include "sim/cluster/world/node.h"
 
-/* Aborts the run, and saves the last output of `host` for the error report. */
 void live_fail(struct live *live, uint32_t host)
 {
     const struct node_process *process = &live->processes[host];
@@ -17,7 +16,6 @@ void live_fail(struct live *live, uint32_t host)
     live->facts.failed = live->world->stream.stopped = true;
 }
 
-/* Counts one occurrence of an unexpected exit or refused connection, and returns its entry. */
 struct unexpected_event *live_count_unexpected_event(struct live *live, uint32_t node,
                                                      uint32_t peer, uint8_t refusal)
 {
@@ -33,7 +31,6 @@ struct unexpected_event *live_count_unexpected_event(struct live *live, uint32_t
         live, &(struct unexpected_event){.node = node, .peer = peer, .refusal = refusal});
 }
 
-/* Appends an unexpected event, such as an exit, to the run's results as first seen now. */
 struct unexpected_event *live_add_unexpected_event(struct live *live,
                                                    const struct unexpected_event *unexpected)
 {
@@ -48,7 +45,6 @@ struct unexpected_event *live_add_unexpected_event(struct live *live,
     return added;
 }
 
-/* Notes that a node's Raft is running, or that a client is ready. */
 void live_mark_host_started(struct live *live, uint32_t id)
 {
     struct node_process *process = &live->processes[id];
@@ -60,8 +56,6 @@ void live_mark_host_started(struct live *live, uint32_t id)
                      &(struct event){.node = id, .number = live->world->nodes[id].processes});
 }
 
-/* Tells the client's process to send write number `id` to node `target`. Returns false if that
- * order could not be sent. */
 bool live_send_write(struct live *live, uint32_t client, uint64_t id, uint32_t target)
 {
     const struct scenario *scenario = live->world->state.scenario;

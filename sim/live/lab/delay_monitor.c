@@ -74,7 +74,6 @@ struct delay_monitor *delay_monitor_open(struct error *error)
     return NULL;
 }
 
-/* Returns the wake-up delays measured since the last call, and resets the statistics. */
 struct lateness delay_monitor_read_and_reset(struct delay_monitor *delay_monitor)
 {
     struct lateness lateness = {0};
@@ -93,8 +92,6 @@ struct lateness delay_monitor_read_and_reset(struct delay_monitor *delay_monitor
     return lateness;
 }
 
-/* Pops the oldest period in which the machine was too busy to wake the measuring process on time.
- * Returns false if there is none. */
 bool delay_monitor_pop_stall(struct delay_monitor *delay_monitor, struct interval *stall)
 {
     if (delay_monitor->stalls_taken == delay_monitor->stalls_added)

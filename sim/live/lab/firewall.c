@@ -242,7 +242,6 @@ static bool create_table_and_chain(int kernel, uint32_t hook)
     return added;
 }
 
-/* Creates the nftables chain that filters the hosts' packets, or returns NULL. */
 struct firewall *firewall_open(const struct lab_plan *plan, struct error *error)
 {
     int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER), size = BATCH_MAX;

@@ -31,8 +31,6 @@ static char *mount_ramfs(struct error *error)
     return NULL;
 }
 
-/* Creates the root folder for the hosts' files: a temporary folder in `data`, or a ramfs if `data`
- * is NULL. Returns its path, or NULL. */
 char *folders_create_root(const char *data, struct error *error)
 {
     if (!data)
@@ -51,7 +49,6 @@ char *folders_create_root(const char *data, struct error *error)
     return root.data;
 }
 
-/* Unmounts the ramfs or deletes the folder that folders_create_root made, and frees `root`. */
 void folders_remove_root(char *root)
 {
     if (root && !strcmp(root, MOUNT_POINT))

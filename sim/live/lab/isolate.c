@@ -49,8 +49,6 @@ static void reset_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-/* Forks a child into a new PID namespace and session, with only the given descriptors. Returns as
- * fork does: 0 in the child, the child's pid in the parent, or -1. */
 pid_t isolate_fork(const int *descriptors, int count, struct error *error)
 {
     must(count <= ISOLATE_DESCRIPTORS_MAX);
@@ -84,7 +82,6 @@ pid_t isolate_fork(const int *descriptors, int count, struct error *error)
     return child;
 }
 
-/* Kills a child of isolate_fork with all its descendants, and waits until they are gone. */
 void isolate_kill(pid_t child)
 {
     if (child <= 0)

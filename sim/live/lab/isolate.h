@@ -11,8 +11,9 @@
 
 enum { ISOLATE_DESCRIPTORS_MAX = 8 };
 
-/* Works like fork, but sets `error` when it returns -1. The child has default signal handling and
- * only the given descriptors, renumbered as 0, 1, 2 and so on. */
+/* Works like fork, but sets `error` when it returns -1. The child is in a new PID namespace and
+ * session. It has default signal handling and only the given descriptors, renumbered as 0, 1, 2 and
+ * so on. */
 pid_t isolate_fork(const int *descriptors, int count, struct error *error);
 /* Kills the child and its descendants, and waits until they are gone. Does nothing if `child` is 0
  * or -1. */

@@ -6,7 +6,6 @@
 
 #include "sim/live/lab/network.h"
 
-/* Returns the host's IPv4 address in the private network. */
 struct short_text lab_address(uint32_t host)
 {
     struct short_text address;
@@ -85,7 +84,6 @@ bool lab_is_supported(struct error *error)
     return true;
 }
 
-/* Creates the private network in which real servers run, or returns NULL. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error)
 {
     must(plan->host_count <= LAB_HOSTS_MAX);
@@ -144,8 +142,6 @@ bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
     return folder_recreate(lab_folder(lab, host), error);
 }
 
-/* Applies each link's cuts, loss, delays and bandwidth. Stores the time by which they were all in
- * force in `*since_ns`. */
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
                    struct error *error)
 {
@@ -157,7 +153,6 @@ bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *sinc
     return true;
 }
 
-/* Starts a process on one host of the private network. */
 bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
                struct error *error)
 {
@@ -167,7 +162,6 @@ bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process
         (struct process_place){host, lab->networks[host], folder, lab->holds_syncs}, error);
 }
 
-/* Sends a signal to the host's process and its children. */
 void lab_signal(struct lab *lab, uint32_t host, int signal)
 {
     process_signal(process_of(lab, host), signal);
@@ -176,7 +170,6 @@ void lab_signal(struct lab *lab, uint32_t host, int signal)
     lab->due_ns = 0;
 }
 
-/* Writes to the standard input of the host's process, without blocking. */
 bool lab_send(struct lab *lab, uint32_t host, const void *bytes, size_t size)
 {
     const struct child_process *process = process_of(lab, host);
@@ -188,7 +181,6 @@ bool lab_can_delay_syncs(struct error *error)
     return fsync_filter_is_supported(error);
 }
 
-/* Lets an intercepted fsync call of the host's process continue. `sync` is the call's id. */
 void lab_resume_fsync(struct lab *lab, uint32_t host, uint64_t sync)
 {
     const struct child_process *process = process_of(lab, host);
@@ -284,29 +276,21 @@ static struct lab_event make_time_monotonic(struct lab *lab, struct lab_event ev
     return event;
 }
 
-/* Returns the hosts' next event: output, an intercepted fsync or an exit. Returns LAB_TIME once
- * `until_ns` has passed and all output so far has been returned. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
 {
     return make_time_monotonic(lab, wait_for_event(lab, until_ns, NS_MAX));
 }
 
-/* Works like lab_wait, but leaves events that happened after `until_ns` for a later call. The
- * difference matters if `until_ns` has already passed at the time of the call. */
 struct lab_event lab_wait_deferring_later_events(struct lab *lab, uint64_t until_ns)
 {
     return make_time_monotonic(lab, wait_for_event(lab, until_ns, until_ns));
 }
 
-/* Pops the oldest period in which the machine was too busy to wake a process on time. Returns false
- * if there is none. */
 bool lab_pop_machine_stall(struct lab *lab, struct interval *stall)
 {
     return delay_monitor_pop_stall(lab->delay_monitor, stall);
 }
 
-/* Returns how late the machine has woken a test process since the last call, and resets the
- * statistics. */
 struct lateness lab_take_scheduling_delays(struct lab *lab)
 {
     return delay_monitor_read_and_reset(lab->delay_monitor);

@@ -59,7 +59,6 @@ void netlink_end_nested(struct netlink *request)
     memcpy(request->bytes.data + start, &length, sizeof length);
 }
 
-/* Sends the request and reads the kernel's replies. Returns false, with errno set, on an error. */
 bool netlink_send(const struct netlink *request, int descriptor)
 {
     if (send(descriptor, request->bytes.data, request->bytes.count, 0) < 0)

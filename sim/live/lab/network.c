@@ -217,8 +217,6 @@ static bool connect_hosts(const struct lab_plan *plan, int router, int *namespac
     return true;
 }
 
-/* Creates a network namespace for each host and one for the router between them, and connects them
- * with veths. Leaves the caller in the router's namespace. */
 bool network_create_namespaces(const struct lab_plan *plan, int *namespaces, struct error *error)
 {
     if (unshare(CLONE_NEWNS) && (!enter_user_namespace() || unshare(CLONE_NEWNS)))

@@ -9,10 +9,11 @@
 /* Host n has the address LAB_SUBNET + n. The router's veth to it has the index ROUTER_PORTS + n. */
 enum { LAB_SUBNET = 10 << 24 | 77 << 16, ROUTER_PORTS = 100 };
 
-/* Moves the caller into the router's network namespace and a new mount namespace. An unprivileged
- * caller also enters a new user namespace. Stores each host's namespace descriptor in
- * namespaces[host]; some may be set even on failure. If plan->delays is set, the kernel does not
- * forward packets: the process that delays them (relay.h) does. */
+/* Creates a network namespace for each host and one for the router, connected by veths. Moves the
+ * caller into the router's network namespace and a new mount namespace. An unprivileged caller also
+ * enters a new user namespace. Stores each host's namespace descriptor in namespaces[host]; some
+ * may be set even on failure. If plan->delays is set, the kernel does not forward packets: the
+ * process that delays them (relay.h) does. */
 bool network_create_namespaces(const struct lab_plan *plan, int *namespaces, struct error *error);
 
 #endif

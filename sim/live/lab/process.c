@@ -209,8 +209,6 @@ static void read_intercepted_sync(struct child_process *process)
         process->next = (struct lab_event){.kind = LAB_SYNC, .at_ns = wall_ns(), .sync = sync};
 }
 
-/* Stores the process's next output, intercepted fsync or exit in `process->next`, without waiting.
- * `offset_ns` is the cache for realtime_to_monotonic_ns. */
 void process_read(struct child_process *process, uint64_t *offset_ns)
 {
     while (!process->has_next) {
@@ -250,8 +248,6 @@ static void close_descriptors(struct child_process *process)
     process->open = false;
 }
 
-/* Returns the pending event. Long output comes in pieces of at most LAB_MESSAGE_MAX bytes. Popping
- * the exit event closes the process's descriptors. */
 struct lab_event process_pop_event(struct child_process *process)
 {
     struct lab_event event = process->next;
@@ -267,7 +263,6 @@ struct lab_event process_pop_event(struct child_process *process)
     return event;
 }
 
-/* Kills the process with its descendants, waits until they are gone, and releases its resources. */
 void process_close(struct child_process *process)
 {
     isolate_kill(process->supervisor);

@@ -37,7 +37,7 @@ void process_signal(struct child_process *process, int signal);
  * realtime_to_monotonic_ns. */
 void process_read(struct child_process *process, uint64_t *offset_ns);
 /* Removes and returns the event in `next`. A write larger than LAB_MESSAGE_MAX is returned in
- * pieces. */
+ * pieces. Popping the exit event closes the process's descriptors. */
 struct lab_event process_pop_event(struct child_process *process);
 /* Kills the process and its descendants, and waits until their files and ports are free. */
 void process_close(struct child_process *process);

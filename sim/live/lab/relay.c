@@ -226,7 +226,6 @@ static bool start_relay(struct relay *relay, const int *descriptors, struct erro
     return process > 0;
 }
 
-/* Starts the process that delays packets, or returns NULL. */
 struct relay *relay_open(const struct lab_plan *plan, struct error *error)
 {
     struct relay *relay = allocate_shared_memory(sizeof *relay);
@@ -247,7 +246,6 @@ struct relay *relay_open(const struct lab_plan *plan, struct error *error)
     return NULL;
 }
 
-/* Sets each link's delays and bandwidth for the packets that are sent from now on. */
 void relay_set(struct relay *relay, const struct lab_link *links)
 {
     for (uint32_t from = 1; from <= relay->host_count; from++)

@@ -20,8 +20,6 @@
  * this flag, each signal would restart the intercepted fsync or fdatasync. */
 enum { ONLY_KILLS_INTERRUPT = 1 << 5 };
 
-/* Installs a seccomp filter that blocks each fsync and fdatasync of this process and its future
- * children. Returns the listener, a descriptor that reports the blocked calls, or -1. */
 int fsync_filter_install(void)
 {
     struct sock_filter steps[] = {
@@ -38,11 +36,10 @@ int fsync_filter_install(void)
                         SECCOMP_FILTER_FLAG_NEW_LISTENER | ONLY_KILLS_INTERRUPT, &filter);
 }
 
-/* Stores the id of the next blocked fsync call in `*sync`, without waiting. Returns false if there
- * is none. Uses syscall() rather than ioctl(), because musl declares the request as an int, which
- * these request numbers overflow. */
 bool fsync_filter_next_blocked_call(int listener, uint64_t *sync)
 {
+    /* Use syscall() rather than ioctl(), because musl declares the request as an int, which these
+     * request numbers overflow. */
     struct pollfd waiting = {.fd = listener, .events = POLLIN};
     struct seccomp_notif call = {.id = 0};
     /* The ioctl fails if a signal interrupted the sync after the poll. That is harmless: the kernel
@@ -54,7 +51,6 @@ bool fsync_filter_next_blocked_call(int listener, uint64_t *sync)
     return true;
 }
 
-/* Lets the blocked fsync call with the id `sync` continue. */
 void fsync_filter_resume_call(int listener, uint64_t sync)
 {
     struct seccomp_notif_resp answer = {.id = sync, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
@@ -62,9 +58,9 @@ void fsync_filter_resume_call(int listener, uint64_t sync)
         continue;
 }
 #else
-/* Stubs for Linux headers older than 5.5, with which fsync calls cannot be intercepted. */
 int fsync_filter_install(void)
 {
+    /* Stubs for Linux headers older than 5.5, with which fsync calls cannot be intercepted. */
     errno = ENOTSUP;
     return -1;
 }
@@ -81,10 +77,10 @@ void fsync_filter_resume_call(int listener, uint64_t sync)
 }
 #endif
 
-/* Tests the seccomp filter in a child process, because a filter cannot be removed once
- * installed. */
 bool fsync_filter_is_supported(struct error *error)
 {
+    /* Test the filter in a child process, because a seccomp filter cannot be removed once
+     * installed. */
     int status = 0;
     pid_t child = fork();
     if (child < 0)

@@ -6,8 +6,9 @@
 
 #include "sim/base/base.h"
 
-/* Installs the filter for the caller and its future children. Returns the listener, or -1 with
- * errno set. */
+/* Installs a seccomp filter that blocks each fsync and fdatasync of the caller and its future
+ * children. Returns the listener, a descriptor that reports the blocked calls, or -1 with errno
+ * set. */
 int fsync_filter_install(void);
 /* Returns true if fsync_filter_install works on this machine. Otherwise `error` says why. */
 bool fsync_filter_is_supported(struct error *error);

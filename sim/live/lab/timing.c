@@ -12,8 +12,6 @@ static uint64_t timespec_to_ns(struct timespec instant)
     return (uint64_t)instant.tv_sec * NS_PER_S + (uint64_t)instant.tv_nsec;
 }
 
-/* Converts a CLOCK_REALTIME stamp to CLOCK_MONOTONIC, the clock that wall_ns() reads. `*offset_ns`
- * caches the difference between the clocks, and is measured again when it is off. */
 uint64_t realtime_to_monotonic_ns(uint64_t *offset_ns, struct timespec stamp)
 {
     for (;;) {
@@ -28,7 +26,6 @@ uint64_t realtime_to_monotonic_ns(uint64_t *offset_ns, struct timespec stamp)
     }
 }
 
-/* Returns a new timerfd on the monotonic clock, or -1. */
 int alarm_open(void)
 {
     return timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC);

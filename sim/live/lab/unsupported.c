@@ -14,7 +14,6 @@ bool lab_is_supported(struct error *error)
 #endif
 }
 
-/* A stub for builds without the private network: sets `error` and returns NULL. */
 struct lab *lab_open(const struct lab_plan *plan, struct error *error)
 {
     (void)plan;
@@ -40,7 +39,6 @@ bool lab_clear_folder(struct lab *lab, uint32_t host, struct error *error)
     return lab_is_supported(error);
 }
 
-/* A stub for builds without the private network: sets `error` and returns false. */
 bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *since_ns,
                    struct error *error)
 {
@@ -48,7 +46,6 @@ bool lab_set_links(struct lab *lab, const struct lab_link *links, uint64_t *sinc
     return lab_is_supported(error);
 }
 
-/* A stub for builds without the private network: sets `error` and returns false. */
 bool lab_start(struct lab *lab, uint32_t host, const struct lab_process *process,
                struct error *error)
 {
@@ -77,7 +74,6 @@ void lab_resume_fsync(struct lab *lab, uint32_t host, uint64_t sync)
     (void)lab, (void)host, (void)sync;
 }
 
-/* A stub for builds without the private network: reports the timeout at once. */
 struct lab_event lab_wait(struct lab *lab, uint64_t until_ns)
 {
     (void)lab;

@@ -50,8 +50,6 @@ static bool is_body_valid(const struct raft_message *message, const uint64_t *bo
     return true;
 }
 
-/* Decodes a Raft message, reusing the body buffer of `decoded_message`. Returns false if the bytes
- * are not a valid message. */
 bool codec_decode(const uint8_t *bytes, size_t size, struct decoded_message *decoded_message)
 {
     const uint8_t *at = bytes;

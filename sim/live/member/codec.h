@@ -26,8 +26,8 @@ struct decoded_message {
 
 void codec_encode(struct bytes *out, uint64_t id, const struct raft_message *message,
                   const void *body);
-/* Returns false if the bytes are not a message that live nodes send, or if the body does not match
- * the fields. */
+/* Decodes a Raft message, reusing the body buffer of `decoded_message`. Returns false if the bytes
+ * are not a message that live nodes send, or if the body does not match the fields. */
 bool codec_decode(const uint8_t *bytes, size_t size, struct decoded_message *decoded_message);
 
 #endif

@@ -20,7 +20,6 @@ void member_keys_free(struct member_keys *keys)
     must(keys == NULL);
 }
 
-/* A stub that must not be called: this build has no built-in live nodes. */
 void member_run(const struct member_plan *plan)
 {
     (void)plan;

@@ -41,7 +41,6 @@ static void report_raft_state(struct reporter *reporter, enum member_report_kind
     reporter->reported.changed_from = 0;
 }
 
-/* Initialises the reporter, and sends raftsim the node's whole log and its initial Raft state. */
 void reporter_init_and_send_state(struct reporter *reporter, const void *core)
 {
     reporter->core = core;
@@ -58,7 +57,6 @@ static bool is_same_raft_state(const struct raft_view *a, const struct raft_view
            a->configured == b->configured && a->transferee == b->transferee;
 }
 
-/* Sends raftsim what Raft's handling of the last input changed, if anything. */
 void reporter_send_step(struct reporter *reporter, const struct raft_output *output)
 {
     const struct raft_view *view = raft_core.view(reporter->core);

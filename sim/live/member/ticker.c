@@ -5,8 +5,6 @@ static uint64_t count_ticks_up_to(const struct ticker *ticker, uint64_t at_ns)
     return (at_ns - ticker->phase_ns) / ticker->tick_ns;
 }
 
-/* Advances the Raft clock to the machine's time, and returns the Raft clock's new time. If several
- * ticks have passed since the last call, only one counts, so the Raft clock falls behind. */
 uint64_t ticker_update_and_read(struct ticker *ticker, uint64_t machine_ns)
 {
     if (ticker->tick_ns) {
@@ -19,8 +17,6 @@ uint64_t ticker_update_and_read(struct ticker *ticker, uint64_t machine_ns)
     return ticker->now_ns;
 }
 
-/* Returns the machine's time of the next tick or of `deadline_ns`, whichever is earlier, or
- * UINT64_MAX if there is neither. `deadline_ns` is a time on the Raft clock. */
 uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns)
 {
     if (ticker->tick_ns) {
@@ -32,7 +28,6 @@ uint64_t ticker_next_wake_ns(const struct ticker *ticker, uint64_t deadline_ns)
     return max_u64(deadline_ns, ticker->now_ns) + ticker->behind_ns;
 }
 
-/* Makes the Raft clock jump forward by `by_ns`. */
 void ticker_advance(struct ticker *ticker, uint64_t by_ns)
 {
     ticker->now_ns += by_ns;

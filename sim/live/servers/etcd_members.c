@@ -25,7 +25,6 @@ uint64_t etcd_parse_number_after(const char *line, const char *key, int base)
 
 /* ---- membership history ---- */
 
-/* Returns the cluster's members after the latest membership change. */
 const struct raft_members *etcd_members(const struct deployment *deployment)
 {
     const struct etcd_cluster *cluster = deployment->state;
@@ -56,7 +55,6 @@ static const struct etcd_member_entry *latest_member_of(const struct etcd_cluste
     return NULL;
 }
 
-/* Returns true if the node's latest member joined by a membership change, not as a founder. */
 bool etcd_was_added_later(const struct deployment *deployment, uint32_t id)
 {
     const struct etcd_member_entry *member = latest_member_of(deployment->state, id);
@@ -165,7 +163,6 @@ static size_t record_learners_and_promotions(struct deployment *deployment, cons
     return latest;
 }
 
-/* Emits RECORD_MEMBERS if the log line shows that node `id` applied a membership change. */
 void etcd_emit_membership_from_line(struct deployment *deployment, uint32_t id, const char *line)
 {
     const struct etcd_cluster *cluster = deployment->state;
@@ -235,7 +232,6 @@ static void request_membership_change(struct deployment *deployment, uint32_t id
     http_client_post(deployment, id, path, body);
 }
 
-/* Sends a membership change or a leadership transfer to node `id` by HTTP. Ignores other inputs. */
 void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
                                 const struct raft_input *input)
 {

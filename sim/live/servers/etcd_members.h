@@ -26,7 +26,8 @@ const struct raft_members *etcd_members(const struct deployment *deployment);
 bool etcd_was_added_later(const struct deployment *deployment, uint32_t id);
 /* Emits RECORD_MEMBERS if the line shows that the member applied a membership change. */
 void etcd_emit_membership_from_line(struct deployment *deployment, uint32_t id, const char *line);
-/* Asks node `id` to perform the membership change or leadership transfer in `input`. */
+/* Asks node `id` to perform the membership change or leadership transfer in `input`. Ignores other
+ * inputs. */
 void etcd_send_operator_request(struct deployment *deployment, uint32_t id,
                                 const struct raft_input *input);
 /* Frees the memory that the deployment's struct etcd_cluster owns. */

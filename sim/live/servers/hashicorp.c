@@ -13,13 +13,11 @@ enum { MULTIPLIER_MAX = 10 };
 
 /* ---- settings ---- */
 
-/* Returns the minimum election timeout as a multiple of hashicorp/raft's 1 s, from 1 to 10. */
 uint64_t hashicorp_timeout_multiplier(const struct node_options *options)
 {
     return min_u64(max_u64(options->raft.election_min / LIBRARY_TIMEOUT_NS, 1), MULTIPLIER_MAX);
 }
 
-/* Returns the options closest to `options` that the server's timeout multiplier can give. */
 struct node_options hashicorp_nearest_options(const struct server *server,
                                               const struct node_options *options)
 {
@@ -33,7 +31,6 @@ struct node_options hashicorp_nearest_options(const struct server *server,
     return nearest;
 }
 
-/* Returns true if the scenario meets the restrictions that Nomad and Vault share. */
 bool hashicorp_accepts(const struct server *server, const struct scenario *scenario,
                        const char **key, struct error *error)
 {

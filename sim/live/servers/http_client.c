@@ -391,8 +391,6 @@ static bool poll_once(struct pool *pool)
     return !polled[count].revents || read_commands(pool);
 }
 
-/* Prints "ready", then turns the commands on `input` into HTTP requests and prints their outcomes
- * to `output`, until the input ends. Returns the exit status 0. */
 int http_client_run(const struct http_client *client, int input, int output)
 {
     struct pool *pool = allocate(1, sizeof *pool);
@@ -416,7 +414,6 @@ static int run_client_on_stdio(void *client, uint32_t host)
     return http_client_run(client, STDIN_FILENO, STDOUT_FILENO);
 }
 
-/* Starts a process that runs client `number` (from 1). `write` is the template for its requests. */
 bool http_client_start(struct deployment *deployment, uint32_t number,
                        const struct http_write *write, struct error *error)
 {
@@ -432,8 +429,6 @@ bool http_client_start(struct deployment *deployment, uint32_t number,
     return lab_start(deployment->lab, scenario->node_count + number, &process, error);
 }
 
-/* Sends an administrative POST request, such as a membership change, to the node. The request goes
- * through the extra client that raftsim runs besides the scenario's clients. */
 void http_client_post(struct deployment *deployment, uint32_t node, const char *path,
                       const char *body)
 {

@@ -30,8 +30,8 @@ struct http_client {
     uint32_t node_count;
 };
 
-/* Reads commands from `input` until it ends, and prints their outcomes to `output`. Returns an exit
- * status. */
+/* Prints "ready", then turns the commands on `input` into HTTP requests until the input ends, and
+ * prints their outcomes to `output`. Returns an exit status. */
 int http_client_run(const struct http_client *client, int input, int output);
 
 /* Starts a process that runs client `number` (from 1) in the cluster's private network. `write` is

@@ -194,7 +194,6 @@ void kafka_format_server_properties(struct text *text, const struct scenario *sc
 
 /* ---- clients ---- */
 
-/* Appends the properties of a producer or consumer, or just the shared ones if `plan` is NULL. */
 void kafka_format_client_properties(struct text *text, const struct scenario *scenario,
                                     const struct client_plan *plan)
 {
@@ -227,7 +226,6 @@ struct short_text kafka_topic_name(const struct scenario *scenario, uint32_t top
     return name;
 }
 
-/* Appends one line per topic: its name, its settings, and each partition's replicas. */
 void kafka_format_topics(struct text *text, const struct scenario *scenario)
 {
     const struct metadata_layout *layout = &scenario->layout;

@@ -12,7 +12,6 @@ struct logged_member *logged_member(const struct deployment *deployment, uint32_
     return &logged->members[id];
 }
 
-/* Starts a Go server's process, and forgets what its previous process logged. */
 bool start_logged_member(struct deployment *deployment, uint32_t id, struct lab_process process,
                          struct error *error)
 {
@@ -88,8 +87,6 @@ static void update_member_from_event(struct logged_member *member, const struct 
     }
 }
 
-/* Passes an event parsed from a log to deployment->emit, unless its node has not started yet. Also
- * updates the node's remembered role, term and vote from the event. */
 void emit_logged_event(struct deployment *deployment, struct record record)
 {
     struct logged_member *member = logged_member(deployment, record.node);
@@ -100,7 +97,6 @@ void emit_logged_event(struct deployment *deployment, struct record record)
     deployment->emit(deployment->context, record);
 }
 
-/* Emits an event: node `id` refused its vote to the latest campaign of `candidate`. */
 void emit_logged_refusal(struct deployment *deployment, uint32_t id, uint32_t candidate,
                          bool prevote, enum raft_note_kind why)
 {
@@ -114,7 +110,6 @@ void emit_logged_refusal(struct deployment *deployment, uint32_t id, uint32_t ca
                                                       .prevote = prevote});
 }
 
-/* Emits an event: candidate `id` received a vote or pre-vote reply from `voter`. */
 void emit_logged_vote_reply(struct deployment *deployment, uint32_t id, uint32_t voter,
                             const struct fact *parsed)
 {

@@ -9,14 +9,11 @@ struct node_options server_preset_options(const struct server *server)
     return preset_options(preset);
 }
 
-/* Returns the time after which the scenario's preset removes a dead member, or 0 for never. */
 uint64_t preset_dead_after_ns(const struct scenario *scenario)
 {
     return scenario->preset ? preset_options(preset_find(scenario->preset)).host.dead_after_ns : 0;
 }
 
-/* Returns true if any of the scenario's faults or operator actions does one of the things in the
- * bit set `effects`. For example, EFFECT(PAUSES) asks whether any action pauses a process. */
 bool scenario_has_action_with_effect(const struct scenario *scenario, uint64_t effects)
 {
     for (uint32_t i = 0; i < scenario->item_count; i++)
@@ -70,8 +67,6 @@ static void reset_unused_options(const struct scenario *scenario, const struct n
 #undef DROP
 }
 
-/* Returns the options that the server must support to run the scenario. Defaults and options
- * that cannot affect the run are replaced by the server's own values. */
 struct node_options requested_options(const struct server *server, const struct scenario *scenario,
                                       struct node_options options)
 {
@@ -101,7 +96,6 @@ struct node_options requested_options(const struct server *server, const struct 
     return options;
 }
 
-/* Returns the scenario key of the first option or host fault in which the two differ, or NULL. */
 const char *first_differing_option(const struct node_options *a, const struct node_options *b)
 {
 #define DIFFERS(member) (a->member != b->member)

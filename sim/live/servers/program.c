@@ -47,8 +47,6 @@ static bool find_in_folder(char *path, size_t size, const char *folder, size_t l
            resolve_executable(path, size, file);
 }
 
-/* Stores the absolute path of the program `name` in `path`. `given` is the program or its folder;
- * if it is NULL, PATH is searched. */
 bool program_find(char *path, size_t size, const char *name, const char *given, struct error *error)
 {
     if (given)
@@ -111,8 +109,6 @@ static bool collect_output_until_exit(pid_t child, int pipe_end, uint64_t until_
     }
 }
 
-/* Runs a program and appends up to OUTPUT_MAX bytes of its output, then kills its process group.
- * Returns true if it exited with status 0 within `limit_ns`. */
 bool program_run_and_capture(char *const *argv, uint64_t limit_ns, struct text *output,
                              struct error *error)
 {
@@ -209,7 +205,6 @@ bool version_is_before(const struct version *version, uint32_t major, uint32_t m
     return version->major < major || (version->major == major && version->minor < minor);
 }
 
-/* Writes `content` to the file `name` in `folder`, creating the folder if needed. */
 bool program_write_file(const char *folder, const char *name, const char *content,
                         struct error *error)
 {

@@ -39,8 +39,6 @@ static const struct system *system_named(const char *name, struct error *error)
     return NULL;
 }
 
-/* Locates the server program that `choice` names, as "NAME" or "NAME=PATH", and fills in
- * `server`. */
 bool server_find(struct server *server, const char *choice, struct error *error)
 {
     size_t length = strcspn(choice, "=");

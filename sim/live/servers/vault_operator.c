@@ -109,8 +109,6 @@ static void speed_up_autopilot(struct session *session)
         ;
 }
 
-/* Initialises the cluster if there is no unseal key yet, or joins it if this server is new. Then
- * unseals the server, retrying until that works. The first server also speeds up autopilot. */
 void vault_set_up_and_unseal(struct vault_secrets *secrets, uint32_t id, uint32_t node_count)
 {
     struct session session = {.secrets = secrets, .id = id};

@@ -13,9 +13,10 @@ struct vault_secrets {
     char key[VAULT_SECRET_SIZE], token[VAULT_SECRET_SIZE];
 };
 
-/* Unseals the server of node `id`. The caller must be in that node's network namespace. The first
- * server fills in `secrets`. A failed request is repeated until it succeeds. Errors of requests
- * that initialise, unseal or configure the server are also printed. */
+/* Unseals the server of node `id`. First initialises the cluster if there is no unseal key yet, or
+ * joins it if this server is new. The caller must be in that node's network namespace. The first
+ * server fills in `secrets` and speeds up autopilot. A failed request is repeated until it
+ * succeeds. Errors of requests that initialise, unseal or configure the server are also printed. */
 void vault_set_up_and_unseal(struct vault_secrets *secrets, uint32_t id, uint32_t node_count);
 
 #endif

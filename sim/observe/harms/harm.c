@@ -30,8 +30,6 @@ static enum harm_id find_harm_by_name(const char *name, size_t size)
     return id;
 }
 
-/* Returns the phrase that completes "3 runs ...", such as "ended without a working leader".
- * `failed` is the runs' scenario if the user's library or elector failed, and otherwise NULL. */
 const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
 {
     if (id != HARM_safety || !failed)
@@ -40,7 +38,6 @@ const char *harm_summary_phrase(enum harm_id id, const struct scenario *failed)
                                              : "stopped because the library failed";
 }
 
-/* Returns the harm with this name, or HARM_COUNT if there is none. */
 enum harm_id harm_find(const char *name)
 {
     return find_harm_by_name(name, strlen(name));
@@ -52,15 +49,12 @@ struct harm_view harm_view_of(const struct cluster_state *cluster, const struct 
     return (struct harm_view){cluster, measures, health_of(cluster)->stall.typical_timeout_ns};
 }
 
-/* Checks the run for one harm. The result's count is 0 if the harm is absent or not observable. */
 struct harm_sign harm_detect(enum harm_id id, const struct harm_view *view)
 {
     const struct harm *harm = harm_at(id);
     return cluster_knows(view->cluster, harm->needs) ? harm->find(view) : (struct harm_sign){0};
 }
 
-/* Returns the harms that may go undetected in this run, for example because real servers reveal
- * less than the simulator. */
 uint32_t harms_not_checked(const struct cluster_state *cluster)
 {
     uint32_t set = 0;
@@ -71,7 +65,6 @@ uint32_t harms_not_checked(const struct cluster_state *cluster)
     return set;
 }
 
-/* Returns true if the metric is in the space-separated list. A trailing * matches any suffix. */
 bool metric_list_contains(const char *list, const char *metric)
 {
     while (list && *list) {
@@ -90,9 +83,6 @@ static uint32_t harms_between_id_and_long_outage(enum harm_id id)
     return id < HARM_long_outage ? HARM_BIT(long_outage) - (1U << id) : 0;
 }
 
-/* Harms normally rank in the order of harms.def, but long-outage can move up. It moves ahead of the
- * first harm in `set` that cost less time than the outage. Returns the set of harms that
- * long-outage overtakes in this way. */
 uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *signs)
 {
     if (!harms_have(set, HARM_long_outage))
@@ -104,15 +94,11 @@ uint32_t harms_ranked_below_long_outage(uint32_t set, const struct harm_sign *si
     return 0;
 }
 
-/* Returns the most serious harm in the set. That is the first in harms.def, except that
- * long-outage, if present, comes before the harms in `outweighed`. */
 enum harm_id harms_most_serious(uint32_t set, uint32_t outweighed)
 {
     return harms_first_in_table(harms_have(set, HARM_long_outage) ? set & ~outweighed : set);
 }
 
-/* Removes the most serious harm from the non-empty set, and returns it. `outweighed` holds the
- * harms that rank below long-outage in this case. */
 enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
 {
     must(*set != 0);
@@ -121,8 +107,6 @@ enum harm_id harms_pop_most_serious(uint32_t *set, uint32_t outweighed)
     return id;
 }
 
-/* Returns the harms that are side effects of those in the set, such as clients-unserved for
- * no-leader. */
 uint32_t harms_implied(uint32_t set)
 {
     uint32_t implied = 0;
@@ -131,8 +115,6 @@ uint32_t harms_implied(uint32_t set)
     return implied;
 }
 
-/* Appends the harms' names, separated by spaces, most serious first. `outweighed` holds the harms
- * that rank below long-outage in this case. */
 void harms_write(uint32_t set, uint32_t outweighed, struct text *text)
 {
     for (const char *gap = ""; set; gap = " ")
@@ -152,11 +134,10 @@ uint32_t harms_read(const char *names)
     return set;
 }
 
-/* Returns the harms that long-outage has overtaken in the ranking. `names` lists a run's harms,
- * most serious first. Long-outage has overtaken a harm if it is listed before that harm, although
- * harms.def has the opposite order. */
 uint32_t harms_parse_below_long_outage(const char *names)
 {
+    /* Long-outage has overtaken a harm if it is listed before that harm, although harms.def has the
+     * opposite order. */
     const char *outage = *names ? strstr(names, harm_long_outage.name) : NULL;
     return outage ? harms_between_id_and_long_outage(harms_first_in_table(harms_read(outage))) : 0;
 }
@@ -171,14 +152,11 @@ static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t 
            (of_partition ? elector->timeout_ns + elector->check_ns : 0);
 }
 
-/* Returns how long an ordinary failover of the Raft leader or a partition may take. The time is
- * computed from the timeouts, not measured. */
 uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition)
 {
     return failover_allowance_ns(view->cluster->scenario, view->timeout_ns, of_partition);
 }
 
-/* Returns how long an ordinary failover may take, computed from the scenario's timeouts. */
 uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario)
 {
     return failover_allowance_ns(scenario, typical_timeout_ns(scenario),
@@ -191,7 +169,6 @@ const char *leader_or_controller_noun(const struct harm_view *view)
     return elector && elector->controller ? "controller" : "leader";
 }
 
-/* Returns the run's total time without a working leader. */
 uint64_t harm_leaderless_ns(const struct harm_view *view)
 {
     const struct episode *episodes;
@@ -202,8 +179,6 @@ uint64_t harm_leaderless_ns(const struct harm_view *view)
     return without_ns;
 }
 
-/* Appends a clause such as "there was no working leader for 420 ms of 4 s", or nothing if that time
- * is 0. */
 void harm_leaderless_text(const struct harm_view *view, struct text *text)
 {
     const struct episode *episodes;
@@ -221,8 +196,6 @@ void harm_leaderless_text(const struct harm_view *view, struct text *text)
                  short_span(without_ns).text, short_span(all_ns).text);
 }
 
-/* Returns the harms that make this time metric grow for as long as they last, such as no-leader for
- * leaderless_ms. */
 uint32_t harms_that_lengthen(const struct metric *metric)
 {
     uint32_t states = 0;

@@ -13,7 +13,6 @@ enum { MANY_OUTAGES = 3 };
 #define CLIENT_TIMEOUT_MAX_NS (10 * NS_PER_S)
 #define PRODUCER_TIMEOUT_MAX_NS (30 * NS_PER_S)
 
-/* Returns the time by which a quorum of the initial voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario)
 {
     uint64_t earliest_ns = NS_MAX;
@@ -28,8 +27,6 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
     return earliest_ns;
 }
 
-/* Returns the period of the leader outage at `position`, up to now if it is still open. An overlong
- * startup outage begins when a quorum had started. */
 struct interval leader_outage_interval(const struct harm_view *view, uint32_t position)
 {
     const struct episode *outages;
@@ -42,7 +39,6 @@ struct interval leader_outage_interval(const struct harm_view *view, uint32_t po
     return outage;
 }
 
-/* Returns true if many short leader outages together take enough of the run to be a harm. */
 bool short_outages_add_up(const struct harm_view *view)
 {
     const struct episode *outages;
@@ -63,8 +59,6 @@ bool short_outages_add_up(const struct harm_view *view)
            all_ns > view->cluster->now_ns / 3;
 }
 
-/* Returns the settings of the consumer that `id` refers to. `id` can also refer to a partition or
- * to another kind of client; the result is then NULL. */
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id)
 {
     if (id.kind == FLOW_PARTITION)
@@ -114,7 +108,6 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
                 : longest_request_interval_ns(&scenario->clients[id.number - 1], id.kind));
 }
 
-/* Returns how long an ordinary failover may keep this client or partition waiting. */
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
     return wait_limit_without_timeout_ns(view, id) +
@@ -159,18 +152,17 @@ static bool had_node_failure_or_outage(const struct harm_view *view, struct inte
     return false;
 }
 
-/* Returns how long this client wait may last before it is a harm. If there was a node failure or an
- * outage during the wait or shortly before it, the client's request timeout is added: a client that
- * sent a request to an unresponsive node retries only after that timeout. */
 uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *wait)
 {
+    /* A client that sent a request to an unresponsive node retries only after its request timeout.
+     * So add that timeout if there was a node failure or an outage during the wait or shortly
+     * before it. */
     uint64_t limit_ns = wait_limit_without_timeout_ns(view, wait->flow);
     struct interval during = {wait->from_ns - min_u64(wait->from_ns, limit_ns), wait->to_ns};
     bool excused = wait_length_ns(wait) > limit_ns && had_node_failure_or_outage(view, during);
     return excused ? failover_wait_limit_ns(view, wait->flow) : limit_ns;
 }
 
-/* Returns how much of the wait is explained by leader outages and the client's request timeout. */
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
@@ -199,8 +191,6 @@ static bool did_requests_keep_failing(const struct harm_view *view,
                                   ordinary_failover_max_ns(view, cluster->brokers);
 }
 
-/* Returns the time at which the client's current wait for a successful request began, or NS_MAX if
- * the client is not waiting. */
 uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct service *service = measures_service(view->measures);
@@ -212,7 +202,6 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
     return waits ? client->flow.since_ns : NS_MAX;
 }
 
-/* Packs the id of a client, consumer or partition into one nonzero number. */
 uint32_t encode_client_or_partition(struct flow_id id)
 {
     return id.number * FLOW_KINDS + id.kind;
@@ -224,7 +213,6 @@ struct flow_id decode_client_or_partition(uint32_t encoded)
     return (struct flow_id){encoded / FLOW_KINDS, encoded % FLOW_KINDS};
 }
 
-/* Appends the name of the client, consumer group or partition that `id` refers to. */
 void client_or_partition_text(const struct scenario *scenario, struct flow_id id, struct text *text)
 {
     if (id.kind == FLOW_PARTITION)

@@ -20,7 +20,8 @@
 /* Returns the time by which a quorum of the initial voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario);
 /* Returns the start and end of the run's leaderless period number `position` (0 is the startup
- * election). A long startup is counted only from when a majority of the voters had started. */
+ * election). A period that is still open is counted up to now. A long startup is counted only from
+ * when a majority of the voters had started. */
 struct interval leader_outage_interval(const struct harm_view *view, uint32_t position);
 /* Returns true if the periods without a leader, even if each is short, together take so much of the
  * run that they are a harm. */

@@ -10,11 +10,10 @@ enum { TOLERATED_ONE_IN = 10, TOLERATED_FAILOVERS = 2, TOLERATED_OUTAGES = 3 };
  * together by chance. */
 #define TOLERATED_BURST_NS (10 * NS_PER_S)
 
-/* Adds an outage to the series, and returns true if the outages are now frequent enough to be a
- * harm. The series starts afresh if its earlier outages took at most a tenth of the time since it
- * began. `limit_ns` is how long one ordinary failover may take. */
 bool outage_series_add(struct outage_series *series, struct interval outage, uint64_t limit_ns)
 {
+    /* The series starts afresh if its earlier outages took at most a tenth of the time since it
+     * began. */
     if (series->total_ns <= (outage.from_ns - series->from_ns) / TOLERATED_ONE_IN)
         *series = (struct outage_series){.from_ns = outage.from_ns};
     series->total_ns += outage.to_ns - outage.from_ns;

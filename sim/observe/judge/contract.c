@@ -32,7 +32,6 @@ struct name_with_id partition_name_with_id(const struct cluster_state *cluster, 
     return name;
 }
 
-/* Returns the name of the first broker in `set`, a bit mask of the partition's replicas. */
 struct name_with_id first_replica_name_with_id(const struct cluster_state *cluster,
                                                uint32_t partition, uint16_t set)
 {
@@ -41,14 +40,12 @@ struct name_with_id first_replica_name_with_id(const struct cluster_state *clust
                                metadata_first(&cluster->scenario->layout, partition, 0, set));
 }
 
-/* Returns true if the input that the user's elector is handling is a heartbeat from this broker. */
 bool is_handling_heartbeat_from(const struct cluster_state *cluster, uint32_t broker)
 {
     const struct elector_input *input = own_elector_of(cluster)->input;
     return input->kind == ELECTOR_HEARTBEAT && input->broker == broker;
 }
 
-/* Returns true if the broker's newest incarnation sent a recent heartbeat and is not stopping. */
 bool is_broker_alive_and_not_stopping(const struct controller_view *view, uint32_t broker)
 {
     const struct view_broker *known = &view->brokers[broker];
@@ -78,8 +75,6 @@ void deadlines_open(void *state, const struct cluster_state *cluster)
     deadlines->items = allocate(deadlines->count, sizeof *deadlines->items);
 }
 
-/* Starts, keeps or cancels the deadline for a command that the user's elector must propose. Returns
- * the deadline if it has been missed, or else NULL. */
 const struct deadline *deadline_update_and_get_overdue(void *state,
                                                        const struct cluster_state *cluster,
                                                        const struct record *record,

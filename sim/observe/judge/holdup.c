@@ -9,7 +9,6 @@
 /* TCP's minimum retransmission timeout, which doubles with each loss. */
 #define FIRST_RETRY_NS (200 * NS_PER_MS)
 
-/* Returns what reports call this kind of message, such as "vote request". */
 struct short_text message_noun(uint8_t kind)
 {
     static const char *const nouns[RAFT_MSG_KINDS] = {
@@ -31,7 +30,6 @@ struct short_text message_noun(uint8_t kind)
     return noun;
 }
 
-/* Appends why a message was delayed, such as " because a TCP packet was lost". */
 void stall_reason_text(const struct record *stall, struct text *text)
 {
     static const char *const reasons[] = {

@@ -13,8 +13,6 @@ static bool linked_both_ways(const struct cluster_state *cluster, uint32_t a, ui
 
 /* ---- acknowledgements ---- */
 
-/* Returns true if the broker is up and is not paused or blocked. A broker still counts as running
- * if only its Raft loop is blocked, by a write to the metadata log. */
 bool broker_runs(const struct cluster_state *cluster, uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
@@ -31,8 +29,6 @@ static bool has_enough_replicas(const struct cluster_state *cluster,
     return !(group->replicas & ~present) || metadata_count(present) > CHRONIK_QUORUM;
 }
 
-/* Returns whether the partition's leader can acknowledge writes, waits for followers, or has
- * failed. */
 enum leader_state leader_state(const struct partition_health *health,
                                const struct cluster_state *cluster,
                                const struct replica_group *group)
@@ -60,8 +56,6 @@ enum leader_state leader_state(const struct partition_health *health,
     return reached == own && running != own ? LEADER_FAILED : LEADER_WAITS;
 }
 
-/* Returns true if some replica could lead and acknowledge records once the failed replicas have
- * left the ISR. */
 bool partition_can_fail_over(const struct partition_health *health,
                              const struct cluster_state *cluster, const struct replica_group *group)
 {
@@ -86,8 +80,6 @@ bool partition_can_fail_over(const struct partition_health *health,
 
 /* ---- why a broker's heartbeats stopped ---- */
 
-/* Returns since when a fault has blocked the broker's heartbeats to the controller `elector`, and
- * whether a fault cut the links between them. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector)
@@ -158,7 +150,6 @@ static bool update_hung_disks(struct partition_health *health, const struct clus
     return true;
 }
 
-/* Handles a trace event. Returns true if any leader's ability to acknowledge may have changed. */
 bool partition_health_observe(struct partition_health *health, const struct cluster_state *cluster,
                               const struct record *record)
 {

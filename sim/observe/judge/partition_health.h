@@ -40,8 +40,8 @@ bool partition_health_observe(struct partition_health *health, const struct clus
                               const struct record *record);
 void partition_health_close(struct partition_health *health);
 
-/* Returns true if the broker's process is running. A hung write to the metadata log blocks only the
- * Raft loop, not the broker. */
+/* Returns true if the broker's process is running, and is not paused or blocked. A hung write to
+ * the metadata log blocks only the Raft loop, not the broker. */
 bool broker_runs(const struct cluster_state *cluster, uint32_t id);
 
 /* Whether a leader can store a record now, and acknowledge it as the topic's producers require. */
@@ -68,7 +68,9 @@ struct silence_cause {
     bool cut;          /* a fault cut the links between them, at least temporarily */
 };
 
-/* Returns why the broker was silent. Call it when the elector times the broker out. */
+/* Returns why the broker was silent: since when a fault has blocked its heartbeats to the
+ * controller `elector`, and whether a fault cut the links between them. Call it when the elector
+ * times the broker out. */
 struct silence_cause broker_silence_cause(const struct partition_health *health,
                                           const struct cluster_state *cluster, uint32_t broker,
                                           uint32_t elector);

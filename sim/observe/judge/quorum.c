@@ -3,8 +3,6 @@
 #include "sim/observe/judge/chain.h"
 #include "sim/observe/judge/health.h"
 
-/* Returns all nodes whose disks hold the entry at `index` of this node's log. The caller decides
- * whether they form a quorum. */
 struct raft_set quorum_holders(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     struct raft_set holders = {{0}};
@@ -30,8 +28,6 @@ static bool is_quorum_of_replaced_config(const struct cluster_state *cluster, ui
     return false;
 }
 
-/* Returns true if a quorum has this node's entry at `index` on disk. A quorum of the members from
- * before a recent membership change also counts (see save_replicated_index). */
 bool is_entry_durable_on_quorum(const struct cluster_state *cluster, uint32_t node, uint64_t index)
 {
     const struct log_chain *log = &chains_of(cluster)->logs[node];

@@ -12,7 +12,6 @@ static uint64_t max_election_timeout_ns(const struct scenario *scenario, uint32_
     return raft_longest_timeout(options) * timer_unit_ns(options);
 }
 
-/* Returns the longest election timeout of any node. */
 uint64_t longest_timeout_ns(const struct scenario *scenario)
 {
     uint64_t longest_ns = 0;
@@ -40,7 +39,6 @@ static uint64_t median_timeout_ns(const struct scenario *scenario, uint64_t long
     }
 }
 
-/* Returns the median of the voters' maximum election timeouts. */
 uint64_t typical_timeout_ns(const struct scenario *scenario)
 {
     return median_timeout_ns(scenario, longest_timeout_ns(scenario));
@@ -95,7 +93,6 @@ void stall_open(struct stall_watch *stall, const struct cluster_state *cluster)
                                      max_u64(NOTICEABLE_STALL_NS + stall->usual_ns, slowest_ns));
 }
 
-/* Starts watching this leader for stalls. */
 void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *cluster,
                         uint32_t leader)
 {
@@ -115,8 +112,6 @@ void stall_watch_leader(struct stall_watch *stall, const struct cluster_state *c
     stall_on_commit(stall, cluster, node->view->commit);
 }
 
-/* Returns true if the node is the leader being watched for stalls, and is still in the same
- * term. */
 bool stall_is_watching(const struct stall_watch *stall, const struct cluster_state *cluster,
                        uint32_t id)
 {
@@ -144,8 +139,6 @@ static uint64_t backlog_since_ns(const struct stall_watch *stall,
     return max_u64(since_ns, stall->committed_ns);
 }
 
-/* Saves the time since which the leader has had queued work, before a crash or the end of a fault
- * clears the queue. */
 void stall_save_backlog(struct stall_watch *stall, const struct cluster_state *cluster)
 {
     stall->behind_ns = stall->leader ? backlog_since_ns(stall, cluster) : NS_MAX;
@@ -199,8 +192,6 @@ static bool can_recognize_replies(const struct cluster_state *cluster)
            fates[RAFT_MSG_METADATA_FETCH * MESSAGE_RECORDS + RECORD_SENT] > 0;
 }
 
-/* Returns the point in time (not a duration) at which the leader began to lack replies from a
- * quorum. Returns NS_MAX if it has those replies, or if replies cannot be recognized. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members)
 {

@@ -41,8 +41,8 @@ void stall_on_append(struct stall_watch *stall, const struct cluster_state *clus
 void stall_on_commit(struct stall_watch *stall, const struct cluster_state *cluster,
                      uint64_t index);
 
-/* Returns the point in time at which the leader began to lack replies from a quorum, or NS_MAX if
- * it has those replies. */
+/* Returns the point in time at which the leader began to lack replies from a quorum. Returns NS_MAX
+ * if it has those replies, or if replies cannot be recognized. */
 uint64_t stall_unanswered_ns(const struct stall_watch *stall, const struct cluster_state *cluster,
                              const struct raft_members *members);
 

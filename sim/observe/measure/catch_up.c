@@ -136,11 +136,10 @@ static struct catch_up *begin_catch_up(struct catch_ups *all, const struct clust
     return one;
 }
 
-/* Records a snapshot that a leader sent, and starts tracking the follower's catch-up if needed. A
- * snapshot for a node that is down is ignored, because no byte of it leaves the leader. */
 void catch_ups_observe_sent(void *state, const struct cluster_state *cluster,
                             const struct record *record)
 {
+    /* A snapshot for a node that is down is ignored, because no byte of it leaves the leader. */
     struct catch_ups *all = state;
     if (!cluster->nodes[record->peer]->running)
         return;
@@ -205,8 +204,6 @@ void catch_ups_finish(struct catch_ups *all, const struct cluster_state *cluster
     }
 }
 
-/* Returns the longest unfinished catch-up, or the longest of all if every one has ended. Returns
- * NULL if there was no catch-up. */
 const struct catch_up *find_worst_catch_up(const struct catch_ups *all)
 {
     const struct catch_up *worst = NULL;
@@ -221,7 +218,6 @@ const struct catch_up *find_worst_catch_up(const struct catch_ups *all)
     return worst;
 }
 
-/* Appends a clause such as "n3 has not caught up after 20 s and 4 snapshots". */
 void catch_up_text(const struct cluster_state *cluster, const struct catch_up *one,
                    struct text *text)
 {

@@ -71,8 +71,6 @@ static bool is_stored(const struct consumer_lag *lag, const struct cluster_state
            replica_record_at(log, record->end - 1)->record == record->number;
 }
 
-/* Removes record `number` and the records before it from the consumer's unread list. Returns when
- * the oldest of them was produced, or NS_MAX. */
 uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_state *cluster,
                                  uint32_t number)
 {
@@ -101,8 +99,6 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
     return oldest_ns;
 }
 
-/* Returns the produce time of the oldest record that a broker has stored and the consumer has not
- * received. Returns NS_MAX if there is no such record. */
 uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
                                        const struct cluster_state *cluster)
 {
@@ -112,8 +108,6 @@ uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
     return NS_MAX;
 }
 
-/* Returns the produce time of the oldest unread record that still awaits its acknowledgement, or
- * NS_MAX if there is none. */
 uint64_t oldest_unacked_produce_time_ns(const struct consumer_lag *lag,
                                         const struct cluster_state *cluster)
 {

@@ -30,7 +30,8 @@ uint64_t lag_on_records_received(struct consumer_lag *lag, const struct cluster_
 /* Returns the produce time of the oldest unread record that a broker has stored, or NS_MAX. */
 uint64_t oldest_stored_produce_time_ns(const struct consumer_lag *lag,
                                        const struct cluster_state *cluster);
-/* Returns the produce time of the oldest record that its producer is still sending, or NS_MAX. */
+/* Returns the produce time of the oldest unread record that its producer is still sending, or
+ * NS_MAX. */
 uint64_t oldest_unacked_produce_time_ns(const struct consumer_lag *lag,
                                         const struct cluster_state *cluster);
 

@@ -40,7 +40,6 @@ static void track_coordinator_wait(void *state, const struct cluster_state *clus
     }
 }
 
-/* Starts measuring each consumer's waits for its coordinator. Returns one entry per client. */
 struct coordinator_wait *coordinator_waits_open(const struct cluster_state *cluster)
 {
     struct coordinator_wait *waits = allocate(cluster->scenario->client_count, sizeof *waits);

@@ -19,20 +19,17 @@ static bool has_downtime(const struct partition_episode *failover)
            failover->stopped_ns < failover->end_ns;
 }
 
-/* Returns true if this partition failover is part of the outage: the partition lost the same broker
- * at the same instant, for the same cause. Failovers with and without downtime are never part of
- * the same outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *failover)
 {
+    /* The partition must have lost the same broker at the same instant, for the same cause.
+     * Failovers with and without downtime are never part of the same outage. */
     const struct partition_episode *own = outage->episode;
     return own && own->begin_ns == failover->begin_ns && own->lost == failover->lost &&
            own->cause == failover->cause && has_downtime(own) == has_downtime(failover) &&
            (own->outcome == PARTITION_OPEN) == (failover->outcome == PARTITION_OPEN);
 }
 
-/* Returns true if a fault caused a failover, but the old leader kept working at first. The failover
- * (from_ns to to_ns) then took longer than the time without a working leader (length_ns). */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage)
 {
     return outage->episode && partition_cause_is_fault(outage->episode->cause) &&
@@ -202,7 +199,6 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
     return count;
 }
 
-/* Fills in the run's worst partition outages, and returns their number. */
 uint32_t measures_partition_outages(const struct measures *measures, bool open_first,
                                     struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {

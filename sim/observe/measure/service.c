@@ -633,7 +633,6 @@ static int compare_end_times(const void *a, const void *b)
                            &((const struct service_wait *)b)->to_ns);
 }
 
-/* Adds the waits that are still going on at the end of the run to the statistics. */
 void service_finish(void *state, const struct cluster_state *cluster)
 {
     struct service *service = state;
@@ -664,20 +663,17 @@ const struct service *measures_service(const struct measures *measures)
     return measures_state(measures, &family_clients);
 }
 
-/* Returns the longest time that a request may take in a healthy cluster. */
 uint64_t healthy_request_limit_ns(const struct cluster_state *cluster)
 {
     return max_u64(LONG_WAIT_NS, 2 * health_of(cluster)->stall.usual_ns);
 }
 
-/* Returns the longest interval between two of the client's requests of this kind. */
 uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind)
 {
     return min_u64(distribution_high(kind == FLOW_READS ? &plan->read.every : &plan->every),
                    NS_MAX);
 }
 
-/* Returns true if the client has stopped sending this kind of request. */
 bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow_id id)
 {
     const struct client_plan *plan = &cluster->scenario->clients[id.number - 1];
@@ -685,14 +681,12 @@ bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow
     return until_ns != 0 && until_ns < cluster->now_ns;
 }
 
-/* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */
 uint64_t client_stop_time_ns(const struct client_plan *plan)
 {
     return max_u64(distribution_high(&plan->every) ? plan->until_ns : 0,
                    distribution_high(&plan->read.every) ? plan->read.until_ns : 0);
 }
 
-/* Returns the size of an array that any client, partition or consumer number can index. */
 size_t flow_array_size(const struct service *service)
 {
     const struct scenario *scenario = service->cluster->scenario;
@@ -700,14 +694,11 @@ size_t flow_array_size(const struct service *service)
                    service->consumer_flows);
 }
 
-/* Returns the partition whose records a FLOW_PARTITION or FLOW_CONSUMER id refers to. */
 uint32_t flow_partition(const struct service *service, struct flow_id id)
 {
     return id.kind == FLOW_CONSUMER ? service->consumers[id.number].lag.partition : id.number;
 }
 
-/* Counts the partitions for which a producer or a consumer (as `kind` says) waited at least
- * LONG_WAIT_NS within the period. */
 uint32_t count_stalled_partitions(const struct service *service, enum flow_kind kind,
                                   const struct period *period)
 {
@@ -727,8 +718,6 @@ uint32_t count_stalled_partitions(const struct service *service, enum flow_kind 
     return count;
 }
 
-/* Returns the time at which the consumer began to wait for a stored record of one partition, or
- * NS_MAX if it is not waiting. `index` selects the consumer and partition in service->consumers. */
 uint64_t consumer_wait_start_ns(const struct service *service, uint32_t index)
 {
     const struct consumer_flow *own = &service->consumers[index];
@@ -760,8 +749,6 @@ struct stopped_groups stopped_groups(const struct service *service)
     return groups;
 }
 
-/* Returns the partition's longest wait for an acknowledgement, not counting the wait for its
- * first. */
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition)
 {
     const struct partition_flow *stats = &measures_service(measures)->partitions[partition];
@@ -769,8 +756,6 @@ struct stall partition_longest_wait(const struct measures *measures, uint32_t pa
                           stats->flow.pending && stats->longest.to_ns == measures_end_ns(measures)};
 }
 
-/* Returns the longest period in which a client sent commands or records without a success. A
- * client's wait for its first success counts from `from_ns` on. */
 struct interval clients_longest_wait(const struct measures *measures, uint64_t from_ns)
 {
     const struct service *service = measures_service(measures);

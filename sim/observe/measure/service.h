@@ -228,7 +228,8 @@ struct stopped_groups {
 };
 struct stopped_groups stopped_groups(const struct service *service);
 
-/* Returns the partition's longest wait, which is empty if it never waited. */
+/* Returns the partition's longest wait for an acknowledgement, not counting the wait for its first.
+ * The result is empty if it never waited. */
 struct stall partition_longest_wait(const struct measures *measures, uint32_t partition);
 /* Returns the longest time that a client sent commands or records without a success (the metric
  * client.outage_ms). A client's wait for its first success counts only from `from_ns` on. */

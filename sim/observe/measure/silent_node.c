@@ -221,8 +221,6 @@ static void track_actions_required_by_raft(void *context, const struct cluster_s
     }
 }
 
-/* Starts watching for nodes that fail to send required messages, if the run uses a user's Raft
- * library. `*kept` is NULL or the previous run's watch, which is reused. */
 void silence_watch_open(struct silence_watch **kept, const struct cluster_state *cluster)
 {
     uint32_t id = cluster->node_count;
@@ -301,9 +299,6 @@ static void describe_missing_action(const struct watched_node *node,
                  node->sent & (UNLABELLED - 1) ? rule->message : "message");
 }
 
-/* Looks for a silent node of a user's library: one that never sends a required message or never
- * campaigns. If there is none, looks for a node that campaigned too early. Returns a description of
- * the node, which is empty if nothing was found. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster)
 {

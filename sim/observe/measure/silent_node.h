@@ -25,7 +25,9 @@ static inline bool node_was_silent(struct silent_node found)
 {
     return found.text[0] && !found.early;
 }
-/* Returns the finding for the run so far. */
+/* Looks in the run so far for a node of a user's library that never sends a required message or
+ * never campaigns, or else for one that campaigned too early. Returns a description of the node,
+ * which is empty if nothing was found. */
 struct silent_node silent_node_find(const struct silence_watch *watch,
                                     const struct cluster_state *cluster);
 

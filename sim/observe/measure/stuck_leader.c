@@ -41,8 +41,6 @@ static uint64_t time_in_failovers_ns(struct failovers *lists, uint32_t partition
     return sum_ns;
 }
 
-/* Finds the periods in which a partition's leader was stuck: it could not acknowledge writes and
- * was not being replaced. Allocates the list in `*stuck`, and returns its length. */
 size_t measures_stuck_leaders(const struct measures *measures, struct interval **stuck)
 {
     *stuck = NULL;

@@ -13,9 +13,9 @@
 /* The name of the metric that holds a run's longest such period. */
 #define STUCK_LEADER_METRIC "partition.longest_stuck_ms"
 
-/* Stores in `*stuck` the periods in which a leader was stuck for more than STALL_MAX_NS outside any
- * failover, and returns their number. `to_ns` is NS_MAX if a period has not ended. The caller frees
- * `*stuck`. */
+/* Stores in `*stuck` the periods in which a partition's leader could not acknowledge writes for
+ * more than STALL_MAX_NS outside any failover, and returns their number. `to_ns` is NS_MAX if a
+ * period has not ended. The caller frees `*stuck`. */
 size_t measures_stuck_leaders(const struct measures *measures, struct interval **stuck);
 
 #endif

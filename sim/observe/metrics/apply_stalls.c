@@ -130,7 +130,6 @@ static void end_ongoing_stalls(void *state, const struct cluster_state *cluster)
         end_stall(stalls, node, cluster->now_ns);
 }
 
-/* Returns a summary of the state machine stalls that affected clients, including ongoing ones. */
 struct apply_stalls apply_stalls_of(const struct measures *measures,
                                     const struct cluster_state *cluster)
 {

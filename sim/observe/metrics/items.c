@@ -147,8 +147,6 @@ static bool has_seen_needed_activity(const struct action_outcome *outcome,
     return outcome->had_work || activity_counter(cluster, started) != outcome->work_before;
 }
 
-/* Returns true if the scenario's action at `index` met the activity that it needs, such as a write
- * during a disk fault. The action may have ended or may still be active. */
 bool action_could_take_effect(const struct action_outcomes *all,
                               const struct cluster_state *cluster, uint32_t index)
 {

@@ -26,8 +26,8 @@ struct apply_stalls {
     uint64_t long_end_ns; /* when the last long stall ended */
 };
 
-/* Returns the state machine stalls so far, counting unfinished ones up to now. Call it only if
- * scenario->stalls_apply is set. */
+/* Returns the state machine stalls that have affected clients so far, counting unfinished ones up
+ * to now. Call it only if scenario->stalls_apply is set. */
 struct apply_stalls apply_stalls_of(const struct measures *measures,
                                     const struct cluster_state *cluster);
 

@@ -18,8 +18,6 @@ static bool is_expectation_metric_in(const char *list, const struct expectation 
            metric_list_contains(list, expectation->text);
 }
 
-/* Returns true if `bound` is an upper bound on a time metric that grows for as long as harm `id`
- * lasts, such as leaderless_ms for no-leader. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound)
 {
@@ -40,12 +38,10 @@ static bool can_metric_still_grow(const struct run *run, const struct expectatio
            measure_samples(run->measures, &ref, expectation->window).unended > 0;
 }
 
-/* Returns true if an objective on this metric also counts the time for which a partition's leader
- * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
- * example because its disk hangs. The metric must measure a partition's whole failover time, and
- * must not be limited to one cause. */
 bool objective_counts_stuck_leaders(const struct metric_ref *ref)
 {
+    /* The metric must measure a partition's whole failover time, and must not be limited to one
+     * cause. */
     if (ref->metric->kind == METRIC_PARTITION)
         return !ref->one_cause &&
                metric_list_contains("failover_ms total_ms acked_ms", ref->metric->name);
@@ -61,9 +57,6 @@ static bool bound_limits_stuck_time(const struct expectation *objective, const s
            expectation_resolve(objective, &ref, &statistic) && objective_counts_stuck_leaders(&ref);
 }
 
-/* Returns the longest duration that the scenario allows for this harm, or 0 if it sets no limit.
- * That is the largest upper bound on a time metric that the harm increases, such as leaderless_ms
- * for no-leader. */
 uint64_t longest_allowed_harm_duration_ns(const struct run *run, enum harm_id id)
 {
     const struct scenario *scenario = run->scenario;
@@ -216,8 +209,6 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 
 /* ---- which harms the run has ---- */
 
-/* Detects the harms at the end of the run, and stores them in run->account, the run's summary of
- * harms. */
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -301,8 +292,6 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
-/* Decides finally which harms the run had and which the scenario expected. If the run was continued
- * past its end to see how an outage ends, that outcome is taken into account. */
 void account_finalize_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -320,9 +309,6 @@ void account_finalize_harms(struct run *run)
     account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
 }
 
-/* Stores the run's worst partition outages in `outages`, and returns their number. If the run's
- * most serious harm is partitions-down or clients-unserved, the outages that lasted to the end of
- * the run come first. */
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX])
 {
@@ -353,7 +339,6 @@ static bool describe_wait_after_run_end(const struct run *run, struct text *text
     return true;
 }
 
-/* Appends the description of one of the run's harms. */
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
 {
     const struct account *account = &run->account;
@@ -385,9 +370,6 @@ static bool is_whole_run_bound_on_harm_time(const struct expectation *check, enu
            expectation_resolve(check, &ref, &statistic) && ref.metric->kind == METRIC_RUN;
 }
 
-/* Appends a sentence that quotes the limit under which this harm counts as expected, such as
- * "leaderless_ms <= 10s" for a shorter outage. Appends nothing unless there is exactly one such
- * limit. */
 void account_limit_text(const struct scenario *scenario, enum harm_id id, struct text *text)
 {
     const struct expectation *limit = NULL;
@@ -399,8 +381,6 @@ void account_limit_text(const struct scenario *scenario, enum harm_id id, struct
         text_add(text, " The scenario's limit is %s %s.", limit->text, limit->bounds->text);
 }
 
-/* Appends the descriptions of the run's harms, except those that are side effects of another.
- * Returns a bit mask of the harms that it described. */
 uint32_t account_text(const struct run *run, struct text *text)
 {
     uint32_t described = run->account.harms & ~harms_implied(run->account.harms);
@@ -412,8 +392,6 @@ uint32_t account_text(const struct run *run, struct text *text)
     return described;
 }
 
-/* Returns a bit mask of the conditions, such as no-leader, that were still going on at the run's
- * end. A condition of normal length, such as a request in flight, is left out. */
 uint32_t account_ongoing_conditions(const struct account *account)
 {
     uint32_t states = 0;

@@ -47,7 +47,8 @@ static inline enum harm_id account_most_serious(const struct account *account)
  * length is left out, such as a client that merely has a request in flight. */
 uint32_t account_ongoing_conditions(const struct account *account);
 
-/* Lists the worst partition outages, starting with those that caused the most serious harm. */
+/* Lists the worst partition outages, starting with those that caused the most serious harm, and
+ * returns their number. */
 uint32_t run_partition_outages(const struct run *run,
                                struct partition_outage outages[PARTITION_OUTAGES_MAX]);
 

@@ -170,16 +170,11 @@ static bool finish_ongoing_failovers(struct run *run, bool in_place)
     return true;
 }
 
-/* Simulates past the run's end to finish the failovers that were still in progress. Returns false
- * if there were none, or if this was called before. Also returns false if waiting would be
- * pointless, such as when the scenario expects to end without a leader. */
 bool run_complete(struct run *run)
 {
     return finish_ongoing_failovers(run, false);
 }
 
-/* Finishes the failovers that were still in progress at the run's end. If possible, it resumes this
- * run's own simulation instead of replaying the seed in a second run. */
 void run_complete_in_place(struct run *run)
 {
     finish_ongoing_failovers(run, true);

@@ -6,7 +6,8 @@
 
 #include "sim/observe/run/state.h"
 
-/* Call this after run_judge and before reading results; further calls do nothing. It replays the
+/* Simulates past the run's end to finish the failovers that were still in progress. Call this after
+ * run_judge and before reading results; further calls do nothing and return false. It replays the
  * seed if necessary. Returns false if no failover was in progress, or if more time would not
  * help. */
 bool run_complete(struct run *run);

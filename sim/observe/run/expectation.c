@@ -31,7 +31,6 @@ bool bound_holds(const struct bound *bound, struct value value)
     return false;
 }
 
-/* Returns true if the value misses the bound in a way that a longer run could not undo. */
 bool miss_is_final(const struct expectation *expectation, const struct bound *bound,
                    struct value value)
 {
@@ -57,7 +56,6 @@ static enum unit unit_of(const struct metric *metric, const char *statistic)
     return statistic && strcmp(statistic, "count") == 0 ? UNIT_COUNT : metric->unit;
 }
 
-/* Formats a metric's value into `text`, with "ms" for a time, or as "null" if it is unknown. */
 void value_text(char *text, size_t size, const struct metric *metric, const char *statistic,
                 struct value value)
 {
@@ -69,8 +67,6 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
         snprintf(text, size, "%s", short_number(value.number, 6).text);
 }
 
-/* Given a failover or startup metric, such as "failover[crash].detect_ms", returns the name of the
- * metric for the whole election: "failover[crash].total_ms". */
 struct episodes_metric episodes_metric(const char *metric)
 {
     struct episodes_metric total;
@@ -78,7 +74,6 @@ struct episodes_metric episodes_metric(const char *metric)
     return total;
 }
 
-/* Writes why a metric has no value, such as "no failover happened". */
 void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
                       bool unended)
 {
@@ -89,8 +84,6 @@ void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uin
                                           : "it did not happen");
 }
 
-/* For a metric without a value: returns true if it misses an upper bound only because there was no
- * failover to measure. `unended` is true if a failover began but did not end. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended)
 {
     return (bound->op == BOUND_LE || bound->op == BOUND_LT) && !unended && !ref->startup &&
@@ -99,7 +92,6 @@ bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref
 
 /* ---- what is expected ---- */
 
-/* Looks up the expectation's metric and statistic. Returns false if the metric is unknown. */
 bool expectation_resolve(const struct expectation *expectation, struct metric_ref *ref,
                          const char **statistic)
 {
@@ -114,7 +106,6 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
     return metric_resolve(expectation->metric, ref, NULL);
 }
 
-/* Returns false if the scenario's runs stop too early to measure this expectation. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref)
 {
@@ -311,8 +302,6 @@ static bool validate_for_sweep(const struct scenario *scenario,
     return true;
 }
 
-/* Returns false, with an error, if an objective cannot be measured because the scenario ends each
- * run as soon as its failover is over. */
 bool objectives_check_measurable(const struct scenario *scenario, struct error *error)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {
@@ -366,8 +355,6 @@ static bool validate_expectation(const struct scenario *scenario, const struct e
     return ok && (list == &scenario->expect || validate_for_sweep(scenario, expectation, error));
 }
 
-/* Checks that the scenario's expectations name only known metrics, rules and harms, and that each
- * bound has the unit of its metric. Returns false if the scenario has any error. */
 bool expectations_check(struct scenario *scenario, struct error *error)
 {
     const struct given_names *names[] = {&scenario->expected_harms, &scenario->continue_after,

@@ -7,9 +7,9 @@
 /* The prefix of an expectation that a safety rule is violated, as in "broken:RULE". */
 #define BROKEN "broken:"
 
-/* Checks that the expectations use known metrics, statistics and rules, with the right units. Call
- * it once after reading the scenario. Call it even if reading failed, so that its errors are added
- * to the scenario's other errors. */
+/* Checks that the expectations use known metrics, statistics, rules and harms, with the right
+ * units. Call it once after reading the scenario. Call it even if reading failed, so that its
+ * errors are added to the scenario's other errors. Returns false if the scenario has any error. */
 bool expectations_check(struct scenario *scenario, struct error *error);
 /* Returns false, with an error, if an objective cannot be measured because the scenario ends each
  * run as soon as its failover is over. */
@@ -37,8 +37,9 @@ void value_text(char *text, size_t size, const struct metric *metric, const char
  * elections have not ended. */
 void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
                       bool unended);
-/* For a metric without a value: returns true if it misses `bound` only because there was no
- * failover to measure. */
+/* For a metric without a value: returns true if `bound` is an upper bound that it misses only
+ * because there was no failover to measure. `unended` is true if a failover began but did not
+ * end. */
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended);
 /* A metric name, in a struct so that it can be returned by value. */
 struct episodes_metric {

@@ -69,8 +69,6 @@ static void append_library_failure_key(const struct judge *judge, struct text *k
     }
 }
 
-/* Summarizes a safety violation, or a failure of the user's library, so that runs with the same
- * problem can be recognized. */
 struct run_failure failure_of_rule(const struct judge *judge)
 {
     struct run_failure failure = {.verdict = VERDICT_SAFETY,
@@ -88,7 +86,6 @@ struct run_failure failure_of_rule(const struct judge *judge)
 
 /* ---- a run ---- */
 
-/* Returns the first expectation that the run missed, or NULL. */
 const struct expectation *run_first_missed(const struct run *run)
 {
     for (uint32_t i = 0; i < run->finding_count; i++)

@@ -33,12 +33,11 @@ static void count_unfired_fault(struct objective_tally *tally, double action_ind
     tally->unfired[(size_t)action_index]++;
 }
 
-/* Adds one run's sample to its objective's pool, and tracks the seeds of the lowest and highest
- * values. A sample that is only a marker sets a flag instead, or counts a fault that did not
- * fire. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
                            struct expectation_sample sample)
 {
+    /* A sample that is only a marker is not pooled: it sets a flag, or counts a fault that did not
+     * fire. */
     if (sample.kind == SAMPLE_NOT_FIRED) {
         count_unfired_fault(tally, sample.value);
         return;
@@ -120,8 +119,6 @@ static struct value compute_statistic(double *items, size_t count, const char *s
     return value;
 }
 
-/* Returns the lowest and highest possible value of a statistic, given a lower and an upper bound
- * for each sample. */
 struct statistic_range statistic_range(double *least, double *most, size_t count,
                                        const char *statistic, const struct bound *limit)
 {
@@ -247,7 +244,6 @@ static void mark_undecided_if_untested(struct objective_answer *result,
 
 /* ---- all objectives ---- */
 
-/* Returns one result for each limit of each objective: met, missed or undecided. */
 struct objective_answers objectives_judge(struct objective_tally *tally)
 {
     static const struct objective_pool none;
@@ -280,7 +276,6 @@ static bool does_one_run_prove_miss(const struct objective_answer *result)
            (statistic_is(statistic, "mean") && no_mean_fits);
 }
 
-/* Judges the scenario's objectives on this single run, and returns the results. */
 struct objective_answers run_objectives(const struct run *run)
 {
     struct objective_tally tally = {.scenario = run->scenario};
@@ -307,8 +302,6 @@ enum verdict run_verdict_with_objectives(const struct run *run)
     return objectives_verdict(&results, run->verdict);
 }
 
-/* Returns the limit that an objective sets on unnecessary elections per month, or 0 if there is no
- * such objective. */
 double objectives_election_rate_limit(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
@@ -317,7 +310,6 @@ double objectives_election_rate_limit(const struct scenario *scenario)
     return 0;
 }
 
-/* Judges the objective on unnecessary elections per month, given an estimate and its bounds. */
 void objectives_judge_election_rate(struct objective_answers *results, struct value rate,
                                     struct confidence bounds, const char *value_text)
 {
@@ -337,7 +329,6 @@ void objectives_judge_election_rate(struct objective_answers *results, struct va
     }
 }
 
-/* Returns the first result in this state, or NULL. Results that need a sweep are skipped. */
 const struct objective_answer *objectives_find(const struct objective_answers *results,
                                                enum objective_state state)
 {
@@ -347,8 +338,6 @@ const struct objective_answer *objectives_find(const struct objective_answers *r
     return NULL;
 }
 
-/* Returns the first result whose measured value violates its objective's limit, or NULL. The
- * objective may still be undecided, because one bad run need not prove a miss. */
 const struct objective_answer *objectives_find_beyond_limit(const struct objective_answers *results)
 {
     for (uint32_t i = 0; i < results->count; i++)
@@ -357,7 +346,6 @@ const struct objective_answer *objectives_find_beyond_limit(const struct objecti
     return NULL;
 }
 
-/* Returns the more serious of `verdict` and the objectives' own verdict. */
 enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict)
 {
     enum verdict own = objectives_find(results, OBJECTIVE_MISSED)      ? VERDICT_EXPECTATION
@@ -368,7 +356,6 @@ enum verdict objectives_verdict(const struct objective_answers *results, enum ve
 
 /* ---- how many runs ---- */
 
-/* Returns how many samples the objective's percentile needs, or 1 if it has no percentile. */
 uint64_t objective_runs_needed(const struct expectation *objective)
 {
     uint64_t share, of;
@@ -377,7 +364,6 @@ uint64_t objective_runs_needed(const struct expectation *objective)
                : 1;
 }
 
-/* Returns the default number of runs: `usual`, or more if a percentile objective needs more. */
 uint64_t objectives_default_runs(const struct scenario *scenario, uint64_t usual)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++) {

@@ -19,13 +19,12 @@ static bool has_producer(const struct scenario *scenario)
     return false;
 }
 
-/* Returns why the scenario cannot measure the objective, or NULL. Checks explicitly that the
- * scenario has the kind of client that the metric needs. Without one, some client metrics are 0,
- * which would meet any upper limit. */
 const char *why_objective_is_unmeasurable(const struct scenario *scenario,
                                           const struct expectation *objective,
                                           const struct metric_ref *ref)
 {
+    /* Check explicitly that the scenario has the kind of client that the metric needs. Without one,
+     * some client metrics are 0, which would meet any upper limit. */
     const char *name = ref->metric->name;
     if (!expectation_is_measured(scenario, objective, ref))
         return "runs stop at their failover";
@@ -43,9 +42,6 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     return NULL;
 }
 
-/* Returns true if the user insists that the objective be decided, by giving --strict or the
- * objective itself on the command line. If the runs end too early to measure such an objective, the
- * verdict is undecided. */
 bool objective_must_be_decided(const struct scenario *scenario, const struct expectation *objective)
 {
     /* Count "strict" only if it came from the command line, because every scenario that `raftsim
@@ -197,7 +193,6 @@ static void record_unfired_random_faults(struct run *run)
     }
 }
 
-/* Collects the values that this run contributes to each objective, in run->objective_samples. */
 void run_sample_objectives(struct run *run)
 {
     const struct expectations *objectives = &run->scenario->objectives;

@@ -11,11 +11,11 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Returns how long a partition may stay without a leader. In the worst case, two sessions must
- * expire in turn: the old leader's, then the old session of a restarted replica. That replica then
- * needs three heartbeats: to register, to catch up and to be unfenced. */
 uint64_t partition_election_limit_ns(const struct scenario *scenario)
 {
+    /* In the worst case, two sessions must expire in turn: the old leader's, then the old session
+     * of a restarted replica. That replica then needs three heartbeats: to register, to catch up
+     * and to be unfenced. */
     enum { SESSIONS = 2, HEARTBEATS = 3, RAFT_TIMEOUTS = 2 };
     const struct elector_options *options = &scenario->elector_options;
     const struct raft_options *raft = &scenario->nodes[1].options;
@@ -187,12 +187,11 @@ static bool is_any_partition_stuck(struct partition_liveness *state,
     return false;
 }
 
-/* Looks for a partition that should have a leader by now but has none. It waits until the cluster
- * has been unchanged for partition_election_limit_ns, so that the conditions seen now have held for
- * that whole time. */
 void partition_liveness_check(struct partition_liveness *state, struct liveness *liveness,
                               const struct cluster_state *cluster, const struct measures *measures)
 {
+    /* Wait until the cluster has been unchanged for partition_election_limit_ns, so that the
+     * conditions seen now have held for that whole time. */
     enum { CHECKS_PER_WAIT = 4 }; /* checks per election time limit */
     const struct health *health = health_of(cluster);
     uint64_t election_limit_ns = partition_election_limit_ns(cluster->scenario), until_ns;

@@ -192,7 +192,6 @@ static void recheck_harm_after_run_end(struct run *run, enum harm_id id)
     }
 }
 
-/* Returns the options for running the seed again, past the original run's end. */
 struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
 {
     struct run_options options = run->sequel_options;
@@ -203,8 +202,6 @@ struct run_options sequel_options(const struct run *run, uint64_t limit_ns)
     return options;
 }
 
-/* Runs the seed again, past the run's end, to see how an ongoing outage ends. Returns false if
- * nothing was simulated past that end. */
 bool rerun_with_extra_time(struct run *run)
 {
     struct account *account = &run->account;

@@ -134,8 +134,6 @@ static void rehearse_run(void *context)
     run_free(rehearsal->run);
 }
 
-/* Sets up the simulation and its observers for this seed. If a user's library runs in this process,
- * the run may first be tried in a forked process, in case the library crashes. */
 void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
                  const struct run_options *options)
 {
@@ -209,8 +207,6 @@ static bool run_to_next_deadline(struct run *run, uint64_t last)
     return true;
 }
 
-/* Simulates until the total number of events since the start of the run exceeds `last`. Returns
- * false if the run is over. */
 bool run_events(struct run *run, uint64_t last)
 {
     do {
@@ -220,13 +216,11 @@ bool run_events(struct run *run, uint64_t last)
     return true;
 }
 
-/* Simulates the next event. Returns false if the run is over. */
 bool run_step(struct run *run)
 {
     return run_events(run, run->cluster->popped);
 }
 
-/* Simulates until the time `at_ns`. Returns false if the run ended first. */
 bool run_until(struct run *run, uint64_t at_ns)
 {
     cluster_schedule_wakeup(run->cluster, at_ns);
@@ -269,7 +263,6 @@ void run_resume(struct run *run, const struct run_options *options)
     world_resume(run->world, options->run_on_ns);
 }
 
-/* Finishes the run's measurements, and stores its trace hash, event count and length. */
 void run_finish(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;

@@ -7,7 +7,9 @@
 struct run *run_new(void);
 void run_free(struct run *run);
 
-/* Sets up a run for callers that step it themselves. Step until it is over, then call run_judge. */
+/* Sets up a run for callers that step it themselves. Step until it is over, then call run_judge. If
+ * a user's library runs in this process, the run may first be tried in a forked process, in case
+ * the library crashes. */
 void run_prepare(struct run *run, const struct scenario *scenario, uint64_t seed,
                  const struct run_options *options);
 /* Runs one event. Returns false if the run is over. */

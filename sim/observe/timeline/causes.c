@@ -255,7 +255,6 @@ static void set_event_cause(struct pass *pass, const struct event_range *event, 
         update_node_history(pass, at);
 }
 
-/* Links every stored trace event to its causes, by setting its `cause` and `besides`. */
 void recording_link_event_causes(struct recording *recording)
 {
     struct pass pass = {.recording = recording, .cluster = recording->run->cluster};

@@ -127,8 +127,6 @@ static void track_isr_changes(void *state, const struct cluster_state *cluster,
         observe_pause_or_resume(history, cluster, record->node);
 }
 
-/* Clears the history for a new run, and starts recording each partition's leader and ISR
- * changes. */
 void isr_history_open(struct isr_history *history, const struct cluster_state *cluster)
 {
     uint32_t partitions = cluster->scenario->layout.partition_count;
@@ -146,7 +144,6 @@ void isr_history_open(struct isr_history *history, const struct cluster_state *c
                       (struct subscription){.observe = track_isr_changes, .state = history});
 }
 
-/* Returns the partition's latest change of leader or ISR at or before `at_ns`, or NULL. */
 const struct isr_change *isr_at(const struct isr_history *history, uint32_t partition,
                                 uint64_t at_ns)
 {
@@ -275,9 +272,6 @@ static int compare_step_times(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Builds time series of how many partitions are under-replicated, keep producers or consumers
- * waiting, and so on (see ISR_GAUGES). Stores them in `*readings`, and returns the number of
- * readings. */
 size_t isr_readings(const struct isr_history *history, const struct scenario *scenario,
                     const struct measures *measures, struct isr_reading **readings)
 {

@@ -144,7 +144,6 @@ static bool excerpts_contain(const struct excerpts *excerpts, uint64_t at_ns)
     return false;
 }
 
-/* Returns true if no heartbeats or data messages were dropped from the recording at this time. */
 bool recording_is_complete_at(const struct recording *recording, uint64_t at_ns)
 {
     return at_ns >= recording->whole_from_ns || excerpts_contain(&recording->excerpts, at_ns);
@@ -256,7 +255,6 @@ static void store_trace_event(void *state, const struct cluster_state *cluster,
     };
 }
 
-/* Starts recording the cluster's trace events in `state`, a struct recording. */
 void recording_open(void *state, const struct cluster_state *cluster)
 {
     struct recording *recording = state;
@@ -265,8 +263,6 @@ void recording_open(void *state, const struct cluster_state *cluster)
                       (struct subscription){.observe = store_trace_event, .state = recording});
 }
 
-/* Flags the trace events in `evidence`, which prove a safety violation. Drops events that do not
- * fit on the HTML page, and links each remaining event to its cause. */
 void recording_finish(struct recording *recording, const struct record *evidence, size_t count)
 {
     for (size_t i = 0; i < recording->count; i++) {

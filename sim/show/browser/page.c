@@ -15,8 +15,6 @@ extern const char picture_style_hash[], picture_script_hash[];
 /* ---- data ---- */
 
 #define X(id, glyph, name) #id,
-/* Adds the names of node states, trace event kinds and message kinds. The page's script needs them
- * to decode the numbers in its data. */
 void picture_add_names(cJSON *metadata)
 {
     static const char *const ids[] = {LOOKS(X)};

@@ -12,8 +12,6 @@
 
 #define HEADER "# raftsim-files/1: raftsim wrote these files, and may replace them if unchanged."
 
-/* Reads the list of files that raftsim wrote in `folder`, skipping those that no longer exist. A
- * missing list counts as empty. Returns false if its file is unreadable or holds something else. */
 bool manifest_read(struct manifest *manifest, const char *folder)
 {
     const struct joined_path path = path_join(folder, MANIFEST_NAME);
@@ -88,7 +86,6 @@ bool manifest_has(const struct manifest *manifest, const char *name, uint64_t ha
     return false;
 }
 
-/* Computes the hash of a file's content. Returns false unless it is a readable regular file. */
 bool manifest_hash_file(const char *path, uint64_t *hash)
 {
     enum { BLOCK = 1 << 16 }; /* The hash depends on this size. */

@@ -19,7 +19,7 @@ struct manifest {
 };
 
 /* Reads the entries whose files still exist. A folder without a manifest has no entries. Returns
- * false if .raftsim-files exists but is not a manifest. */
+ * false if .raftsim-files exists but is unreadable or is not a manifest. */
 bool manifest_read(struct manifest *manifest, const char *folder);
 bool manifest_write(const struct manifest *manifest, const char *path, struct error *error);
 void manifest_close(struct manifest *manifest);

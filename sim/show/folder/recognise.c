@@ -60,8 +60,6 @@ static bool start_matches_pattern(const struct file_head *file, const char *patt
     return fnmatch(pattern, start, 0) == 0;
 }
 
-/* Returns a comment line with the checksum of a gnuplot script's `commands`. raftsim writes this
- * line at the top of the script, to detect later edits. */
 struct short_text script_checksum_line(const char *commands)
 {
     struct short_text line;
@@ -223,10 +221,10 @@ static bool matches_companion_file(const char *path, const struct file_head *fil
     return fits;
 }
 
-/* Returns true if the file's content shows that raftsim wrote it, either by its own signature or by
- * fitting a signed file in the same folder. */
 bool is_raftsim_output(const char *path)
 {
+    /* A file is recognised by its own signature, or by matching a signed file in the same
+     * folder. */
     struct file_head file = read_file_head(path);
     bool own = has_raftsim_signature(path, &file);
     for (size_t i = 0; i < countof(dependants) && !own; i++)

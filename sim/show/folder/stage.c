@@ -49,8 +49,6 @@ static void remove_old_staging_folders(const char *root)
     paths_close(&entries);
 }
 
-/* Creates and locks the output `folder`, and makes a temporary folder in it for unfinished files.
- * If it gets the lock, also deletes the temporary folders that earlier commands left. */
 bool staging_open(struct staging *stage, const char *folder, struct error *error)
 {
     must(!stage->root.count);
@@ -74,7 +72,6 @@ bool staging_open(struct staging *stage, const char *folder, struct error *error
     return false;
 }
 
-/* Deletes the temporary folder with any files still in it, and unlocks the output folder. */
 void staging_close(struct staging *stage)
 {
     if (!stage->root.count)

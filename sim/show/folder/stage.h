@@ -11,7 +11,8 @@ struct staging {
     int lock;
 };
 
-/* Creates the folder, waits for its lock, and removes what a killed raftsim left unfinished. */
+/* Creates the folder, waits for its lock, and makes a staging folder in it for unfinished files. If
+ * it gets the lock, also removes what a killed raftsim left unfinished. */
 bool staging_open(struct staging *stage, const char *folder, struct error *error);
 /* Removes the staging folder with its files, and unlocks the output folder. */
 void staging_close(struct staging *stage);

@@ -34,7 +34,6 @@ static bool is_pattern(const char *name)
     return strpbrk(name, "*[") != NULL;
 }
 
-/* Declares a file name or pattern that the command may write into the folder. */
 void out_folder_declare(struct out_folder *folder, const char *format, ...)
 {
     struct text name = {0};
@@ -50,8 +49,6 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
 
 enum owner { OWNER_NONE, OWNER_RAFTSIM, OWNER_USER, OWNER_EDITOR, OWNER_COMMAND_LINE };
 
-/* Returns true if the command already uses this file, as an input or as an output named on its
- * command line. The folder's own output must not overwrite such a file. */
 bool out_folder_is_name_reserved(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
@@ -85,11 +82,10 @@ static bool may_replace(const struct out_folder *folder, const char *name)
     return owner == OWNER_NONE || owner == OWNER_RAFTSIM;
 }
 
-/* Returns true if the new file with this name may be moved from the staging folder into the output
- * folder. Even a file that raftsim does not own may be replaced by identical bytes, because nothing
- * is lost. */
 bool out_folder_accepts(const struct out_folder *folder, const char *name)
 {
+    /* Even a file that raftsim does not own may be replaced by identical bytes, because nothing is
+     * lost. */
     uint64_t old_hash, new_hash;
     return may_replace(folder, name) ||
            (manifest_hash_file(final_path(folder, name).text, &old_hash) &&
@@ -175,8 +171,6 @@ static enum folder_check lock_and_read_manifest(struct out_folder *folder, struc
     return FOLDER_CLASH;
 }
 
-/* Checks that the command can write every file that it announced with out_folder_declare. Creates
- * the folder if it is missing. */
 enum folder_check out_folder_check(struct out_folder *folder, struct error *error)
 {
     enum folder_check result = lock_and_read_manifest(folder, error);
@@ -296,7 +290,6 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old_
     return ok && move_into_place(folder, MANIFEST_NAME, error);
 }
 
-/* Locks the output folder, and returns a staging folder to write into, or NULL on failure. */
 const char *out_folder_begin(struct out_folder *folder, struct error *error)
 {
     interrupt_watch();
@@ -304,7 +297,6 @@ const char *out_folder_begin(struct out_folder *folder, struct error *error)
                                                                  : NULL;
 }
 
-/* Returns false after SIGINT or SIGTERM: partial results should not replace a complete page. */
 bool out_folder_uninterrupted(const struct out_folder *folder, struct error *error)
 {
     return !interrupt_signal() ||
@@ -326,8 +318,6 @@ static bool unlock_and_fix_error_path(struct out_folder *folder, bool ok, struct
     return ok;
 }
 
-/* Moves the staged files into place if `written` is true, and otherwise discards them. Unlocks the
- * folder. Returns true if the files are in place. */
 bool out_folder_end(struct out_folder *folder, bool written, struct error *error)
 {
     struct manifest old_files = {0}, new_files = {0};
@@ -343,8 +333,6 @@ bool out_folder_end(struct out_folder *folder, bool written, struct error *error
     return unlock_and_fix_error_path(folder, ok, error);
 }
 
-/* Adds a file to the manifest (the list of files that raftsim wrote). Use it for a file such as a
- * database, which is written in place instead of through the temporary staging folder. */
 bool out_folder_add_to_manifest(struct out_folder *folder, const char *name, uint64_t hash,
                                 struct error *error)
 {

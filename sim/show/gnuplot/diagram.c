@@ -47,7 +47,6 @@ struct layout {
 
 /* ---- series ---- */
 
-/* Adds an empty data series to the diagram, and returns the series. */
 struct series *diagram_add(struct diagram *diagram, enum series_kind kind, enum colour colour,
                            const char *name)
 {
@@ -65,7 +64,6 @@ void series_add_row(struct series *series, const double *numbers, size_t count)
     text_add(&series->data, "\n");
 }
 
-/* Adds a data row that draws `words` at the coordinates `place` (x, y). */
 void series_add_label(struct series *series, const double place[2], const char *words)
 {
     text_add(&series->data, "%.10g %.10g ", place[0], place[1]);
@@ -73,10 +71,9 @@ void series_add_label(struct series *series, const double place[2], const char *
     text_add(&series->data, "\n");
 }
 
-/* Adds a tick labelled `name`. Each % is doubled, because gnuplot treats a label as a format
- * string. */
 void axis_add_named_tick(struct axis *axis, double at, const char *name)
 {
+    /* Each % is doubled, because gnuplot treats a label as a format string. */
     struct text format = {0};
     for (; *name; name++)
         text_add(&format, *name == '%' ? "%%%c" : "%c", *name);
@@ -86,7 +83,6 @@ void axis_add_named_tick(struct axis *axis, double at, const char *name)
     text_close(&format);
 }
 
-/* Marks a point with a vertical line and a label above the plot area. */
 void diagram_mark(struct diagram *diagram, const double point[2], enum colour colour,
                   const char *words)
 {
@@ -150,7 +146,6 @@ static void write_data_file(const void *of, FILE *out)
 
 /* ---- axes ---- */
 
-/* Returns the spacing of marks on a chart axis of this length: 1, 2 or 5 times a power of ten. */
 double tick_step(double length)
 {
     double power = pow(10, floor(log10(length / 10)));
@@ -158,7 +153,6 @@ double tick_step(double length)
     return power * (digit >= 5 ? 5 : digit >= 2 ? 2 : 1);
 }
 
-/* Returns where `value` lies on the axis, from 0 at its start to 1 at its end. */
 double axis_relative_position(const struct axis *axis, double value)
 {
     return axis->log ? log(fmax(value, axis->from) / axis->from) / log(axis->to / axis->from)
@@ -538,7 +532,6 @@ static struct layout compute_layout(const struct diagram *diagram, uint32_t widt
     return layout;
 }
 
-/* Draws the diagram with gnuplot, in a wide and a narrow layout, as files `name`.* in `folder`. */
 enum drawn diagram_draw(const struct diagram *diagram, const char *folder, const char *name,
                         struct error *error)
 {

@@ -9,8 +9,6 @@
 
 #include "sim/base/interrupt.h"
 
-/* Runs gnuplot on `script` in `folder`, and kills it if raftsim is interrupted. Returns its exit
- * status, NO_GNUPLOT if it could not be executed, or 1 for any other failure. */
 int gnuplot_run(const char *folder, const char *script)
 {
     fflush(stdout);

@@ -37,7 +37,6 @@ static void fill_placeholder(const struct web_page *page, const char *at, const 
         text_add(html, "<script>%s</script>", report_script);
 }
 
-/* Writes the HTML report to page->path, with `body` inside the template. Empties `body`. */
 bool web_write(const struct web_page *page, struct doc *body, struct error *error)
 {
     struct text html = {0};
@@ -58,7 +57,6 @@ bool web_write(const struct web_page *page, struct doc *body, struct error *erro
     return ok;
 }
 
-/* Prints "Open FOLDER/index.html" on stdout. */
 void web_print_path(const char *folder)
 {
     struct text path = {0};
@@ -67,7 +65,6 @@ void web_print_path(const char *folder)
     text_close(&path);
 }
 
-/* Writes `table` to results.csv and `json` to results.json in `folder`. Frees `json`. */
 bool web_write_table(const char *folder, const struct results_table *table, cJSON *json,
                      struct error *error)
 {
@@ -97,14 +94,12 @@ void web_declare_table(struct out_folder *folder)
 
 /* ---- parts of the page ---- */
 
-/* Adds a paragraph with links to results.csv and results.json. */
 void web_table_links(struct doc *doc)
 {
     doc_print(doc, "<p>Download this table as <a href=\"results.csv\">CSV</a> or <a "
                    "href=\"results.json\">JSON</a>.</p>\n");
 }
 
-/* Adds the verdict banner: `word` in bold, such as "Passed.", followed by `rest`. */
 void web_verdict(struct doc *doc, enum light light, const char *word, const char *rest)
 {
     static const char *const classes[] = {
@@ -116,7 +111,6 @@ void web_verdict(struct doc *doc, enum light light, const char *word, const char
     doc_print(doc, "</p>\n");
 }
 
-/* Adds a heading that begins a section; `id` is its anchor. */
 void web_section(struct doc *doc, const char *id, const char *title)
 {
     doc_print(doc, "<h2 id=\"%s\">", id);
@@ -203,7 +197,6 @@ static char *read_svg(const struct web_figure *figure, const char *ending)
     return svg;
 }
 
-/* Adds a chart to the HTML page, with its caption and links to its files. */
 void web_figure(struct doc *doc, const struct web_figure *figure)
 {
     char *layouts[] = {read_svg(figure, "svg"), read_svg(figure, "narrow.svg")};

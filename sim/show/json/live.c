@@ -10,8 +10,6 @@ cJSON *server_to_json(const struct server *server)
     return object;
 }
 
-/* Adds the list "harms_not_checked" to the JSON object. `harms` is a bit set of the harms that a
- * run on real processes cannot check. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "harms_not_checked");
@@ -19,7 +17,6 @@ void tree_add_unchecked_harms(cJSON *object, uint32_t harms)
         cJSON_AddItemToArray(list, cJSON_CreateString(harm_at(harms_first_in_table(harms))->name));
 }
 
-/* Adds the JSON list "changed": the settings that raftsim overrode to run real processes. */
 void tree_add_live_changes(cJSON *object, const struct settings *changes)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "changed");
@@ -40,7 +37,6 @@ static cJSON *unexpected_event_to_json(const struct cluster_state *cluster,
     return object;
 }
 
-/* Adds the JSON object "live", with the details of a run on real processes. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *details)
 {
     cJSON *live = cJSON_AddObjectToObject(object, "live");

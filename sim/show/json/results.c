@@ -13,7 +13,6 @@ static void add_time(cJSON *object, const char *name, struct result_time time)
     text_close(&key);
 }
 
-/* Adds a confidence interval to the JSON object as [low, high], or null if it is unknown. */
 void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bounds)
 {
     cJSON *pair = bounds.known ? cJSON_CreateArray() : cJSON_CreateNull();
@@ -104,7 +103,6 @@ static void add_first_term_wins(cJSON *object, struct first_terms first)
                    (struct value){any, any ? (double)first.won / (double)first.elections : 0});
 }
 
-/* Adds the JSON object "results", with convergence, term churn and failover. */
 void tree_add_results(cJSON *parent, const struct results *results)
 {
     cJSON *all = cJSON_AddObjectToObject(parent, "results");

@@ -1,7 +1,5 @@
 #include "sim/show/json/tree.h"
 
-/* Adds a statistic such as p50 to the JSON object, with its confidence interval and whether it is a
- * lower bound. */
 void tree_add_statistic(cJSON *object, const char *name, const char *unit,
                         struct table_statistic statistic)
 {

@@ -32,11 +32,12 @@ cJSON *tree_of_harm(enum harm_id id, bool expected);
 void tree_add_harms(cJSON *object, const struct run *run);
 /* Adds the list "objectives", if there are any. */
 void objectives_add_json(cJSON *object, const struct objective_answers *answers);
-/* [low, high], or null. */
+/* Adds a confidence interval as [low, high], or null if it is unknown. */
 void tree_add_bounds(cJSON *object, const char *name, struct result_bounds bounds);
 /* Adds "results": convergence, term churn and failover. */
 void tree_add_results(cJSON *parent, const struct results *results);
-/* Adds NAME with the unit ("_ms" or ""), NAME_interval and, if it is true, NAME_at_least. */
+/* Adds a statistic such as p50 as NAME with the unit ("_ms" or ""), its confidence interval as
+ * NAME_interval and, if it is a lower bound, NAME_at_least. */
 void tree_add_statistic(cJSON *object, const char *name, const char *unit,
                         struct table_statistic figure);
 /* A row of the table of results. The caller owns it. */
@@ -57,9 +58,10 @@ struct live_facts;
 struct server;
 /* {name, version}. The caller owns it. */
 cJSON *server_to_json(const struct server *server);
-/* "harms_not_checked": their names. */
+/* Adds the list "harms_not_checked", with the names of the harms in the bit set `harms`, which a
+ * run on real processes cannot check. */
 void tree_add_unchecked_harms(cJSON *object, uint32_t harms);
-/* Adds "changed": the changes that live made to the scenario. */
+/* Adds the list "changed": the scenario's settings that raftsim overrode to run real processes. */
 void tree_add_live_changes(cJSON *object, const struct settings *changes);
 /* Adds "live": what ran, what was not checked, how late the machine was. */
 void tree_add_live(cJSON *object, const struct run *run, const struct live_facts *facts);

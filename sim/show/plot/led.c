@@ -87,7 +87,6 @@ static void add_leadership_period(struct led *led, struct led_stretch stretch, u
     led->most = stretch.partitions > led->most ? stretch.partitions : led->most;
 }
 
-/* Computes how many partitions each broker led over time, for at most `lanes_max` brokers. */
 struct led compute_led_partitions(const struct run *run, const struct strip *strip,
                                   uint32_t lanes_max)
 {

@@ -7,7 +7,6 @@
 #include "sim/show/terminal/page.h"
 #include "sim/show/times.h"
 
-/* Appends the name and version of the server that a live run used. */
 void describe_server(const struct server *server, struct text *text)
 {
     if (server_reports_steps(server)) {
@@ -24,8 +23,6 @@ void describe_scheduling_delays(const struct lateness *lateness, struct text *te
              short_span(lateness->p99_ns).text);
 }
 
-/* Appends a sentence that lists the harms in the bit set `harms` as ones that a live run cannot
- * fully check for. Appends nothing for an empty set. */
 void describe_unchecked_harms(uint32_t harms, struct text *text)
 {
     const char *gap = " A live run cannot fully check for these harms: ";
@@ -43,7 +40,6 @@ static bool replaces_members(const struct scenario *scenario)
     return false;
 }
 
-/* Appends a sentence that lists the settings that raftsim changed for a live run, if any. */
 void describe_live_overrides(const struct settings *changes, struct text *text)
 {
     for (uint32_t i = 0; i < changes->count; i++)
@@ -53,8 +49,6 @@ void describe_live_overrides(const struct settings *changes, struct text *text)
     text_add(text, "%s", changes->count ? "." : "");
 }
 
-/* Prints which real servers a live run used, how long they took to start, what such a run cannot
- * observe, and which settings were changed for it. Prints nothing for a simulated run. */
 void page_print_live_run_details(const struct page *page)
 {
     const struct live_facts *live = page->report->live;

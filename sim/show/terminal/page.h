@@ -88,22 +88,26 @@ void page_snapshots(const struct page *page);
 void page_panics(const struct page *page);
 /* False: it has no table. A brief page has one only if leaders were lost at different times. */
 bool page_partitions(const struct page *page);
-/* The leader and the ISR of partitions around their worst outage; false: there was none. */
+/* page_draw_partition_timeline draws the leader and ISR of the worst-hit partitions around their
+ * worst outage. It returns false if there was no outage. */
 bool page_draw_partition_timeline(const struct page *page);
 void page_picture(const struct page *page);
 void page_expected(const struct page *page);
 void page_foot(const struct page *page);
 struct server;
 struct lateness;
-/* "etcd 3.6.18" */
+/* Appends the name and version of the server that a live run used, such as "etcd 3.6.18". */
 void describe_server(const struct server *server, struct text *text);
 /* "scheduling delays reached 3 ms (p99 0.2 ms)" */
 void describe_scheduling_delays(const struct lateness *lateness, struct text *text);
-/* Adds " These harms are not checked ..", or nothing for an empty set of harms. */
+/* Appends a space and a sentence that lists the harms in the bit set `harms` as ones that a live
+ * run cannot fully check for. Appends nothing for an empty set. */
 void describe_unchecked_harms(uint32_t harms, struct text *text);
 /* Adds a space and a sentence that names each change; nothing if there is none. */
 void describe_live_overrides(const struct settings *changes, struct text *text);
-/* Of a live run; nothing of a simulated one. */
+/* These print parts of a live run's report, and nothing for a simulated run. The first prints which
+ * servers were used, how long they took to start, what such a run cannot observe, and which
+ * settings were changed for it. */
 void page_print_live_run_details(const struct page *page);
 void page_warn_of_scheduling_delays(const struct page *page);
 void page_print_process_problems(const struct page *page);

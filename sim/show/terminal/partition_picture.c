@@ -177,7 +177,6 @@ static uint32_t choose_outages_to_draw(const struct scope *scope, struct partiti
     return chosen;
 }
 
-/* Draws the leader and ISR of the worst-hit partitions. Returns false if there was no outage. */
 bool page_draw_partition_timeline(const struct page *page)
 {
     struct partition_outage outages[PARTITION_OUTAGES_MAX];

@@ -19,8 +19,8 @@ void picture_axis(struct lanes *lanes);
 /* What a column of the node's lane shows. */
 enum look picture_look(const struct page *page, const struct scope *scope, uint32_t node,
                        uint32_t column);
-/* What the node answered to candidates next: "votes for n2, refuses n3: voted already". False: no
- * more that there is room for; then the words are freed. */
+/* Sets `words` to the node's next vote label in the timeline, such as "votes for n2, refuses n3:
+ * voted already". Returns false, and frees the words, if there are no more labels that fit. */
 bool picture_next_vote_label(const struct page *page, const struct scope *scope, uint32_t node,
                              struct lane_words *words);
 /* What the plan did then, a line each. */

@@ -73,8 +73,6 @@ static size_t room_for_label(const struct page *page, const struct scope *scope,
     return at > column ? at - column - 1 : 0;
 }
 
-/* Sets `words` to the node's next label in the timeline, such as "votes for n2". Returns false if
- * there are no more. */
 bool picture_next_vote_label(const struct page *page, const struct scope *scope, uint32_t node,
                              struct lane_words *words)
 {

@@ -160,8 +160,6 @@ static uint64_t earliest_election_ns(const struct incident *incident,
     return is_timely ? min_u64(facts[won->at].low_ns, known->low_ns) : 0;
 }
 
-/* Sets the earliest and latest time at which the leader was lost. If the outage has both an old and
- * a new leader, also sets its shortest and longest possible length. */
 void compute_outage_bounds(const struct incident *incident, struct logged_outage *outage)
 {
     set_bounds_on_leader_loss_time(incident, outage);

@@ -88,8 +88,6 @@ static size_t add_partition_handover(struct logged_brokers *brokers, int32_t bro
     return brokers->handover_count;
 }
 
-/* Returns the member id of the last controller elected at or before `at_ns`, or 0 if there is
- * none. */
 uint64_t active_controller(const struct incident *incident, uint64_t at_ns)
 {
     size_t low = 0;
@@ -704,8 +702,6 @@ static void compute_health_and_sort_results(struct reading *reading)
                 by_name);
 }
 
-/* Reconstructs the history of Kafka's brokers and partitions. Returns NULL if the logs show
- * none. */
 struct logged_brokers *brokers_open(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;

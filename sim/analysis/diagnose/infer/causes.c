@@ -907,8 +907,6 @@ static uint64_t earliest_silence_ns(const struct context *context)
     return last_ns - 3 * election_ns;
 }
 
-/* Stores in `outage` its possible causes, the log lines that show them, and when the leader was
- * lost. Sets no cause if the logs show no sign that the leader was lost. */
 void find_outage_cause(const struct incident *incident, struct logged_outage *outage)
 {
     static bool (*const rules[])(const struct context *) = {

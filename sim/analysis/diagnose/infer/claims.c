@@ -82,8 +82,6 @@ static bool is_claimed_leader_refuted(const struct logs *logs, const struct map 
             member_log_covers(logs, claim->peer, claim->low_ns, claim->high_ns + NS_PER_S));
 }
 
-/* Finds the lines in which a member follows a supposed leader that did not lead in that term. Each
- * becomes a line about losing the previous leader, or is removed if it names no such leader. */
 void drop_refuted_leaders(struct logs *logs)
 {
     if (logs->format->terms_before) /* terms are only guessed, so they prove nothing */

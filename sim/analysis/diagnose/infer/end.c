@@ -609,8 +609,6 @@ static void decide_quorum_and_leader_state(struct incident *incident)
                                                                : LEADING_UNKNOWN;
 }
 
-/* Computes incident->end, the cluster's state at the end of the logs. Lines after `until_ns` are
- * ignored. */
 void compute_end_state(struct incident *incident, uint64_t until_ns)
 {
     struct end *end = &incident->end;

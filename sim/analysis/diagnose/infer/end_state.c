@@ -1,7 +1,5 @@
 #include "sim/analysis/diagnose/infer/end_state.h"
 
-/* Ranks how much a failure reason says about the cause, from 0 (nothing) up to
- * SPECIFICITY_CONFIG_ERROR. */
 int reason_specificity(enum reason reason)
 {
     switch ((int)reason) {
@@ -22,23 +20,19 @@ int reason_specificity(enum reason reason)
     }
 }
 
-/* Returns true if the peer received the request and answered with an error. REASON_REFUSED does not
- * count: "connection refused" means that nobody listens on the port. */
 bool reason_is_error_reply_from_peer(enum reason reason)
 {
+    /* REASON_REFUSED does not count: "connection refused" means that nobody listens on the port. */
     return reason == REASON_CLUSTER || reason == REASON_STRANGER || reason == REASON_FORBIDDEN ||
            reason == REASON_ERROR;
 }
 
-/* Returns the member's state at the end of the logs, or NULL if no member has this id. */
 struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id)
 {
     const struct member *member = logs_member(logs, id);
     return member ? &end->member_states[member - logs->members] : NULL;
 }
 
-/* Returns when the member's log ends, corrected for clock skew and capped at end->at_ns. Returns 0
- * if it has no log. An `id` of 0 stands for all logs. */
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id)
 {
     uint64_t last_ns = 0;

@@ -98,7 +98,8 @@ struct end {
 /* Returns the end state of the member with this id, or NULL if there is no such member. */
 struct member_state *member_state_of(const struct end *end, const struct logs *logs, uint64_t id);
 /* Returns the time of the member's last log line of any kind, or 0 if it has no log. With id 0, it
- * returns the time of the last line of all logs. */
+ * returns the time of the last line of all logs. The time is corrected for clock skew and capped at
+ * end->at_ns. */
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id);
 /* The highest result of reason_specificity: a configuration error, which does not go away by
  * itself. */

@@ -15,7 +15,6 @@ static const struct cause_texts *cause_texts_of(enum lost_cause cause)
     return &all[cause];
 }
 
-/* Returns the identifier of this cause of a lost leader, such as "exit". */
 const char *leader_loss_cause_name(enum lost_cause cause)
 {
     return cause_texts_of(cause)->name;
@@ -39,7 +38,6 @@ const char *leader_loss_cause_noun(enum lost_cause cause)
     return cause_texts_of(cause)->noun;
 }
 
-/* Returns the outage's cause if exactly one is possible, or else LOST_COUNT. */
 enum lost_cause outage_sole_possible_cause(const struct logged_outage *outage)
 {
     for (enum lost_cause cause = 0; cause < LOST_COUNT; cause++)
@@ -48,7 +46,6 @@ enum lost_cause outage_sole_possible_cause(const struct logged_outage *outage)
     return LOST_COUNT;
 }
 
-/* Returns the node's latest vote or pre-vote campaign for that term, or NULL. */
 struct logged_campaign *campaign_of(const struct incident *incident, uint64_t node, uint64_t term,
                                     bool prevote)
 {
@@ -60,8 +57,6 @@ struct logged_campaign *campaign_of(const struct incident *incident, uint64_t no
     (KIND(NAME) | KIND(SELF) | KIND(ADDED) | KIND(ADDRESS) | KIND(VOTERS) | KIND(VOTER) |          \
      KIND(BOOT) | KIND(JOINS) | KIND(JOINED))
 
-/* Returns true if the line may be one of a new process's first lines, which come before its
- * FACT_START line. Examples are the lines that give the member's name or list the voters. */
 bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
 {
     const struct search own = {.kinds = ~SETTINGS, .node = fact->node, .to = logs->count};
@@ -70,14 +65,11 @@ bool is_startup_preamble(const struct logs *logs, const struct fact *fact)
            (fact->kind == FACT_FOLLOWER && next && next->kind == FACT_START);
 }
 
-/* Returns true if the line reports a closed or refused connection. */
 bool suggests_peer_exited(const struct fact *fact)
 {
     return fact->reason == REASON_GONE || fact->reason == REASON_REFUSED;
 }
 
-/* Returns true if the line reports a slow disk write or a late heartbeat of at least half an
- * election timeout. */
 bool is_long_stall(const struct incident *incident, const struct fact *fact)
 {
     return (fact->kind == FACT_SYNC_SLOW || fact->kind == FACT_HEARTBEAT_LATE) &&

@@ -605,7 +605,6 @@ static void trim_downs_and_wipes_to_range(struct incident *incident)
     incident->wipe_count = kept;
 }
 
-/* Reconstructs the leaders, campaigns, outages and end state from the parsed logs. */
 void incident_reconstruct_from_logs(struct incident *incident, struct logs *logs)
 {
     *incident = (struct incident){.logs = logs};

@@ -264,8 +264,6 @@ static void clamp_leader_loss_after_win(const struct incident *incident,
     outage->high_ns = max_u64(outage->high_ns, won->high_ns);
 }
 
-/* Refines the outage's time and cause using KRaft's fixed timeouts. Does nothing for other
- * systems. */
 void kraft_refine_outage(const struct incident *incident, struct logged_outage *outage)
 {
     const struct logs *logs = incident->logs;

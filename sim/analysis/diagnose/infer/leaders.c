@@ -140,8 +140,6 @@ static size_t count_term_resets_before(const struct incident *incident, size_t a
 
 /* ---- leaderships ---- */
 
-/* Returns the leader of `term`, or 0 if none is known. Term numbers can restart after data loss, so
- * the log line index `at` selects which use of the number is meant. */
 uint64_t leader_of_term(const struct incident *incident, uint64_t term, size_t at)
 {
     const uint64_t *leader =
@@ -299,8 +297,6 @@ static void merge_guessed_terms(struct incident *incident)
     incident->leadership_count = kept;
 }
 
-/* Fills incident->leaderships with who led in which term, in order. Also records data losses, and
- * where the term numbers restarted. */
 void find_leaderships(struct incident *incident)
 {
     const struct logs *logs = incident->logs;

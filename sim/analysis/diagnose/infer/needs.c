@@ -318,9 +318,6 @@ static const struct fact *last_parsed_line_of(const struct incident *incident, u
     return NULL;
 }
 
-/* Finds a host reboot that follows the member's last parsed log line, and so ended its process.
- * Only `source` and `line` are set in the result, to give the reboot's place in the logs. `line` is
- * 0 if there is no such reboot. */
 struct fact final_reboot(const struct incident *incident, uint64_t node)
 {
     const struct fact *last = last_parsed_line_of(incident, node);

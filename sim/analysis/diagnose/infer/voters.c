@@ -65,8 +65,6 @@ static uint32_t count_known_voters(const struct logs *logs)
     return count;
 }
 
-/* Marks the voters in `logs`, and stores in `incident` how many there are and whether that number
- * is certain. If it is not, estimates it from the logged quorum size or the number of members. */
 void find_voters(struct incident *incident, struct logs *logs)
 {
     /* try the last two campaigns, as the log may be cut in the middle of the last one */

@@ -66,7 +66,7 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
 /* Returns true if fix `a` should be advised before fix `b`. */
 bool ranks_before(const struct fix *a, const struct fix *b);
 /* Finds the faults without which the harm disappears, and adds them to advice->necessary. `run` is
- * the unchanged run on the original seed (necessary.c). */
+ * the unchanged run on the original seed, and `budget` is in simulated events (necessary.c). */
 void find_necessary_faults(const struct explain *explain, struct advice *advice,
                            const struct run *run, uint64_t budget);
 

@@ -18,8 +18,6 @@ static fix_proposer *const makers[] = {
     propose_fault_removals,    propose_snapshot_fixes,
 };
 
-/* Appends a candidate fix of this kind, with no scenario changes yet. The returned pointer is valid
- * until the next call. */
 struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
 {
     fixes->items = make_room(fixes->items, &fixes->room, fixes->count + 1, sizeof *fixes->items);
@@ -30,15 +28,12 @@ struct fix *fix_add(struct fixes *fixes, const struct fix_kind *kind)
     return fix;
 }
 
-/* Appends the reason from a fix's "instruction: reason" text as its own sentence. `colon` points to
- * the colon, or to the end of the string if there is no reason. */
 void fix_reason_text(const char *colon, struct text *text)
 {
     if (*colon)
         text_add(text, ". %c%s", toupper((unsigned char)colon[2]), colon + 3);
 }
 
-/* Appends to `pairs` a fix that applies both `first` and `second`. */
 void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix *second)
 {
     struct fix *pair = fix_add(pairs, first->kind);
@@ -70,7 +65,6 @@ void fix_add_pair(struct fixes *pairs, const struct fix *first, const struct fix
     text_close(&does);
 }
 
-/* Makes the fix set the scenario key `path` to a list of these nodes' names. */
 void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *scenario,
                    const struct raft_set *nodes)
 {
@@ -83,7 +77,6 @@ void fix_set_nodes(struct fix *fix, const char *path, const struct scenario *sce
 
 /* ---- the scenario ---- */
 
-/* Returns a node with the most common election settings. */
 const struct node_plan *typical_node(const struct scenario *scenario)
 {
     const struct node_plan *best = &scenario->nodes[1];
@@ -105,13 +98,11 @@ const struct node_plan *typical_node(const struct scenario *scenario)
     return best;
 }
 
-/* Returns the simulated system's preset name, or NULL if there is none or a user's library runs. */
 const char *system_of(const struct scenario *scenario)
 {
     return scenario->nodes[1].backend.build ? NULL : scenario->preset;
 }
 
-/* Formats a name as one component of a --set path, such as .n1 or ["eu.a"]. */
 struct short_text path_key(const char *name)
 {
     struct short_text key;
@@ -132,8 +123,6 @@ static bool isolates_only_this_node(const struct cluster_state *cluster, const s
     return true;
 }
 
-/* Returns the node whose links the fault cuts in both directions, while sparing all other links.
- * Returns 0 if there is none. */
 uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
 {
     const struct scenario *scenario = fixes->scenario;
@@ -147,8 +136,6 @@ uint32_t isolated_node(const struct fixes *fixes, const struct deed *fault)
     return 0;
 }
 
-/* Returns the nodes that this fault hit, plus those that the same action hit at the same
- * instant. */
 struct raft_set nodes_hit_together(const struct fixes *fixes, const struct deed *fault)
 {
     const struct fault_query now = {.during = timespan_at(fault->began_ns)};
@@ -280,7 +267,6 @@ static void keep_fixes_worth_trying(struct fixes *fixes)
     free(all);
 }
 
-/* Fills `fixes` with the changes that are worth a rerun for the goal's harm, easiest first. */
 void list_candidate_fixes(struct fixes *fixes, const struct run *run, const struct goal *goal)
 {
     const struct scenario *scenario = run->scenario;

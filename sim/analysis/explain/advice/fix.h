@@ -191,7 +191,8 @@ void propose_membership_fixes(struct fixes *fixes);
 void propose_procedure_fixes(struct fixes *fixes);
 void propose_fault_removals(struct fixes *fixes);
 
-/* Multiplies the election timeouts by the fraction by/of, as closely as the system allows
+/* Multiplies the election timeouts by the fraction by/of, as closely as the system allows. Also
+ * shortens the heartbeat interval if it would exceed half the minimum election timeout
  * (timers.c). */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of);

@@ -106,7 +106,6 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
-/* Rates a fix by comparing runs of the same seeds with and without it. */
 struct judgement judge_fix(const struct trials *trials, const struct trial_variant *before,
                            const struct fix *fix)
 {
@@ -154,7 +153,6 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
     return judgement;
 }
 
-/* Returns true if fix `a` should be advised before fix `b`. */
 bool ranks_before(const struct fix *a, const struct fix *b)
 {
     const struct judgement *of_a = &a->judgement, *of_b = &b->judgement;

@@ -285,8 +285,6 @@ static void isolate_from_new_nodes(const struct fixes *fixes, struct fix *fix)
     }
 }
 
-/* Makes the fix add `count` non-voting brokers. Returns false if the new brokers would escape a
- * fault only because the scenario does not name them. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
 {
     struct shape shape = initial_members_of(fixes->scenario);

@@ -75,12 +75,11 @@ static void add_necessary_fault(const struct explain *explain, struct advice *ad
     text_add(text, count == 1 ? " matters most)" : " matter most)");
 }
 
-/* Finds the faults without which the harm disappears, by rerunning the scenario without each fault
- * in turn. Adds them to advice->necessary. If there is no such fault, tests whether the harm
- * disappears without any faults. `budget` is in simulated events. */
 void find_necessary_faults(const struct explain *explain, struct advice *advice,
                            const struct run *run, uint64_t budget)
 {
+    /* Rerun the scenario without each fault in turn. If no single fault is necessary, test whether
+     * the harm disappears without any faults. */
     const struct scenario *scenario = &advice->scenario;
     const struct fault_query any = {0};
     bool *seen = allocate(scenario->item_count, sizeof *seen), any_fault = false;

@@ -502,7 +502,6 @@ static void add_conditions_as_causes(struct advice *advice)
     }
 }
 
-/* Reruns the scenario to find which faults caused the harm, and which fixes help. */
 void advice_find(const struct explain *explain, struct advice *advice)
 {
     struct search search = {

@@ -30,8 +30,6 @@ static void override_changed_timers(struct trial_variant *variant,
     }
 }
 
-/* Multiplies the election timeouts by the fraction by/of, as closely as the system allows. Also
- * shortens the heartbeat interval if it would exceed half the minimum election timeout. */
 void scale_timeouts(struct trial_variant *variant, const struct scenario *scenario, uint64_t by,
                     uint64_t of)
 {

@@ -18,9 +18,6 @@ static void fault_free_run_text(const struct advice *advice, struct text *text)
              advice->before.scores[0].changes, short_duration(advice->scenario.duration_ns).text);
 }
 
-/* Appends sentences that name the causes of the run's problem: the faults and conditions without
- * which the problem disappears. If raftsim added a client or removed all faults to find the
- * problem, says so first. Appends nothing if there is no problem to explain. */
 void necessary_causes_text(const struct advice *advice, struct text *text)
 {
     const struct lines *parts = &advice->necessary;
@@ -478,8 +475,6 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
     return true;
 }
 
-/* Appends the advice section to `lines`: the fixes that help, their trade-offs, and what did not
- * help. */
 void advice_lines(const struct explain *explain, const struct advice *advice, struct lines *lines)
 {
     const struct fix *fixes = advice->fixes.items;

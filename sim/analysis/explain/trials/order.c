@@ -18,10 +18,10 @@ static bool reorders_long_delays(const struct scenario *scenario)
     return false;
 }
 
-/* Reruns the scenario with in-order links, as in TCP. Adds a warning if the cluster then loses its
- * leader more than twice as often. */
 void warn_if_reordering_hides_losses(const struct explain *explain, struct lines *lines)
 {
+    /* Rerun the scenario with in-order links, and warn if the cluster then loses its leader more
+     * than twice as often. */
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
     const struct run *original = explain->run;
     struct trials trials = {original->scenario, .goal.harm = HARM_COUNT, .seed = original->seed,

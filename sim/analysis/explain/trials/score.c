@@ -75,7 +75,6 @@ static uint32_t count_unnecessary_terms(const struct run *run)
     return unnecessary;
 }
 
-/* Returns true if the fault partitions the network, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *fault)
 {
     const struct action *action = fault->action;
@@ -255,8 +254,6 @@ struct goal choose_quantity_to_reduce(const struct run *run)
     return goal;
 }
 
-/* Returns true if the quantity that advice tries to reduce is shown as a duration, and false if it
- * is shown as a count. */
 bool amount_is_time(const struct goal *goal)
 {
     return goal->gauge != GAUGE_TERMS &&
@@ -265,8 +262,6 @@ bool amount_is_time(const struct goal *goal)
              goal->harm != HARM_step_unfinished));
 }
 
-/* Returns the quantity that advice tries to reduce, as users see it. For an outage that lasts to
- * the end of the run, this is the leaderless time or the longest wait, instead of a count. */
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score)
 {
     if (goal->harm == HARM_no_leader)

@@ -37,8 +37,6 @@ bool variant_equals(const struct trial_variant *a, const struct trial_variant *b
     return a->count == b->count;
 }
 
-/* Parses the scenario again with the variant's overrides, into `changed`. Returns false if the
- * result is invalid. The caller closes `changed` either way. */
 bool apply_variant(const struct trial_variant *variant, const struct scenario *scenario,
                    struct scenario *changed)
 {
@@ -57,8 +55,6 @@ void variant_close(struct trial_variant *variant)
     *variant = (struct trial_variant){0};
 }
 
-/* Adds a line with the command that repeats the explained run with the overrides of both
- * variants. */
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
                             const struct trial_variant *second, struct lines *lines)
 {
@@ -72,7 +68,6 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
     }
 }
 
-/* Returns the number of timeline entries, not counting random (chaos) faults. */
 uint32_t timeline_count(const struct scenario *scenario)
 {
     uint32_t count = 0;
@@ -81,8 +76,6 @@ uint32_t timeline_count(const struct scenario *scenario)
     return count;
 }
 
-/* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
- * sets a timeout, proposes commands or heals other faults. */
 bool is_setup_entry(const struct item *entry)
 {
     return action_does(entry->action, EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) |
@@ -91,8 +84,6 @@ bool is_setup_entry(const struct item *entry)
 
 /* ---- the scenario of a trial ---- */
 
-/* Adds overrides for a client that proposes commands, or for a producer on each of the first four
- * topics. Returns false, and adds nothing, if the scenario already has such a client. */
 bool add_writing_client(const struct scenario *scenario, struct trial_variant *variant)
 {
     enum { WRITES_MAX = 1000, TOPICS_MAX = 4 };
@@ -114,11 +105,10 @@ bool add_writing_client(const struct scenario *scenario, struct trial_variant *v
     return true;
 }
 
-/* Ensures that some client writes and waits for replies. A leader whose disk hangs may keep
- * committing entries without answering clients, which only a waiting client reveals. A Raft client
- * is made to wait by giving it a timeout. Returns false if no change is needed. */
 bool add_waiting_client(const struct scenario *scenario, struct trial_variant *variant)
 {
+    /* A leader whose disk hangs may keep committing entries without answering clients, which only a
+     * waiting client reveals. A Raft client is made to wait by giving it a timeout. */
     const struct short_text timeout =
         duration_write(round_up(max_u64(longest_timeout_ns(scenario), NS_PER_S), 1));
     bool probes = add_writing_client(scenario, variant);
@@ -363,7 +353,6 @@ static bool collect_scores(void *context, uint64_t job, const struct bytes *resu
     return round->trials->spent < round->budget;
 }
 
-/* Runs the variant on more seeds, until it has `count` scores. */
 void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t count)
 {
     struct round round = {trials, &variant, .first = variant->tried, .budget = UINT64_MAX};
@@ -374,8 +363,6 @@ void trials_run(struct trials *trials, struct trial_variant *variant, uint32_t c
                                                .take = collect_scores});
 }
 
-/* Runs each variant on the baseline's seeds, and stores the scores in the variant. Stops when
- * trials->spent reaches `budget`, in simulated events. */
 void run_variants_against_baseline(struct trials *trials, struct trial_variant *const *variants,
                                    size_t variant_count, const struct trial_variant *baseline,
                                    uint64_t budget)

@@ -108,7 +108,8 @@ void variant_close(struct trial_variant *variant);
 void add_rerun_command_line(const struct explain *explain, const struct trial_variant *first,
                             const struct trial_variant *second, struct lines *lines);
 
-/* Returns the number of timeline entries, which is also the index for appending one. */
+/* Returns the number of timeline entries, which is also the index for appending one. Random (chaos)
+ * faults do not count. */
 uint32_t timeline_count(const struct scenario *scenario);
 /* Returns true if the timeline entry breaks nothing, and so is not a fault: it forces a campaign,
  * sets a timeout, proposes commands or heals other faults. */

@@ -38,8 +38,6 @@ void member_keys_free(struct member_keys *keys)
     free(keys);
 }
 
-/* Builds the certificate, cluster id and version that node `id` presents to peers. To inject a
- * fault, `flaw` makes one of the three wrong; DISCONNECT_NONE leaves all correct. */
 struct identity keys_build_identity(const struct member_keys *keys, uint32_t id,
                                     enum disconnect flaw)
 {

@@ -635,8 +635,6 @@ static void open_loop(struct member *member)
     fcntl(STDIN_FILENO, F_SETFL, flags);
 }
 
-/* Runs one built-in live node: recovers its log, listens for peers and runs the event loop. Does
- * not return. */
 void member_run(const struct member_plan *plan)
 {
     struct member *member = allocate(1, sizeof *member);

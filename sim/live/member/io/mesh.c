@@ -128,7 +128,6 @@ static void on_outgoing_stream_failed(void *owner, struct stream *stream, enum d
     uv_timer_start(&peer->backoff, on_backoff_over, peer->backoff_ns / NS_PER_MS, 0);
 }
 
-/* Connects to peer `id`, unless an outgoing connection exists or the back-off is still running. */
 void mesh_dial(struct mesh *mesh, uint32_t id)
 {
     static const struct stream_handlers handlers = {.opened = on_greeting_received,
@@ -141,8 +140,6 @@ void mesh_dial(struct mesh *mesh, uint32_t id)
     peer->out = stream_dial(mesh->listener.loop, &plan, id, &mesh->plan.addresses[id]);
 }
 
-/* Queues a copy of the message, and sends it or dials the peer. Reports the message as lost if the
- * peer's queue is full. */
 void mesh_send(struct mesh *mesh, const struct mesh_message *message)
 {
     const struct mesh_plan *plan = &mesh->plan;
@@ -171,7 +168,6 @@ bool mesh_is_connected(const struct mesh *mesh, uint32_t peer)
     return mesh->peers[peer].connected;
 }
 
-/* Sets the identity that later dials to `peer` present. It does not dial. */
 void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *identity)
 {
     mesh->peers[peer].shown = *identity;

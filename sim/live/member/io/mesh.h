@@ -53,12 +53,13 @@ struct mesh *mesh_open(uv_loop_t *loop, const struct mesh_plan *plan, struct err
  * this from one of the plan's callbacks. */
 void mesh_close(struct mesh *mesh);
 
-/* Queues a copy of the message, and never blocks. Its size must not exceed FRAME_PAYLOAD_MAX. */
+/* Queues a copy of the message, and never blocks. Its size must not exceed FRAME_PAYLOAD_MAX. Dials
+ * the peer if needed. Reports the message as lost if the peer's queue is full. */
 void mesh_send(struct mesh *mesh, const struct mesh_message *message);
 /* Connects to the peer ahead of any message, unless it is already connected or backing off. */
 void mesh_dial(struct mesh *mesh, uint32_t peer);
 bool mesh_is_connected(const struct mesh *mesh, uint32_t peer);
-/* Sets the identity that future connections to this peer present. */
+/* Sets the identity that future connections to this peer present. It does not dial. */
 void mesh_dial_as(struct mesh *mesh, uint32_t peer, const struct identity *identity);
 
 #endif

@@ -74,8 +74,6 @@ static bool recover_log_file(struct storage *storage, struct bytes *contents,
            set_file_error(error, "write", storage->path, errno);
 }
 
-/* Opens or creates the log file, cuts off a torn tail, and loads the state into `wal`. A new file
- * gets `first` as its first record. */
 bool storage_open(struct storage *storage, const struct raft_write *first, struct wal *wal,
                   struct error *error)
 {
@@ -95,7 +93,6 @@ void storage_append(struct storage *storage, const struct raft_write *write)
     storage->collected_ticket = write->ticket;
 }
 
-/* Returns true if writes are buffered and no sync is running. */
 bool storage_can_sync(const struct storage *storage)
 {
     return storage->collected.size > 0 && !storage->syncing;
@@ -124,8 +121,6 @@ static void on_batch_synced(uv_work_t *work, int status)
     storage->synced(storage->context, storage->batch_ticket, storage->failure ? &error : NULL);
 }
 
-/* Writes and syncs the buffered writes, taking at least `least_ns`, then calls `storage->synced`.
- * Works in the thread pool of `loop`, or blocks the caller if `loop` is NULL. */
 void storage_sync(struct storage *storage, uv_loop_t *loop, uint64_t least_ns)
 {
     struct bytes spare = {.data = storage->batch.data, .room = storage->batch.room};

@@ -32,8 +32,9 @@ bool storage_open(struct storage *storage, const struct raft_write *first, struc
 void storage_append(struct storage *storage, const struct raft_write *write);
 /* Returns true if writes are waiting and no sync is in progress. */
 bool storage_can_sync(const struct storage *storage);
-/* Syncs the waiting writes on a worker thread of `loop`, or on this thread if `loop` is NULL. The
- * sync takes at least `least_ns`, so that a fast disk can stand in for a slow one. */
+/* Syncs the waiting writes on a worker thread of `loop`, or on this thread if `loop` is NULL, then
+ * calls `storage->synced`. The sync takes at least `least_ns`, so that a fast disk can stand in for
+ * a slow one. */
 void storage_sync(struct storage *storage, uv_loop_t *loop, uint64_t least_ns);
 
 #endif

@@ -128,8 +128,6 @@ static uint32_t certificate_node_id(const X509 *certificate)
 
 /* ---- connections ---- */
 
-/* Creates a TLS session on memory buffers. If `dials`, it is the client and begins the
- * handshake. */
 struct tls *tls_new(const struct credentials *credentials, bool dials)
 {
     struct tls *tls = allocate(1, sizeof *tls);
@@ -165,8 +163,6 @@ static enum tls_status last_error_status(void)
     }
 }
 
-/* Feeds received bytes to TLS, and appends the decrypted data to `plain`. When the handshake ends,
- * takes the peer's node id from its certificate. */
 enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, struct bytes *plain)
 {
     unsigned char block[16384];
@@ -184,13 +180,11 @@ enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, str
     return tls->peer ? TLS_GOOD : TLS_BAD_CERTIFICATE;
 }
 
-/* Returns the node id in the peer's certificate, or 0 before the handshake has ended. */
 uint32_t tls_peer(const struct tls *tls)
 {
     return tls->peer;
 }
 
-/* Encrypts the bytes into the output buffer, from which tls_take_output fetches them. */
 void tls_send(struct tls *tls, const void *plain, size_t size)
 {
     size_t count;

@@ -37,7 +37,8 @@ void tls_free(struct tls *tls);
 enum tls_status tls_receive(struct tls *tls, const void *bytes, size_t size, struct bytes *plain);
 /* Returns the node that the other end's certificate names, or 0 until the handshake is done. */
 uint32_t tls_peer(const struct tls *tls);
-/* Encrypts data for sending. Call it only after the handshake, and while the status is TLS_GOOD. */
+/* Encrypts data for sending; tls_take_output fetches the result. Call it only after the handshake,
+ * and while the status is TLS_GOOD. */
 void tls_send(struct tls *tls, const void *plain, size_t size);
 
 /* Any call above may leave bytes for the network: a handshake, data, or the alert that says why the

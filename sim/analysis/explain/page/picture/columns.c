@@ -116,8 +116,6 @@ static uint32_t intern_event_label(struct text_table *table, const struct record
 
 /* ---- the list of events ---- */
 
-/* Returns the recorded trace events in the HTML page's format, as an array that the caller frees.
- * Also adds two text tables to the JSON object `tree`: the events' sentences and their labels. */
 struct picture_record *build_page_events(const struct page_source *source, cJSON *tree)
 {
     const struct recording *recording = source->recording;

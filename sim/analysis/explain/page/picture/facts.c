@@ -21,10 +21,9 @@ static struct explained_run explained_run_of(const struct page_source *source)
 
 /* ---- JSON helpers ---- */
 
-/* Returns a time as JSON in microseconds, or null for NS_MAX and above. A JavaScript number holds
- * up to 285 years of microseconds exactly. */
 cJSON *microseconds_json(uint64_t ns)
 {
+    /* A JavaScript number holds up to 285 years of microseconds exactly. */
     return ns >= NS_MAX ? cJSON_CreateNull() : cJSON_CreateNumber((double)ns_to_us_rounded_up(ns));
 }
 
@@ -179,7 +178,6 @@ static void add_campaigns_json(const struct page_source *source, cJSON *tree)
 
 /* ---- outages ---- */
 
-/* Appends a phase of an outage to the JSON array `phases`, as [description, end time]. */
 void add_outage_phase(cJSON *phases, const char *words, uint64_t end_ns)
 {
     cJSON *part = cJSON_CreateArray();
@@ -316,7 +314,6 @@ static void add_objectives_json(const struct run *run, cJSON *tree)
     }
 }
 
-/* Returns the JSON that describes the run for its HTML page. The caller frees it. */
 cJSON *page_data_json(const struct page_source *source)
 {
     cJSON *tree = cJSON_CreateObject();

@@ -98,8 +98,6 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     text_close(&command);
 }
 
-/* Adds "whatIf" to the page's JSON: the faults that the user can add from the page, their default
- * duration, and the command that reruns with one. */
 void add_what_if_menu(const struct page_source *source, cJSON *tree)
 {
     const struct scenario *scenario = source->report->run->scenario;

@@ -306,8 +306,6 @@ static cJSON *partition_history_json(const struct page_source *source, uint32_t 
     return row;
 }
 
-/* If there are topics, adds the "partitions" object with the chart rows to `tree`, and appends the
- * partitions' outages to `outages`. */
 void add_partitions_json(const struct page_source *source, cJSON *tree, cJSON *outages)
 {
     uint32_t count = source->report->run->scenario->layout.partition_count;
@@ -338,7 +336,6 @@ static void append_led_partition_count(cJSON *list, uint64_t at_ns, uint32_t cou
     cJSON_AddItemToArray(list, item);
 }
 
-/* Returns how many partitions the broker led over time, as a JSON list of [from, count]. */
 cJSON *led_partition_counts_json(const struct recording *recording, uint32_t node)
 {
     cJSON *list = cJSON_CreateArray();

@@ -40,8 +40,6 @@ static void attach_page_observers(void *context, const struct cluster_state *clu
     observers->states = states_open(observers->recording, cluster);
 }
 
-/* Runs the scenario and writes an HTML page that visualizes the run. `name` gets the file's
- * name. */
 bool picture_write(const struct picture_plan *picture, struct text *name, struct error *error)
 {
     struct run *run = run_new();
