@@ -41,7 +41,9 @@ static   := lint tidy
 dynamic  := cli docs gate test golden transcripts conformance
 stages   := $(static) $(dynamic) cli-long same mutants
 # CI runs these too. They are not in check, which must stay below 8 minutes on two cores.
-beyond   := asan-cli cli-long regress asan-units mutants same
+beyond   := cli-long asan-units asan-commands mutants same
+# These repeat what CI checks: under the sanitizers, or on many more seeds.
+repeats  := asan-cli regress
 programs  = $(addprefix $(BUILD)/,raftsim unit replay conformance)
 # PROGRAMS=build/quick makes a stage test the programs of that folder, as they are.
 tested    = $(or $(PROGRAMS),$(BUILD))/$(1)
@@ -61,9 +63,10 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
-export WERROR ?= $(if $(filter check ci ci-extra quick build/quick pages wasm-test asan asan-units asan-cli $(stages),$(goals)),1)
+export WERROR ?= $(if $(filter check ci ci-extra release-check quick build/quick pages wasm-test asan \
+                     $(stages) $(beyond) asan-cli,$(goals)),1)
 include scripts/compile/build.mk
-.PHONY: $(variants) build/asan build/quick build/full
+.PHONY: $(variants) build/asan build/asan/fast build/quick build/full
 
 # Instruction counts can be compared only for one compiler, processor and level of optimization.
 built_by  = $(if $(clang),clang,gcc) $(shell $(CC) -dumpversion) $(shell $(CC) -dumpmachine) \
@@ -74,7 +77,7 @@ all sim plot report: $(BUILD)/scenario.schema.json
 sim: $(BUILD)/raftsim ## run SCENARIO=split-vote.json [SEED=7]
 	@$< run $(scenario) $(SEED:%=--seed %) || \
 	    { status=$$?; echo "raftsim: exit status $$status" >&2; exit $$status; }
-plot: $(BUILD)/raftsim ## draw the run of SCENARIO=split-vote.json [SEED=7] into reports/out/
+plot: $(BUILD)/raftsim ## draw a run of SCENARIO=split-vote.json [SEED=7] into reports/out/
 	@$(call to_open,$< plot $(scenario) $(SEED:%=--seed %))
 report: $(BUILD)/raftsim ## report on SCENARIO [SEEDS=1..10000] [MATRIX=network.loss=0..30%]
 	@$(call to_open,$< report $(scenario) $(SEEDS:%=--seeds %) $(foreach one,$(MATRIX),--matrix '$(one)'))
@@ -111,13 +114,15 @@ check: ## the tests, a line for each stage
 	@scripts/checks/check tidy $(programs) $(dynamic)
 ci: ## check and ci-extra together, a line for each stage
 	@scripts/checks/check $(static) $(programs) $(variants) build/asan $(beyond) $(dynamic)
-ci-extra: ## lint, cli-long, same, mutants, asan and regress
+ci-extra: ## lint, cli-long, asan-units, asan-commands, mutants and same
 	@scripts/checks/check lint $(BUILD)/raftsim $(variants) build/asan $(beyond)
+release-check: ## the slow repeats that CI leaves out: asan-cli and regress
+	@scripts/checks/check $(BUILD)/raftsim build/asan/fast $(repeats)
 quick: build/quick ## units, tidy, goldens and transcripts: run it after each change
 	@PROGRAMS=$< scripts/checks/check test tidy golden transcripts
 tidy: ## layers, include cycles, banned words, tables and files
 	@scripts/checks/tidy.py
-lint: ## clang-tidy, shellcheck and mypy, except on exempt files
+lint: ## clang-tidy, shellcheck, mypy and actionlint
 	@UNBUILT='$(if $(io),,$(with_io))' scripts/checks/lint $(language) $(includes) $(CPPFLAGS) \
 	    $(archive:%=-DRAFTSIM_ARCHIVE_%)
 docs: $(BUILD)/raftsim ## the docs show what the program prints, and have no dead link
@@ -134,12 +139,14 @@ cli: $(call tested,raftsim) $(if $(PROGRAMS),,$(BUILD)/conformance) ## tests of 
 	@scripts/checks/cli $< $(or $(TESTS:%=tests/cli/%.sh),$(filter-out $(long),$(wildcard tests/cli/*.sh)))
 cli-long: $(call tested,raftsim) ## the slower tests of the command line; in CI, not in check
 	@scripts/checks/cli $< $(long)
-asan: asan-units asan-cli ## both of the next two; in CI, not in check
+asan: asan-units asan-commands asan-cli ## all of the next three
 asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@CK_FORK=no $</unit
 	@$</replay tests/transcripts/*.txt
 	@scripts/checks/golden $</raftsim compare
-asan-cli: build/asan ## the command line under the sanitizers
+asan-commands: build/asan ## one use of each command under the sanitizers
+	@scripts/checks/cli $</raftsim tests/sanitized/commands.sh
+asan-cli: build/asan build/asan/fast ## all tests of the command line under the sanitizers
 	@SANITIZED=1 scripts/checks/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
 	@SANITIZED=1 scripts/checks/cli $</fast/raftsim $(repeated)
 same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
@@ -176,6 +183,8 @@ coverage: $(product) ## branches of raft/ that random runs miss: [SCHEDULES=1000
 	    $(filter-out $(BUILD)/raft/%,$^) $(LDLIBS) $(libs)
 fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
 	@scripts/checks/fuzz $(TESTS)
+clangd: ## build/compile_commands.json, where clangd finds the flags
+	@mkdir -p build && scripts/compile/database $(common) $(archive:%=-DRAFTSIM_ARCHIVE_%) >build/compile_commands.json
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, docs, completions and scenarios, under PREFIX=/usr/local
@@ -194,11 +203,14 @@ dist: $(BUILD)/raftsim ## the sources of the last commit as an archive, in build
 clean: ## remove what was built
 	rm -rf build reports/out
 help: ## this list
-	@sed -nE 's/^([a-z-]+):.*## (.*)/\1\t\2/p' Makefile | expand -t 13
+	@sed -nE 's/^([a-z-]+):.*## (.*)/\1\t\2/p' Makefile | expand -t 14
 
-build/asan: build/same/clang-O3
-	@$(MAKE) --no-print-directory BUILD=$@ CC=gcc CFLAGS="$(sanitize)" CPPFLAGS="$(CPPFLAGS) $(strings)" \
-	    LDFLAGS="-static-libasan -static-libubsan" $@/raftsim $@/fast/raftsim $@/unit $@/replay
+sanitized = --no-print-directory BUILD=build/asan CC=gcc CFLAGS="$(sanitize)" CPPFLAGS="$(CPPFLAGS) $(strings)" \
+            LDFLAGS="-static-libasan -static-libubsan"
+build/asan:
+	@$(MAKE) $(sanitized) $@/raftsim $@/unit $@/replay
+build/asan/fast: build/asan build/same/clang-O3
+	@$(MAKE) $(sanitized) $@/raftsim
 build/same/gcc-O0: $(rest)
 	@$(MAKE) --no-print-directory BUILD=$@ REST=$(BUILD) CC=gcc CFLAGS="-O0 -DRAFTSIM_POSIX" LDFLAGS=-no-pie
 build/same/clang-O3: $(rest)

@@ -37,10 +37,15 @@ ci_runs() # stage ...: and every build and stage of check
         [[ " $ci " == *" $word "* ]] || return 1
     done
 }
-holds "ci runs check, lint, the planted bugs, the sanitizers and regress" ci_runs lint cli-long same mutants asan-units asan-cli regress
+holds "ci runs check, lint, the planted bugs and the sanitizers" ci_runs lint cli-long same mutants asan-units asan-commands
 holds "ci-extra runs the stages that check lacks, and no other" \
-    grep -qE 'check lint( build/\S+)+ asan-cli cli-long regress asan-units mutants same$' \
+    grep -qE 'check lint( build/\S+)+ cli-long asan-units asan-commands mutants same$' \
     <(make --no-print-directory --dry-run ci-extra)
+holds "release-check runs the repeats" \
+    grep -qE 'check( build/\S+)+ asan-cli regress$' <(make --no-print-directory --dry-run release-check)
+holds "the compilation database gives a source file its flags" jq -e \
+    'any(.file == "raft/core.c" and .arguments == ["cc", "-DNAME=a b", "-c", .file])' \
+    <(scripts/compile/database cc '-DNAME=a b')
 holds "cli and cli-long together run each test of the command line once" diff <(printf '%s\n' tests/cli/*.sh | sort) \
     <(with_program --dry-run PROGRAMS="$build" TESTS= cli cli-long | grep -o 'tests/cli/[^ ]*' | sort)
 holds "setup has nothing to do if everything is installed" \

@@ -58,9 +58,10 @@ void fsync_filter_resume_call(int listener, uint64_t sync)
         continue;
 }
 #else
+/* Stubs for Linux headers older than 5.5, with which fsync calls cannot be intercepted. */
+
 int fsync_filter_install(void)
 {
-    /* Stubs for Linux headers older than 5.5, with which fsync calls cannot be intercepted. */
     errno = ENOTSUP;
     return -1;
 }
