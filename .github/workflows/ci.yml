@@ -13,12 +13,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # Debian 12 has the compiler for which the instruction counts were accepted. Some tests check that
-    # no process is left behind, which needs an init process to reap orphans.
+    # no process is left behind, which needs an init process to reap orphans. Live runs create namespaces.
     container:
       image: debian:12
-      options: --init
+      options: --init --privileged
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates
+      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Debian 12 has no actionlint, and its Node.js is too old for the page tests.
@@ -37,9 +37,9 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:12
-      options: --init
+      options: --init --privileged
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates
+      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make setup release-check

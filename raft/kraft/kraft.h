@@ -165,6 +165,9 @@ static inline uint64_t kraft_leader_change_id(uint32_t leader)
 }
 
 /* ---- kraft.c ---- */
+
+/* Reports a protocol event, such as a refused vote, by adding a struct raft_note to this step's
+ * output. */
 void kraft_report_event(struct kraft *kraft, struct raft_note note);
 void kraft_store_epoch_and_vote(struct kraft *kraft, uint64_t epoch, uint32_t vote);
 void kraft_log_changed(struct kraft *kraft, uint64_t from);
@@ -175,6 +178,8 @@ void kraft_truncate(struct kraft *kraft, uint64_t last);
 uint64_t kraft_epoch_end(const struct kraft *kraft, uint64_t epoch);
 
 /* ---- state.c ---- */
+
+/* Draws the next random number from the node's sequence for the current epoch. */
 uint64_t kraft_random_between(struct kraft *kraft, uint64_t low, uint64_t high);
 void kraft_set_timer(struct kraft *kraft, uint64_t timeout_ns);
 void kraft_set_election_timer(struct kraft *kraft);
@@ -191,6 +196,9 @@ void kraft_count_votes(struct kraft *kraft);
 void kraft_resign(struct kraft *kraft, uint32_t first);
 
 /* ---- request.c: a returned message stays valid only until the next message is created ---- */
+
+/* Creates a request message, and stores its number and timeout in `*request`. Request numbers are
+ * based on the clock, so that a restarted node ignores replies from before its restart. */
 struct raft_message *kraft_request(struct kraft *kraft, enum raft_message_kind kind, uint32_t to,
                                    struct kraft_request *request);
 struct raft_message *kraft_new_message(struct kraft *kraft, enum raft_message_kind kind,
@@ -208,6 +216,9 @@ void kraft_on_message(struct kraft *kraft, const struct raft_message *message,
                       const struct kraft_body *body);
 
 /* ---- election.c ---- */
+
+/* Sends the request that this node's state calls for: a pre-vote, Vote, BeginQuorumEpoch or
+ * EndQuorumEpoch. */
 void kraft_send_voter_request(struct kraft *kraft, struct kraft_voter *voter);
 void kraft_on_vote(struct kraft *kraft, const struct raft_message *request,
                    const struct kraft_body *body);
@@ -217,6 +228,8 @@ void kraft_on_end_epoch(struct kraft *kraft, const struct raft_message *request,
                         const struct kraft_body *body);
 
 /* ---- leader.c ---- */
+
+/* Initializes a newly elected leader, and appends the first record of its epoch. */
 void kraft_begin_epoch(struct kraft *kraft);
 void kraft_end_epoch(struct kraft *kraft);
 /* Runs the leader's periodic work. Returns the time at which that work is next due. */
@@ -235,6 +248,8 @@ void kraft_on_fetch_reply(struct kraft *kraft, const struct raft_message *reply,
 void kraft_mark_fetch_failed(struct kraft *kraft);
 
 /* ---- snapshot.c ---- */
+
+/* Drops the log's records up to `index`, which a snapshot now covers. */
 void kraft_compact(struct kraft *kraft, uint64_t index);
 bool kraft_needs_snapshot(const struct kraft *kraft, const struct raft_message *fetch);
 void kraft_offer_snapshot(struct kraft *kraft, uint32_t to, uint64_t request);

@@ -240,7 +240,7 @@ def exempt_files() -> set[str]:
 
 def commented_functions(text: str) -> dict[str, int]:
     """The line of each public function that has a comment directly above it."""
-    pattern = r"^/\*(?:[^*]|\*(?!/))*\*/\n(?!static\b|typedef\b)\w[\w\s*]*?[\s*](\w+)\("
+    pattern = r"^/\*(?! ----)(?:[^*]|\*(?!/))*\*/\n(?!static\b|typedef\b)\w[\w\s*]*?[\s*](\w+)\("
     return {match[1]: line_of(text, match.start()) for match in re.finditer(pattern, text, re.M)}
 
 

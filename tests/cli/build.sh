@@ -124,7 +124,7 @@ expect "a failed claim fails the check" 1 scripts/checks/check wrong good
 expect "so does a stage that ends with an error" 1 scripts/checks/check good broken
 holds "  which counts as one failure" said '^3 passed, 1 failed$'
 expect "a stage waits for the builds before it" 0 scripts/checks/check out/slow uses
-holds "  a build has a line with its processor time" said '^built  *out/slow  *[0-9][0-9]* CPU s$'
+holds "  a build has a line with its elapsed and CPU time" said '^built  *out/slow  *[0-9][0-9]* s  *[0-9][0-9]* CPU s$'
 holds "  and is not counted as a claim" said '^1 passed, 0 failed$'
 expect "a stage runs beside the builds after it" 0 scripts/checks/check starts out/waits
 expect "a build that fails fails the check" 1 scripts/checks/check good out/broken wrong
