@@ -54,7 +54,7 @@ scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 long     := $(patsubst %,tests/cli/%.sh,advice advice-holds explain-brief folders gates objectives-judged study tune \
                 build calm-routes connections-drawn drawn field_reports flag-pairs install \
                 library-swarm lint live-members needless own-elector real-logs storms \
-                compare-preset-verdicts elector-contract standard-faults-all)
+                compare-preset-verdicts elector-contract standard-faults-all outage-laws)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
@@ -146,7 +146,7 @@ asan-units: build/asan ## units, transcripts and goldens under the sanitizers
 	@scripts/checks/golden $</raftsim compare
 asan-commands: build/asan ## one use of each command under the sanitizers
 	@scripts/checks/cli $</raftsim tests/sanitized/commands.sh
-asan-cli: build/asan build/asan/fast ## all tests of the command line under the sanitizers
+asan-cli: build/asan build/asan/fast ## the tests of the command line under the sanitizers
 	@SANITIZED=1 scripts/checks/cli $</raftsim $(filter-out $(scripted) $(repeated),$(wildcard tests/cli/*.sh))
 	@SANITIZED=1 scripts/checks/cli $</fast/raftsim $(repeated)
 same: $(BUILD)/raftsim $(variants) ## one trace hash from two compilers, -O0 and -O3
@@ -184,7 +184,8 @@ coverage: $(product) ## branches of raft/ that random runs miss: [SCHEDULES=1000
 fuzz: ## fuzz input: [FUZZ_SECONDS=60] [TESTS="frame wal"]; not in check
 	@scripts/checks/fuzz $(TESTS)
 clangd: ## build/compile_commands.json, where clangd finds the flags
-	@mkdir -p build && scripts/compile/database $(common) $(archive:%=-DRAFTSIM_ARCHIVE_%) >build/compile_commands.json
+	@mkdir -p build && scripts/compile/database $(common) -Wno-unused-function \
+	    $(archive:%=-DRAFTSIM_ARCHIVE_%) >build/compile_commands.json
 format: ## put every C file in the one format
 	clang-format -i $$(find raft sim tests -name '*.[ch]')
 install: $(BUILD)/raftsim ## program, docs, completions and scenarios, under PREFIX=/usr/local

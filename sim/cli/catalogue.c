@@ -96,14 +96,18 @@ static cJSON *metric_row(size_t index)
                                         [UNIT_PER_MINUTE] = "a minute",
                                         [UNIT_PER_SECOND] = "a second"};
     const struct metric *metric = metric_at(index);
-    static const char *const ahead[] = {
-        [METRIC_RUN] = "", [METRIC_EPISODE] = "failover.", [METRIC_PARTITION] = "partition."};
+    static const char *const ahead[] = {[METRIC_RUN] = "",
+                                        [METRIC_EPISODE] = "failover.",
+                                        [METRIC_PARTITION] = "partition.",
+                                        [METRIC_REQUEST] = ""};
     static const char *const of[] = {[METRIC_RUN] = "the run",
                                      [METRIC_EPISODE] = "each episode",
-                                     [METRIC_PARTITION] = "each episode of a partition"};
+                                     [METRIC_PARTITION] = "each episode of a partition",
+                                     [METRIC_REQUEST] = "each request"};
     static const char *const also[][3] = {[METRIC_RUN] = {NULL},
                                           [METRIC_EPISODE] = {"startup", "failover[CAUSE]"},
-                                          [METRIC_PARTITION] = {"partition[CAUSE]"}};
+                                          [METRIC_PARTITION] = {"partition[CAUSE]"},
+                                          [METRIC_REQUEST] = {NULL}};
     struct text name = {0};
     text_add(&name, "%s%s", ahead[metric->kind], metric->name);
     cJSON *row = new_row(text_of(&name), metric->help);

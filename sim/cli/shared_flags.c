@@ -199,6 +199,8 @@ bool take_metrics(void *field, const char *argument, struct error *error)
     struct suggestion nearest;
     if (!metric_resolve(argument, &ref, &nearest))
         return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
+    if (ref.metric->kind == METRIC_REQUEST)
+        return refuse(error, "'%s' has no value per run; limit it with --objective", argument);
     if (strncmp(argument, "messages.", 9) == 0 && strchr(argument + 9, '.'))
         return refuse(error, "'%.80s' is measured only in single runs", argument);
     if (flag->settings.count == ASKED_MAX)

@@ -132,6 +132,7 @@ struct cluster_state {
      * scenario's, outages are measured against the shorter ones. */
     const struct scenario *yardstick;
     uint64_t now_ns, end_ns;
+    uint64_t last_heal_ns;        /* when the last heal that is scheduled so far is due, or 0 */
     uint64_t shortest_timeout_ns; /* the shortest election timeout of any node */
     uint32_t knows;               /* what can be observed in this run, as a mask of KNOWS_* flags */
     uint32_t node_count;

@@ -43,9 +43,9 @@ void pr_comment_add_objective(const struct objective_answer *answer,
                               const struct objective_answer *before, struct text *lines)
 {
     objective_name_text(answer, lines);
-    text_add(lines, ": %s, %s", objective_answer_word(answer), answer->value_text);
-    if (*answer->reason)
-        text_add(lines, " (%s)", answer->reason);
+    text_add(lines, ": %s, ", objective_answer_word(answer));
+    objective_value_text(answer, lines);
+    objective_notes_text(answer, lines);
     if (before)
         text_add(lines, " (A: %s, %s)", objective_answer_word(before), before->value_text);
     text_add(lines, "\n");

@@ -1,5 +1,7 @@
 #include "sim/show/objectives.h"
 
+#include <string.h>
+
 const char *objective_state_name(enum objective_state state)
 {
     static const char *const names[] = {[OBJECTIVE_MET] = "met",
@@ -11,6 +13,8 @@ const char *objective_state_name(enum objective_state state)
 /* Returns the colour in which to print the objective's result. */
 enum paint objective_result_colour(const struct objective_answer *answer)
 {
+    if (answer->caution && answer->state != OBJECTIVE_MISSED)
+        return PAINT_WARN;
     if (answer->state != OBJECTIVE_UNDECIDED)
         return answer->state == OBJECTIVE_MET ? PAINT_GOOD : PAINT_BAD;
     return answer->needs_sweep && !answer->beyond ? PAINT_NONE : PAINT_WARN;
@@ -21,17 +25,28 @@ void objective_name_text(const struct objective_answer *answer, struct text *tex
     text_add(text, "%s %s", answer->objective->text, answer->limit->text);
 }
 
-static void add_reason(const struct objective_answer *answer, struct text *text)
+void objective_value_text(const struct objective_answer *answer, struct text *text)
+{
+    text_add(text, "%s", answer->value_text);
+    if (answer->sample_unit && strcmp(answer->objective->statistic, "count") != 0)
+        text_add(text, " (%s of %s)", answer->objective->statistic,
+                 short_counted(answer->samples, answer->sample_unit).text);
+}
+
+void objective_notes_text(const struct objective_answer *answer, struct text *text)
 {
     if (*answer->reason)
         text_add(text, " (%s)", answer->reason);
+    if (answer->caution)
+        text_add(text, " (%s; use %s)", answer->caution, answer->suggested_metric);
 }
 
 void describe_objective_value(const struct objective_answer *answer, struct text *text)
 {
-    text_add(text, "%s: %s, limit %s", answer->objective->text, answer->value_text,
-             answer->limit->text);
-    add_reason(answer, text);
+    text_add(text, "%s: ", answer->objective->text);
+    objective_value_text(answer, text);
+    text_add(text, ", limit %s", answer->limit->text);
+    objective_notes_text(answer, text);
 }
 
 const char *objective_answer_word(const struct objective_answer *answer)
@@ -74,9 +89,9 @@ void objectives_append_rows(const struct objective_answers *answers, const char 
         }
         text_add(doc_row(doc, scenario_label ? scenario_label : ""), "%s%s",
                  scenario_label ? ": " : "", answer->objective->text);
-        doc_cell(doc, answer->value_text);
+        objective_value_text(answer, doc_cell(doc, ""));
         doc_cell(doc, answer->limit->text);
-        add_reason(answer, doc_cell(doc, objective_answer_word(answer)));
+        objective_notes_text(answer, doc_cell(doc, objective_answer_word(answer)));
         doc_paint(doc, objective_result_colour(answer));
     }
 }
@@ -97,7 +112,7 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
         if (answer->state == OBJECTIVE_UNDECIDED && (unmeasured || !answer->needs_sweep))
             return "an objective is undecided";
     }
-    return NULL;
+    return objectives_find_caution(answers) ? "an objective may limit the wrong metric" : NULL;
 }
 
 enum light run_verdict_colour(const struct run *run)

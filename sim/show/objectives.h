@@ -15,8 +15,11 @@ const char *objective_answer_word(const struct objective_answer *answer);
 enum paint objective_result_colour(const struct objective_answer *answer);
 /* Adds the objective and its limit, such as "client.wait_ms.p99 <= 5s". */
 void objective_name_text(const struct objective_answer *answer, struct text *text);
-/* Adds the value and the limit, such as "client.wait_ms.p99: 9.19 s, limit <= 5s", and the reason
- * if the objective is undecided. */
+/* Adds the value and what it counted, such as "9.19 s (p99 of 400 runs)". */
+void objective_value_text(const struct objective_answer *answer, struct text *text);
+/* Adds, in parentheses, why the objective is undecided or its metric misleading, if so. */
+void objective_notes_text(const struct objective_answer *answer, struct text *text);
+/* Adds the name, value, limit and notes, such as "client.wait_ms: 9.19 s, limit <= 5s". */
 void describe_objective_value(const struct objective_answer *answer, struct text *text);
 /* Prints each objective's result: as a line in plain text, or as a table row in Markdown and HTML.
  * `scenario_label` tells several scenarios apart, such as "B" for the changed one in a comparison;

@@ -292,16 +292,13 @@ static const char *why_no_failover(const struct results *results)
     return results->raft.elections.total ? "no leader was replaced" : "no leader was elected";
 }
 
-/* Adds the lines of the Failover result: the times by cause and, where they apply, a stuck leader,
- * client waits, the share of time without a leader, and failovers that a check skipped. */
+/* Adds the lines of the Failover result: the times by cause and, where they apply, client
+ * waits, the share of time without a leader, and failovers that a check skipped. */
 static void add_failover_lines(const struct results *results, struct lines *lines)
 {
     const struct leader_results *first = results->topics ? &results->partitions : &results->raft;
     add_cause_lines(results, first, results->topics ? 1 : 2, lines);
-    if (results->stuck.known)
-        text_add(begin_line(lines, leader_prefix(results, first)), "%sa leader was stuck for %s",
-                 first->cause_count ? "" : "none, but ", result_time_text(results->stuck).text);
-    else if (!first->cause_count)
+    if (!first->cause_count)
         text_add(begin_line(lines, leader_prefix(results, first)), "none (%s)",
                  why_no_failover(results));
     struct text *text = NULL;
@@ -381,14 +378,26 @@ void results_print(const struct results *results, struct doc *doc)
 
 const struct result_cause *results_main_failover(const struct results *results)
 {
-    if (results->partitions.cause_count)
-        return results->partitions.failover;
-    return results->raft.cause_count ? results->raft.failover : NULL;
+    const struct result_cause *raft = results->raft.cause_count ? results->raft.failover : NULL;
+    if (!results->partitions.cause_count ||
+        (raft && raft->slowness_us > results->partitions.failover->slowness_us))
+        return raft;
+    return results->partitions.failover;
 }
 
-const struct leader_results *results_leaders_for_convergence(const struct results *results)
+const struct leader_results *results_leaders_of(const struct results *results,
+                                                const struct result_cause *cause)
 {
-    return has_convergence_data(&results->partitions) ? &results->partitions : &results->raft;
+    for (uint32_t i = 0; i < results->partitions.cause_count; i++)
+        if (cause == &results->partitions.failover[i])
+            return &results->partitions;
+    return !cause && results->partitions.unconverged ? &results->partitions : &results->raft;
+}
+
+const struct result_times *results_convergence_of(const struct results *results,
+                                                  const struct result_cause *cause)
+{
+    return cause ? &cause->convergence : &results_leaders_of(results, NULL)->convergence;
 }
 
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs)
@@ -408,11 +417,13 @@ struct result_bounds result_count_bounds(struct result_count count, uint64_t run
 struct short_text results_main_value(const struct results *results, enum result_kind kind)
 {
     const struct result_cause *cause = results_main_failover(results);
-    const struct result_times *converged = &results_leaders_for_convergence(results)->convergence;
+    const struct result_times *converged = results_convergence_of(results, cause);
     if (!results->runs)
         return (struct short_text){"-"};
     if (kind == RESULT_CONVERGENCE)
-        return converged->count ? result_time_text(converged->p50) : (struct short_text){"never"};
+        return converged->count                                  ? result_time_text(converged->p50)
+               : results_leaders_of(results, cause)->unconverged ? (struct short_text){"never"}
+                                                                 : (struct short_text){"none"};
     if (kind == RESULT_FAILOVER)
         return cause ? result_time_text(cause->times.p50) : (struct short_text){"none"};
     struct short_text value;
@@ -428,13 +439,16 @@ struct short_text results_main_value(const struct results *results, enum result_
 
 static void add_convergence_caption(const struct results *results, struct text *text)
 {
-    const struct leader_results *leaders = results_leaders_for_convergence(results);
-    const struct result_times *times = &leaders->convergence;
+    const struct result_cause *cause = results_main_failover(results);
+    const struct leader_results *leaders = results_leaders_of(results, cause);
+    const struct result_times *times = results_convergence_of(results, cause);
     text_add(text, "%s", leader_prefix(results, leaders));
     if (times->count)
         text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
                  leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
                  result_time_text(times->longest).text);
+    else if (!leaders->unconverged)
+        text_add(text, "the leader resumed without an election");
     add_unconverged_count(leaders, times->count, text);
     if (!results->raft.elections.total)
         return;

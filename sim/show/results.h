@@ -35,7 +35,11 @@ struct result_cause {
     const char *name; /* such as "crash" in failover[crash] and partition[crash] */
     uint32_t id;      /* enum cause, or enum partition_cause */
     bool planned;     /* a healthy leader was moved on purpose */
+    /* The sum of each run's longest outage of this cause. By this measure, neither many short
+     * pauses nor a few unlucky runs displace the failover that a scenario is about. */
+    uint64_t slowness_us;
     struct result_times times;
+    struct result_times convergence; /* of the same outages, if an election ended them */
     /* The name to print. The cause "crash" covers every end of a process, so for that cause this
      * says how the process ended, such as "stop" or "wipe". */
     struct short_text words;
@@ -58,7 +62,7 @@ struct leader_results {
     uint64_t unconverged;
     struct result_count elections; /* elections won, except each partition's first */
     struct result_count changes;   /* elections that changed the leader */
-    struct result_cause failover[RESULT_CAUSES_MAX]; /* unplanned causes first, then by frequency */
+    struct result_cause failover[RESULT_CAUSES_MAX]; /* the slowest first */
     uint32_t cause_count;
 };
 
@@ -90,9 +94,6 @@ struct results {
      * limit. */
     uint64_t unchecked_failovers;
     uint64_t resumed; /* outages that ended without an election, and so have no convergence time */
-    /* The longest time, in any run, for which a partition's leader could not acknowledge writes and
-     * was not being replaced, for example because its disk hung. */
-    struct result_time stuck;
     struct result_count terms, failed_terms;
     /* Both values are known only if no run ended early and the duration is at least a minute. */
     struct value terms_per_minute, leaderless_share;
@@ -106,13 +107,17 @@ const char *result_name(enum result_kind kind);
 /* Formats a time with three significant digits, such as "182 ms", "1.51 s" or "at least 30 s".
  * Returns "-" if the time is unknown. */
 struct short_text result_time_text(struct result_time time);
-/* Returns the failover times to headline: those of the first-ranked cause for partition leaders, if
- * any failed over, or else for the Raft leader. Returns NULL if there was no failover. */
+/* Returns the slowest cause of any leader's outages, which headlines and charts lead with, or NULL.
+ */
 const struct result_cause *results_main_failover(const struct results *results);
 
-/* Chooses whose convergence time a summary shows. Returns the results of the partition leaders if
- * they have convergence data, or else the results of the Raft leader. */
-const struct leader_results *results_leaders_for_convergence(const struct results *results);
+/* Returns the kind of leader that `cause` belongs to. For NULL, that is the Raft leader, unless
+ * partitions never got their first leaders. */
+const struct leader_results *results_leaders_of(const struct results *results,
+                                                const struct result_cause *cause);
+/* Returns the convergence times to show beside that cause; for NULL, those of the cold start. */
+const struct result_times *results_convergence_of(const struct results *results,
+                                                  const struct result_cause *cause);
 /* Returns the 95 % interval of a count's mean per run. */
 struct result_bounds result_count_bounds(struct result_count count, uint64_t runs);
 

@@ -62,13 +62,10 @@ static void set_p50_and_p99(struct table_statistic statistics[TABLE_STATISTICS],
 
 /* Sets the p50 and p99 of the convergence time. */
 static void set_convergence(struct table_statistic statistics[TABLE_STATISTICS],
-                            const struct results *results, bool has_failover)
+                            const struct results *results, const struct result_cause *failover)
 {
-    const struct leader_results *leaders = results_leaders_for_convergence(results);
-    struct result_times times = leaders->convergence;
-    /* If there were failovers but only the cold start converged, leave p50 and p99 unknown. */
-    if (has_failover && leaders == &results->raft && results->only_cold_starts)
-        return;
+    const struct leader_results *leaders = results_leaders_of(results, failover);
+    struct result_times times = *results_convergence_of(results, failover);
     /* Elections that never converged have no time, so the percentiles are too low. Mark p50 as a
      * lower bound if there is more than one such election per 10 converged ones, and p99 if there
      * is more than one per 100. */
@@ -92,8 +89,8 @@ struct table_row *table_add(struct results_table *table, const struct results *r
         (struct table_statistic){.known = true,
                                  .value = (double)churn.total / (double)results->runs,
                                  .bounds = result_count_bounds(churn, results->runs)};
-    set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover != NULL);
-    row->unconverged = results_leaders_for_convergence(results)->unconverged;
+    set_convergence(row->figures[QUANTITY_CONVERGENCE], results, failover);
+    row->unconverged = results_leaders_of(results, failover)->unconverged;
     set_p50_and_p99(row->figures[QUANTITY_WAIT], &results->waits);
     if (failover) {
         row->cause = failover->name;

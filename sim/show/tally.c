@@ -7,7 +7,6 @@
 
 #include "sim/base/spool.h"
 #include "sim/base/statistics.h"
-#include "sim/observe/measure/stuck_leader.h"
 #include "sim/show/ending.h"
 
 /* The shortest run for which a rate or a share of time is meaningful. */
@@ -22,7 +21,9 @@ struct times {
 };
 
 struct leaders {
-    struct times convergence, failover[RESULT_CAUSES_MAX];
+    struct times convergence, failover[RESULT_CAUSES_MAX], convergence_of[RESULT_CAUSES_MAX];
+    /* For each cause: its longest outage in the latest run that had one, and the sum of those. */
+    uint64_t longest_us[RESULT_CAUSES_MAX], slowness_us[RESULT_CAUSES_MAX];
 };
 
 struct results_tally {
@@ -35,6 +36,7 @@ struct results_tally {
     struct tallied_run run;       /* the run being added */
     bool whole_runs;              /* every run lasted its whole duration, long enough for a rate */
     uint64_t outage_ms, outage_rest_ns; /* integers, so that the order of runs cannot matter */
+    uint64_t timed_terms;               /* terms begun within the duration */
     uint64_t elections;                 /* Raft elections in the current run */
     uint64_t simulated_ms;              /* sum over all runs */
     struct run_hits changes;            /* Raft elections, except each run's first */
@@ -173,12 +175,11 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
     }
     add_time_sample(tally, &tally->waits, run->wait_ms, run->still_waits);
     add_time_sample(tally, &tally->cold_waits, run->cold_wait_ms, false);
-    results->stuck.known |= run->stuck.known;
-    results->stuck.at_least |= run->stuck.at_least;
-    results->stuck.ms = fmax(results->stuck.ms, run->stuck.ms);
     tally->whole_runs &= run->simulated_ns >= tally->scenario->duration_ns;
     if (tally->whole_runs) {
-        uint64_t outage_ns = round_to_count(run->outage_total_ms * NS_PER_MS);
+        uint64_t outage_ns = round_to_count(run->leaderless_share * (double)run->simulated_ns);
+        tally->timed_terms +=
+            round_to_count(run->terms_per_minute * value_ms(run->simulated_ns).number / 60e3);
         tally->outage_ms += outage_ns / NS_PER_MS;
         tally->outage_rest_ns += outage_ns % NS_PER_MS;
     }
@@ -189,10 +190,16 @@ void results_begin_run(struct results_tally *tally, const struct tallied_run *ru
 static void add_failover(struct results_tally *tally, struct leaders *leaders,
                          const struct tallied_outage *outage, bool open)
 {
-    uint64_t end_ns = max_u64(tally->run.simulated_ns, outage->begin_ns);
+    uint64_t end_ns = max_u64(tally->run.end_ns, outage->begin_ns);
     must(outage->cause < RESULT_CAUSES_MAX);
-    add_time_sample(tally, &leaders->failover[outage->cause],
-                    open ? value_ms(end_ns - outage->begin_ns).number : outage->outage_ms, open);
+    double ms = open ? value_ms(end_ns - outage->begin_ns).number : outage->outage_ms;
+    uint64_t *longest_us = &leaders->longest_us[outage->cause];
+    uint64_t before_us =
+        leaders->failover[outage->cause].run == tally->results.runs ? *longest_us : 0;
+    *longest_us = max_u64(before_us, round_to_count(ms * 1000));
+    leaders->slowness_us[outage->cause] += *longest_us - before_us;
+    add_time_sample(tally, &leaders->failover[outage->cause], ms, open);
+    add_time_sample(tally, &leaders->convergence_of[outage->cause], outage->convergence_ms, false);
 }
 
 /* Adds one Raft outage or startup election of the current run to the tally. */
@@ -256,38 +263,21 @@ static double metric_value_or_nan(const struct run *run, const struct metric_ref
     return seen ? number_or_nan(measure_value(run->measures, ref, 0)) : (double)NAN;
 }
 
-/* Returns the longest time for which a partition's leader could not acknowledge writes and was not
- * being replaced. Objectives count that time as a failover. If the run was continued past its
- * duration to see how an outage ends, the continued run gives the full length. */
-static struct result_time longest_stuck_leader(const struct run *run)
-{
-    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
-    struct result_time longest = {0};
-    struct interval *stuck;
-    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
-        uint64_t to_ns = min_u64(stuck[i].to_ns, measures_end_ns(measures));
-        double ms = value_ms(to_ns - stuck[i].from_ns).number;
-        if (stuck[i].from_ns < run->simulated_ns && ms > longest.ms)
-            longest = (struct result_time){true, stuck[i].to_ns == NS_MAX, ms};
-    }
-    free(stuck);
-    return longest;
-}
-
 static struct tallied_run read_run_metrics(const struct run *run)
 {
     struct metric_ref wait = resolve_builtin_metric(RESULTS_WAIT),
                       cold_wait = resolve_builtin_metric(RESULTS_COLD_WAIT);
     struct tallied_run metrics = {.seed = run->seed,
-                                  .simulated_ns = run->simulated_ns,
-                                  .outage_total_ms = run_metric(run, "outage.total_ms"),
+                                  .simulated_ns = run->duration_ns,
+                                  .end_ns = run->simulated_ns,
+                                  .leaderless_share = run_metric(run, "leaderless_share"),
+                                  .terms_per_minute = run_metric(run, "terms.per_minute"),
                                   .wait_ms = metric_value_or_nan(run, &wait),
                                   .cold_wait_ms = cluster_knows(run->cluster, KNOWS_START)
                                                       ? metric_value_or_nan(run, &cold_wait)
                                                       : (double)NAN,
-                                  .still_waits = harms_that_lengthen(wait.metric) &
-                                                 account_ongoing_conditions(&run->account),
-                                  .stuck = longest_stuck_leader(run),
+                                  .still_waits =
+                                      harms_that_lengthen(wait.metric) & run->account.open,
                                   .of_servers = !cluster_knows(run->cluster, KNOWS_START)};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         metrics.counts[i] = run_metric(run, tallied_metric(i));
@@ -308,7 +298,7 @@ void results_add_run(struct results_tally *tally, const struct run *run)
     struct tallied_run metrics = read_run_metrics(run);
     bool unended;
     results_begin_run(tally, &metrics);
-    for (uint32_t left = measures_completed_episodes(run->measures, &one); left; left--, one++)
+    for (uint32_t left = measures_episodes(run->measures, &one); left; left--, one++)
         results_add_raft_outage(
             tally,
             &(struct tallied_outage){one->begin_ns, one->cause, one->outcome,
@@ -316,8 +306,7 @@ void results_add_run(struct results_tally *tally, const struct run *run)
                                      number_or_nan(episode_value(&convergence, one, &unended)),
                                      number_or_nan(episode_value(&first_term, one, &unended)),
                                      number_or_nan(episode_value(&announce, one, &unended))});
-    for (uint32_t left = measures_completed_partitions(run->measures, &partition); left;
-         left--, partition++)
+    for (uint32_t left = measures_partitions(run->measures, &partition); left; left--, partition++)
         results_add_partition_outage(
             tally, &(struct tallied_outage){.begin_ns = partition->begin_ns,
                                             .cause = partition->cause,
@@ -442,14 +431,12 @@ static struct result_times summarise_times(struct results_tally *tally, struct t
     return result;
 }
 
-/* Orders causes of failover: unplanned first, then the most frequent, the longest, and by name. */
+/* Orders causes of failover: the slowest first, then the longest, and by name. */
 static int compare_causes(const void *a, const void *b)
 {
     const struct result_cause *x = a, *y = b;
-    if (x->planned != y->planned)
-        return x->planned - y->planned;
-    if (x->times.count != y->times.count)
-        return compare_numbers(&y->times.count, &x->times.count);
+    if (x->slowness_us != y->slowness_us)
+        return compare_numbers(&y->slowness_us, &x->slowness_us);
     if (x->times.longest.ms != y->times.longest.ms)
         return x->times.longest.ms < y->times.longest.ms ? 1 : -1;
     return strcmp(x->name, y->name);
@@ -468,6 +455,8 @@ static void summarise_leader_results(struct results_tally *tally, struct leaders
             .id = id, .times = summarise_times(tally, &leaders->failover[id], curve)};
         if (!cause.times.count)
             continue;
+        cause.convergence = summarise_times(tally, &leaders->convergence_of[id], NULL);
+        cause.slowness_us = leaders->slowness_us[id];
         cause.name =
             raft ? cause_name((enum cause)id) : partition_cause_name((enum partition_cause)id);
         snprintf(cause.words.text, sizeof cause.words.text, "%s", cause.name);
@@ -528,7 +517,7 @@ struct results results_tally_finish(struct results_tally *tally)
     if (tally->whole_runs && results.runs) {
         double all_ms = value_ms(tally->scenario->duration_ns).number * (double)results.runs;
         double outage_ms = (double)tally->outage_ms + value_ms(tally->outage_rest_ns).number;
-        results.terms_per_minute = value_of((double)results.terms.total * 60e3 / all_ms);
+        results.terms_per_minute = value_of((double)tally->timed_terms * 60e3 / all_ms);
         results.leaderless_share = value_of(outage_ms / all_ms);
     }
     if (tally->scenario->measured.given)

@@ -12,7 +12,7 @@ struct results_tally;
 
 /* Returns an empty tally. The scenario must stay valid until results_tally_finish. */
 struct results_tally *results_tally_new(const struct scenario *scenario);
-/* Adds a finished run; call run_complete first. */
+/* Adds a finished run. */
 void results_add_run(struct results_tally *tally, const struct run *run);
 /* A curve holds the percentiles 0 to 100 of a time, in ms. INFINITY marks a time that was still
  * going on when its run ended. */
@@ -55,11 +55,9 @@ const char *tallied_metric(enum tallied_count count);
 
 /* The metrics of one run. NaN stands for a missing value. */
 struct tallied_run {
-    uint64_t seed, simulated_ns;
-    double counts[TALLIED_COUNTS], outage_total_ms, wait_ms, cold_wait_ms;
+    uint64_t seed, simulated_ns, end_ns; /* end_ns includes the extra time */
+    double counts[TALLIED_COUNTS], leaderless_share, terms_per_minute, wait_ms, cold_wait_ms;
     bool still_waits; /* a client was still waiting at the end, so wait_ms is a lower bound */
-    /* longest time that a partition's leader could not acknowledge writes and was not replaced */
-    struct result_time stuck;
     /* The run used real servers. Those do not show how long the first election took, or when
      * followers learn of a new leader. */
     bool of_servers;

@@ -82,7 +82,7 @@ holds "a leader hands over before a restart, by its system's command" advised 1 
 explain_raft_scenario etcd-3.5 3 '{"at": "20s", "do": "remove-node", "node": "leader"}'
 holds "and before it is removed" advised 1 "before you remove the leader (etcd-3.5: etcdctl move-leader)"
 explain_raft_scenario tikv 3 '{"at": "20s", "do": "pause", "node": "n2", "for": "20s"}, {"at": "20.1s", "do": "transfer", "to": "n2"}'
-holds "a transfer to a paused node gets another target" advised 1 "Transfer leadership to n3 instead" "from 9.34 s to 11 ms"
+holds "a transfer to a paused node gets another target" advised 1 "Transfer leadership to n3 instead" "unfinished operations goes from 1 to 0"
 explain_raft_scenario swarm 3 '{"at": "20s", "do": "stop", "node": "leader"}'
 holds "but not where no such command is known" lacks "stop_hands_over"
 explain_raft_scenario etcd-3.5 3 '{"at": "9s", "do": "stop", "node": "n2", "for": "9s"}, {"at": "12s", "do": "stop", "node": "n3", "for": "9s"}'
@@ -192,7 +192,7 @@ holds "a run that a broken rule stopped clears no node" lacks -E "matters? most"
 holds "the clients' timeout is advised on any network" advised 1 "request.timeout.ms = 5000"
 "$program" explain -v unclean-election --seeds 3 --format json >"$folder/out"
 holds "no timer of the servers is tried against lost data" eval 'lacks "_timeout=" && lacks "elector.timeout="'
-"$program" explain i10-election-churn --seeds 3 >"$folder/out"
+"$program" explain i10-election-churn --seeds 3 --set duration=20s --set 'expected_harms=["no-leader"]' >"$folder/out"
 holds "a seed that never elects a leader counts as leaderless throughout" says_like "median goes from [0-9.]+ s to"
 
 holds "no advice shortens a timeout where a live leader was deposed, nor lengthens the outage" \

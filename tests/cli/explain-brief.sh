@@ -52,7 +52,9 @@ explain_timeline()
     run_explain s.json
 }
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
-tells "a short outage that the run cuts off is shown" "NO LEADER AT THE END" 'Increase "duration"'
+tells "an outage that outlasts the duration counts in full" "lost its leader twice, for a total of 2.63 s"
+run_explain s.json --set 'expected_harms=["no-leader"]'
+tells "a short outage that the run cuts off is shown" "NO LEADER AT THE END" "The run ended at 24.000 s"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"
 explain_timeline '{"at": "4s", "do": "block-dial", "from": "n2", "both": true, "by": "certificate"}, {"at": "5s", "do": "restart", "node": "n2"}'
@@ -68,7 +70,7 @@ etcd='"cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "network": {"late
 plan fatal '{"duration": "30s", '"$etcd"', "timeline": [{"at": "5s", "do": "crash", "node": "leader", "for": "3s"},
  {"at": "29.5s", "do": "crash", "node": ["n1", "n2", "n3"]}]}'
 run_explain fatal.json
-tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 29750ms"
+tells "an outage that never ends comes before a longer one" "The last outage began at 29.500 s" "--at 32372ms"
 holds "  and a longer run is not offered as the fix" lacks 'Increase "duration"'
 run_explain fatal.json --set duration=400s --set 'timeline[0]={"at": "5s", "do": "crash", "node": "all", "for": "300s"}' \
     --set 'timeline[1].at=395s'
@@ -80,7 +82,7 @@ tells "a long startup comes before a normal failover" "The election at startup t
     "no two voters could reach each other" "later lost its leader once, for 1.37 s"
 
 # Runs explain on a Kafka cluster in which b1 crashes and a second fault follows.
-# Arguments: the second fault's timeline entry.
+# Arguments: the second fault's timeline entry, flags.
 explain_after_broker_crash()
 {
     plan kafka '{"duration": "60s", "network": {"latency": "2ms"}, "elector": {"rules": "kraft"},
@@ -88,13 +90,14 @@ explain_after_broker_crash()
      "topics": [{"name": "orders", "partitions": 1, "min_insync_replicas": 2}],
      "clients": [{"produce": {"topic": "orders", "every": "100ms", "acks": "all", "from": "5s"}}],
      "timeline": [{"at": "10s", "do": "crash", "node": "b1", "for": "12s"}, '"$1"']}'
-    run_explain kafka.json
+    run_explain kafka.json "${@:2}"
 }
 explain_after_broker_crash '{"at": "45s", "do": "disk-stall", "node": "b3", "for": "7s"}'
 tells "a second, shorter stall of a partition is reported" "orders/0 stalled from 45.000 s to 52.004 s"
-explain_after_broker_crash '{"at": "54s", "do": "stop", "node": ["b1", "b3"]}'
-tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 57250ms"
-tells "  and its fix is not measured by that failover" "the run no longer ends in an outage"
+explain_after_broker_crash '{"at": "164s", "do": "stop", "node": ["b1", "b3"]}' --set duration=170s \
+    --set 'timeline[0]={"at": "10s", "do": "crash", "node": "all", "for": "120s"}'
+tells "a stall that never ends comes before a longer failover" "only b2 was in the ISR" "--at 212286ms"
+tells "  and its fix is not measured by that failover" "the run no longer ends in an outage" "Cause: the shutdown of b1 and b3"
 
 run_explain "$PWD/scenarios/kraft-broker-crash.json" --max-events 30000
 holds "a run that was cut off is not called too long" lacks -E "too long|Raise --runs"

@@ -137,7 +137,7 @@ tells "an instant includes all that happens in it" "n2 is a candidate in term 2"
 tells "after a summary" "summary There is no leader."
 tells "and the end of each log" "Its log ends at index 1 (term 1)."
 explain scenarios/leader-crash.json --at 99s
-tells "an instant after the end is that of the end" "at 12.000 s (the run ended before 99.000 s)"
+tells "an instant after the end is that of the end" "at 13.805 s (the run ended before 99.000 s)"
 explain scenarios/split-vote.json --at 50ms
 tells "which may be empty" "Its log is empty."
 explain scenarios/cloudflare-2020.json --at 115.715478s
@@ -184,8 +184,7 @@ cat >"$folder/late.json" <<'END'
  "timeline": [{"at": "29999ms", "do": "crash", "node": "leader"}]}
 END
 explain "$folder/late.json"
-tells "a run that ends before an election could is too short" \
-    "The run ended only 1 ms after the leader was lost, but an election timeout can take 1.9 s."
+tells "an election after the duration is explained to its end" "29.999 s to 31.608 s" "n2 was elected in term 2 at 31.606 s"
 cat >"$folder/stalled.json" <<'END'
 {"duration": "30s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "5s", "do": "disk-stall", "node": "all", "for": "5s"}]}
@@ -431,8 +430,8 @@ plan hung '{"duration": "100s", "cluster": {"nodes": 3, "raft": {"preset": "tikv
  "clients": [{"propose": {"every": "1s"}, "timeout": "20s"}],
  "timeline": [{"at": "40s", "do": "disk-stall", "node": "leader", "for": "30s"}]}'
 explain "$folder/hung.json" --seeds 1
-tells "a client's wait that has ended is told with its cause, although no leader was lost" \
-    "the client was not served for 30 s: the disk of the leader n3 hung" "between 40.000 s and 70.001 s"
+tells "a leader that commits but cannot apply is told with its cause" \
+    "stuck for 30 s" "Cause: the disk stall on n3" "at 40.000 s n3 stopped applying entries"
 expect "it runs" 0 "$program" run "$folder/hung.json"
 holds "and the first lines of run have the wait" says "clients waited up to 30 s"
 expect "it runs without the fault" 0 "$program" run "$folder/hung.json" --set 'timeline=[]'
@@ -485,6 +484,21 @@ brokers '{"at": "10s", "do": "isolate", "node": "b1"}, {"at": "11s", "do": "heal
     {"at": "15s", "do": "heartbeat-stop", "node": "b1"}'
 tells "an isolation that was healed towards the controller does not end a session" \
     "At 15.000 s b1 was still up, but its heartbeats no longer reached the controller. The likely cause was the loss of broker heartbeats from b1"
+tells "  but leaves the leader stuck" \
+    "At 10.000 s b1 was the leader, but it was cut off from its followers. The likely cause was the network isolation of b1"
+hang='{"at": "10s", "do": "disk-stall", "node": "b1", "for": "20s"}'
+brokers "$hang" --set 'clients=[]'
+tells "a stuck leader is explained without a producer" "t/0 had no working leader for 20 s (" "could not store records" \
+    "until b1 is stopped" "b1 recovered at 30.000 s"
+brokers "$hang, $stop"
+tells "and so is the stop that replaces it" "could not store records" "b1 remained the leader until the shutdown of b1"
+brokers '{"at": "10s", "do": "crash", "node": "b1"}, {"at": "12s", "do": "cut", "from": "b2", "to": "b3", "for": "18s"}'
+tells "and a successor that is stuck" "b2 was the leader, but it was cut off from its followers" "b2 recovered at 30.000 s"
+brokers '{"at": "10s", "do": "disk-stall", "node": "b1"}' --format json
+holds "a shorter timeout does not shorten an outage that never ends" python3 -c "
+import json
+fix = next(one for one in json.load(open('$folder/out'))['advice'] if one['set'] == ['clients[0].produce.timeout=5s'])
+assert fix['without_ms'] == fix['without_before_ms'] and not fix['helps'], fix"
 
 plan drops '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}},
  "clients": [{"propose": {"every": "100ms"}}], "timeline": [{"at": "10ms", "do": "campaign", "node": "n1"},

@@ -41,7 +41,7 @@ tells "  as one of the library" 'LIBRARY FAILED at'
 plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"},
  "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
 build_library later "$(sed_script_for_every_step 'if (node->state.term > 1) _exit(0);')"
-expect "one after the end of a test is no fault of raftsim" 6 "$program" test "$folder/late.json" --backend \
+expect "one in the extra time fails a test too" 3 "$program" test "$folder/late.json" --backend \
     "$folder/liblater.so"
 
 build_library outsider "$(sed_script_for_every_step 'if (input->kind == RAFTSIM_CHANGE \&\& !node->members.part[node->start.id]) abort();')"

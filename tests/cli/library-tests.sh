@@ -90,7 +90,7 @@ check_follower_lag "one that is down does not count" '{"at": "1s", "do": "crash"
 check_follower_lag "nor does one that is cut off" '{"at": "1s", "do": "isolate", "node": "follower"}' '"< 100ms"'
 starved='{"at": "1s", "do": "drop", "kinds": ["append"], "to": "follower"}'
 check_follower_lag "one that gets only heartbeats lags to the end" "$starved" '"> 3800ms"'
-tells "  for all 4 s" "has been lagging for 4 s"
+tells "  including the extra time" "has been lagging for 4.61 s"
 check_follower_lag "  and beyond it, so no upper bound holds" "$starved" '"<= 4s"' 1
 check_follower_lag "without a leader there is no value" '{"at": "1s", "do": "crash", "node": "follower"},
     {"at": "2s", "do": "crash", "node": "leader"}' '"== null"'

@@ -18,10 +18,10 @@ sweep() { "$program" sweep "$1.json" --runs 2 "${@:2}"; }
 
 expect "run misses the objective" 1 "$program" run hung.json
 tells "  by the time for which the leader was stuck" "missed failover_ms: 25 s"
-tells "  which the results show" "none, but a leader was stuck for 25 s"
+tells "  which the results show" "partitions (stuck): 25 s"
 expect "sweep agrees" 1 sweep hung --store hung.db
 tells "  on that time" "missed failover_ms: 25 s"
-tells "  and shows it too" "none, but a leader was stuck for 25 s"
+tells "  and shows it too" "partitions (stuck): p50 25 s"
 expect "test agrees" 1 "$program" test hung.json --runs 2
 expect "compare agrees" 1 "$program" compare hung.json --set network.loss=0.001 --runs 2 --strict
 expect "report agrees" 1 "$program" report hung.db --out page
@@ -55,10 +55,10 @@ tells "  which never ends" "missed failover_ms: never ended"
 expect "a longer limit is met" 0 sweep hung --objective 'failover_ms<=26s'
 write_variant healthy 'del(.timeline)'
 write_variant brief '.timeline[0].for = "3s"'
-for name in healthy brief; do
-    expect "the $name scenario meets a short limit" 0 sweep $name --objective 'failover_ms<=1s'
-    tells "  without a failover" "met failover_ms: no failover"
-done
+expect "a healthy cluster meets a short limit" 0 sweep healthy --objective 'failover_ms<=1s'
+tells "  without a failover" "met failover_ms: no failover"
+expect "a brief stall is an ordinary outage" 0 sweep brief --strict --objective 'failover_ms<=4s'
+tells "  of its own length" "met failover_ms: 3 s"
 for fault in crash isolate pause; do
     write_variant $fault ".timeline[0].do = \"$fault\""
     expect "a failover after $fault counts once" 0 sweep $fault --objective 'partition.failover_ms.count==2'
@@ -97,24 +97,24 @@ check_merge_of_stored_runs()
     expect "merge of the stored $1 scenario exits $2" "$2" "$program" merge "$1-plain.db" --objective 'failover_ms<=20s'
 }
 for name in hung hung-crash stuck-crash; do check_merge_of_stored_runs $name 1; done
-check_merge_of_stored_runs forever 6
+check_merge_of_stored_runs forever 1
 for name in healthy brief isolate pause stop; do check_merge_of_stored_runs $name 0; done
 write_variant killed '.timeline[0].do = "crash"'
 check_merge_of_stored_runs killed 0
 expect "a limit above the longest outage is met" 0 "$program" merge hung-plain.db --objective 'failover_ms<=5m'
 write_variant outlasting '.timeline[0].at = "52s" | del(.timeline[0].for)'
-check_merge_of_stored_runs outlasting 6
+check_merge_of_stored_runs outlasting 1
 expect "report misses it too" 1 "$program" report hung-plain.db --objective 'failover_ms<=20s' --out page
 expect "so does a partition's metric" 1 "$program" merge hung-plain.db --objective 'partition.total_ms<=20s'
 expect "but not one that ignores stuck leaders" 0 "$program" merge hung-plain.db --objective 'failover.total_ms<=20s'
-expect "a mean is undecided, because only the longest stall is stored" 6 "$program" merge hung-plain.db --objective 'partition.total_ms.mean<=20s'
-expect "but is judged if no leader was stuck" 0 "$program" merge isolate-plain.db --objective 'partition.total_ms.mean<=20s'
+expect "a mean counts the stuck leader too" 1 "$program" merge hung-plain.db --objective 'partition.total_ms.mean<=20s'
+expect "and is met if no leader was stuck" 0 "$program" merge isolate-plain.db --objective 'partition.total_ms.mean<=20s'
 
-# ---- files of older versions, which lack the stuck time ----
+# ---- files of older versions, whose failovers lack stuck leaders ----
 
 for name in hung killed; do
     python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])' "$name-plain.db" \
-        'UPDATE run SET "partition.longest_stuck_ms" = NULL'
+        'UPDATE run SET ran_on_ms = NULL'
 done
-expect "an outage above the limit may have been a stuck leader" 6 "$program" merge hung-plain.db --objective 'failover_ms<=20s'
-expect "outages within the limit meet it" 0 "$program" merge killed-plain.db --objective 'failover_ms<=20s'
+expect "they cannot tell the longest outage" 6 "$program" merge hung-plain.db --objective 'failover_ms<=20s'
+expect "but can judge one cause" 0 "$program" merge killed-plain.db --objective 'partition[crash].total_ms<=20s'

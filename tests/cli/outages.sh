@@ -45,7 +45,7 @@ check_run "the 50 writes that the survivor missed are lost" \
 run_explain "$file"
 tells "  and explain says where they were" "50 acknowledged writes were stored only on disks that were lost" \
     "n1 and n2 lost their disks, and no other node has that data"
-check_run "  also if empty machines come at the end" "m['data.lost'] == 50" "$file" --set 'timeline[2].for=19900ms'
+check_run "  empty machines that come at the end break safety in the extra time" "harms[0] == 'safety'" "$file" --set 'timeline[2].for=19900ms'
 check_run "  a crash as long loses none" "m['data.lost'] == 0" "$file" --set 'timeline[2].for=19900ms' --set 'timeline[2].do=crash'
 write_etcd_scenario '{"at": "10s", "do": "destroy", "node": "all"}'
 run_explain "$file"
@@ -95,7 +95,7 @@ check_run "  but after one of 12 s" "harms == ['apply-stalled', 'long-outage', '
 check_run "  or five of 2 s" "harms == ['apply-stalled', 'long-outage', 'not-survived']" "$file" --set 'timeline[1].for=10ms' \
     --set "timeline=[$(printf '{"at": "%ss", "do": "apply-stall", "node": "all", "for": "2s"}, ' 1 4 7 10 13)
            {\"at\": \"16s\", \"do\": \"crash\", \"node\": \"all\", \"for\": \"7s\"}]"
-check_run "  and before a follower that has lagged for 3 s" "harms == ['long-outage', 'followers-behind', 'not-survived']" "$file" \
+check_run "  and after a follower that never catches up" "harms == ['followers-behind', 'long-outage', 'not-survived']" "$file" \
     --set 'timeline[1]={"at": "27s", "do": "apply-stall", "node": "follower"}'
 run_explain "$file"
 holds "explain has the outage in its headline, and the stall later" \

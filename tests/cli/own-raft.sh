@@ -119,10 +119,10 @@ expect "so is each run of a sweep in which it does so" 3 "$program" sweep scenar
     --backend "$folder/libwrong.so" --format json
 holds "  whoever ran it" said '"runs":.*20'
 plan late '{"duration": "2s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"}, "timeline": [{"at": "1999ms", "do": "crash", "node": "leader"}]}'
-expect "if it does so only when a run goes on, the run is undecided" 6 env "ASAN_OPTIONS=$given_up" "$program" run \
+expect "if it does so only in the extra time, the run fails too" 3 env "ASAN_OPTIONS=$given_up" "$program" run \
     "$folder/late.json" --backend "$folder/libwrong.so"
-tells "  and says so" "when raftsim extended the run"
-expect "  and so are the runs of a sweep" 6 env "ASAN_OPTIONS=$given_up" "$program" sweep "$folder/late.json" --runs 3 --jobs 1 \
+tells "  and says so" "LIBRARY FAILED"
+expect "  and so do the runs of a sweep" 3 env "ASAN_OPTIONS=$given_up" "$program" sweep "$folder/late.json" --runs 3 --jobs 1 \
     --backend "$folder/libwrong.so"
 build_library wrong 's/^static void reset_timer/__attribute__((constructor)) static void begin(void) { _exit(0); }\n&/'
 refused "a library that ends the process when it is loaded is refused" 'called _exit() while it was being loaded' run \

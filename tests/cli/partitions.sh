@@ -181,4 +181,4 @@ holds "replicas are said to be down only until one restarts" \
     eval 'says "were down until b2 restarted" && says "but that broker was no longer in the ISR"'
 
 "$program" run scenarios/random-brokers-chronik.json --seed 20 -v >"$folder/out"
-holds "overlapping stalls count each of the 9 partitions at most once" says_like "orders/1 and [1-8] more: 54.9 s"
+holds "overlapping stalls count each of the 9 partitions at most once" says_like "clicks/1 and [1-8] more: 121 s"

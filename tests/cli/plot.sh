@@ -31,7 +31,7 @@ sys.exit(head[1:4] != b'PNG' or not 800 <= width <= 1000 or height > 1000)"
 holds "the SVG names the run" python3 -c "
 import sys, xml.etree.ElementTree as tree
 words = ''.join(tree.parse('$folder/all/split-vote-seed1.svg').getroot().itertext())
-wanted = ['split-vote, seed 1', 'PASS: there was no working leader for 420 ms of 4 s', '5 nodes', 'preset paper', 'trace', 'simulated time (s)',
+wanted = ['split-vote, seed 1', 'PASS: there was no working leader for 420 ms of 4.41 s', '5 nodes', 'preset paper', 'trace', 'simulated time (s)',
           'crash n1', 'campaign n2 n3', 'leader', 'candidate', '--seed 1']
 sys.exit(' '.join(word for word in wanted if word not in words) or 'precandidate' in words)"
 
@@ -108,4 +108,4 @@ holds "quietly, too" sentences 0
 
 holds "a run with harms is drawn" drawn 0 i10-election-churn --out "$folder/churn"
 holds "its subtitle is amber, and names a harm" grep -q "PASS, with expected harm.*no working leader.*#a86400" "$folder"/churn/*.gp
-holds "what one line cannot hold is on a second" grep -q '^set label "[a-z0-9(][a-z0-9,( ]*winner)".*#a86400' "$folder"/churn/*.gp
+holds "what one line cannot hold is on a second" grep -q '^set label "[a-z0-9(][a-z0-9.,( ]*winner)".*#a86400' "$folder"/churn/*.gp

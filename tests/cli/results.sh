@@ -40,7 +40,7 @@ tells "a failover without an end is at least its length so far" "1 election did 
 holds "and is marked in the JSON" results_satisfy "r['convergence']['not_converged'] == 3 and r['failover']['causes'] == [dict(cause='crash',
     count=3, p50_ms=6000, p50_at_least=True, p99_ms=None, longest_ms=6000, longest_at_least=True, not_ended=3)]"
 "$program" run scenarios/kraft-zone-lost.json --set duration=30s --set 'expect={}' --set 'timeline[0].for=15s' >"$folder/out"
-holds "so is the wait of a producer" said "producers waited at least 1[67]"
+holds "a producer's wait that outlasts the duration has its full length" said "producers waited up to [23][0-9]"
 
 "$program" run -v scenarios/split-vote.json >"$folder/out"
 tells "the settings are the cluster's, not those of an override" "(election 150-300 ms, heartbeat 50 ms; different settings on n1)"
@@ -154,7 +154,7 @@ has_no_plural_after_one() { lacks -E "\b1 (runs|seeds|pairs)\b"; }
 holds "compare counts one seed in the singular" has_no_plural_after_one
 "$program" report "$folder/dead.json" --runs 1 --strict --out "$folder/one" >"$folder/out" 2>&1
 holds "and so does a report" has_no_plural_after_one
-holds "whose tile says what convergence counts" grep -q "p50 of 1 election (cold start)" "$folder/one/index.html"
+holds "whose tile says what convergence counts" grep -q "1 election did not converge" "$folder/one/index.html"
 tells "which calls the failure of a strict run a harm" "1 had an unexpected harm"
 "$program" sweep "$folder/dead.json" --runs 2 --strict >"$folder/out"
 tells "as a sweep does" "0 failed a check 2 had an unexpected harm"
@@ -163,8 +163,7 @@ tells "and a run" "strict mode fails on any unexpected harm"
 holds "which counts no check that its file lacks" lacks -E "of 1 check"
 plan late '{"duration": "5s", "cluster": {"nodes": 3}, "timeline": [{"at": "4.99s", "do": "crash", "node": "leader"}]}'
 "$program" sweep -v "$folder/late.json" --runs 3 >"$folder/out"
-tells "a green sweep says that its runs ended during a failover" "PASS, and no harm was found" \
-    "3 runs ended before the cluster had recovered" "It did recover"
+tells "a sweep whose failovers outlast the duration is green" "PASS, and no harm was found"
 holds "and has the lengths of those failovers" lacks -E "unfinished|at least|did not converge"
 "$program" sweep "$folder/dead.json" --runs 3 >"$folder/out"
 holds "a cluster that stays down has not recovered" lacks -E recovered

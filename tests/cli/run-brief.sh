@@ -45,7 +45,7 @@ tells "a long period is given in days" "90 days"
 "$program" run scenarios/read-local.json --set 'expect={"leaders.count": ">= 1"}' >"$folder/out"
 tells "the result line names a violation" "Result: not safe"
 "$program" run scenarios/lossy-30-percent-tcp.json >"$folder/out"
-tells "a long outage comes before a short wait at the end" "expected harm: there was no working leader for 45.4 s"
+tells "a long outage comes before a short wait at the end" "expected harm: there was no working leader for 46.5 s"
 "$program" new --preset etcd-3.6 --nodes 5 --fault zone |
     jq 'del(.objectives) | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
 for command in run sweep; do

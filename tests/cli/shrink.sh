@@ -126,8 +126,7 @@ expect "an outage that misses its bound by never ending is shrunk" 0 shrink neve
 expect "to one that misses that bound too" 1 "$program" run "$folder/min.json" \
     --set 'expect={"failover.total_ms.max": "<= 3s"}'
 expect "liveness that is absent only after the duration is shrunk" 0 shrink absent --set duration=1s
-holds "to a run that shows it without going on" sh -c "
-    '$program' run '$folder/min.json' --format json >'$folder/run' && ! grep -q ran_on_ms '$folder/run'"
+expect "to a run in which it is absent" 4 "$program" run "$folder/min.json" --set 'expect={}' --set 'expected_harms=[]'
 plan stall '{"duration": "3s", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.5"}}, "clients": [{"propose": {"every": "100ms"}}],
  "timeline": [{"at": "2.8s", "do": "crash", "node": "leader"}], "expect": {"commit_gap_ms": "<= 700ms"}}'
 expect "a bound that is missed only after the duration is shrunk" 0 shrink stall

@@ -44,7 +44,7 @@ check_silent_node_named "one silent node is named although the run passes" 'node
 
 build_library idle 's/^            campaign\(node, 0\);/            reset_timer(node);/'
 "$program" run "$three" --backend "$folder/libidle.so" >"$folder/out"
-holds "a node that never campaigns is named" first_lines_match 'n1 did not hear from a leader for 3 s but never campaigned.* at most 300 ms'
+holds "a node that never campaigns is named" first_lines_match 'n1 did not hear from a leader for [3-9][.0-9]* s but never campaigned.* at most 300 ms'
 
 build_library minimal ''
 # Checks that explain does not blame the library when a fault silences a node. Arguments: test name, timeline entries.

@@ -2,10 +2,10 @@
 . tests/cli/lib/claims.sh
 
 # Half of the partitions receive no record, and the last crash deliberately leaves some outages unfinished.
-plan wide '{"duration": "22s", "expected_harms": "partitions-down", "cluster": {"nodes": 5, "raft": {"preset": "kraft"}},
+plan wide '{"duration": "22s", "expected_harms": ["no-leader", "partitions-down"], "cluster": {"nodes": 5, "raft": {"preset": "kraft"}},
     "topics": [{"name": "t", "partitions": 1500, "replication_factor": 3}], "elector": {"rules": "kraft"},
     "clients": [{"produce": {"topic": "t", "every": "20ms", "acks": "all", "from": "5s"}}],
-    "timeline": [{"at": "6s", "do": "crash", "node": "n1"}, {"at": "21s", "do": "crash", "node": "n2"}]}'
+    "timeline": [{"at": "6s", "do": "crash", "node": "n1"}, {"at": "21s", "do": "crash", "node": ["n2", "n3"]}]}'
 
 # Runs raftsim and saves the results from its JSON in a file. Arguments: file name, raftsim's arguments.
 save_results()

@@ -35,9 +35,9 @@ check_harms "so is a stuck leader that is never replaced" not-survived consul "$
 check_harms "so is an ISR below its minimum" not-survived kafka "$(fault_entry stop b1 10s)" --set 'topics[0].min_insync_replicas=3'
 check_harms "so is the restart of an only replica" not-survived kafka "$(fault_entry stop b1 10s)" \
     --set 'topics[0].replication_factor=1' --set 'topics[0].min_insync_replicas=1'
-check_harms "so is a paused broker that keeps its session" not-survived kafka "$(fault_entry pause b1 20s)" --set elector.timeout=60s
-check_harms "so is a follower that stalls writes until it can fetch again" not-survived kafka \
-    '{"at": "30s", "do": "hold", "from": "b3", "kinds": ["fetch"], "for": "12s"}'
+check_harms "so is a broker whose disk hangs for longer than its session" not-survived kafka "$(fault_entry disk-stall b1 14s)"
+check_harms "a follower that stalls writes, but returns before the ISR could shrink, is judged by the wait" client-outage kafka \
+    '{"at": "30s", "do": "hold", "from": "b3", "kinds": ["fetch"], "for": "20s"}'
 check_harms "records that expire are a harm" records-dropped kafka "$(fault_entry crash b1 25s)" \
     --set 'clients[0].produce.give_up=3s' --set 'clients[0].produce.timeout=2s'
 check_harms "a running replica that never rejoins is a harm" replica-out-of-sync kafka \
@@ -53,8 +53,18 @@ check_harms "another fault does not excuse a client that was cut off" not-surviv
     "$(fault_entry isolate n1 35s), $(fault_entry pause n1 1ms 40s)" --set 'clients[0].at=n1'
 expect "a partition that never fails over misses a limit on failover" 1 "$program" sweep "$folder/kafka.json" --runs 2 \
     --set 'timeline=[{"at": "30s", "do": "disk-stall", "node": "b1"}]' --objective 'failover_ms<=5s'
-expect "data that is found lost in the extra time misses an objective" 1 "$program" run "$folder/consul.json" "${etcd[@]}" \
+expect "data that is found lost in the extra time breaks safety" 3 "$program" run "$folder/consul.json" "${etcd[@]}" \
     --set duration=10s --set "timeline=[$(fault_entry disk-lie all 4s 4s), $(fault_entry crash all 2900ms 7s)]" --objective data.lost==0
+
+# ---- one limit per outage, however it ended ----
+
+for length in 6s 40s; do
+    check_harms "a broker that pauses for $length has an ordinary outage" "" kafka "$(fault_entry pause b1 $length)"
+done
+check_harms "so has one that resumes within a long session" "" kafka "$(fault_entry pause b1 20s)" --set elector.timeout=60s
+check_harms "but no timeout excuses more than a minute" long-outage kafka "$(fault_entry pause b1 61s)" --set elector.timeout=200s --set clients=null
+check_harms "six crashes that cost a tenth of the time are a harm" client-outage consul '' --set duration=600s \
+    --set 'chaos=[{"do": "crash", "node": "leader", "every": "80s", "for": "10s", "from": "60s"}]'
 
 # ---- healthy clusters ----
 
@@ -89,7 +99,7 @@ check_harms "a slow failover is a harm" long-outage "${slow[@]}"
 check_harms "  but not within an objective on waits" "" "${slow[@]}" --objective 'client.wait_ms<=40s'
 check_harms "  even if it ends after the run" "" "${slow[@]}" --objective 'client.wait_ms<=40s' --set duration=38s
 check_harms "  while another objective changes nothing" long-outage "${slow[@]}" --objective 'startup.total_ms<=40s'
-check_harms "an outage that never ends stays a harm" "no-leader clients-unserved not-survived" consul \
+check_harms "an outage that never ends stays a harm" "no-leader clients-unserved long-outage not-survived" consul \
     '{"at": "110s", "do": "crash", "node": ["n1", "n2"]}' --objective 'client.wait_ms<=40s'
 
 # ---- a green verdict prints the limit on failover time that it applied ----

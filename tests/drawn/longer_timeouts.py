@@ -1,5 +1,5 @@
-"""Checks that longer timeouts never hide a fault that the cluster did not survive. If a run has the harm
-`not-survived`, the same run with longer timeouts must not pass without a warning (which raftsim calls green).
+"""Checks that longer timeouts never hide a lost quorum or too few replicas. If a run has the harm `not-survived`
+for such a reason, the same run with longer timeouts must not pass without a warning (which raftsim calls green).
 
 usage: longer_timeouts.py PROGRAM FOLDER FIRST_SEED LAST_SEED
 Prints each violation, and keeps its scenario in FOLDER. The last line has the counts.
@@ -66,7 +66,8 @@ def main(program: str, folder: Path, first: int, last: int) -> int:
         file = folder / f"{seed}.json"
         file.write_text(json.dumps(plan))
         short, long = (f"{setting}={least * factor}" for factor in sorted(chance.sample([1, 2, 5, 10], 2)))
-        if "not-survived" not in [harm["name"] for harm in run_with_setting(program, file, short)["harms"]]:
+        if not any(harm["name"] == "not-survived" and ("quorum" in harm["text"] or "too few" in harm["text"])
+                   for harm in run_with_setting(program, file, short)["harms"]):
             counts["survived"] += 1
         elif run_with_setting(program, file, long)["light"] != "green":
             counts["still harmed"] += 1

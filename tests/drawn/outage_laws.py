@@ -196,7 +196,11 @@ def has_longer_or_new_outage(before: list[Json], after: list[Json]) -> bool:
 def shorter_fault(case: Case) -> Iterator[str]:
     """Making a temporary fault shorter never adds a harm of outages, unless an outage got longer or a new one appeared.
 
-    Counterexample for a permanent fault: ending it turns `clients-unserved` into the milder `client-outage`."""
+    Counterexample for a permanent fault: ending it turns `clients-unserved` into the milder `client-outage`.
+
+    `client-outage` is not new after `long-outage`, because it omits the time that `long-outage` already reports.
+    Counterexample: writes stop for 36 s, of which 24 s without a leader, which is only `long-outage`. After a shorter
+    crash they stop for 28 s, of which an ordinary 15 s without a leader, which is only `client-outage`."""
     scenario = random_scenario(case.seed, ALL_FAULTS)
     shorter = copy.deepcopy(scenario)
     temporary = [fault for fault in shorter["timeline"] + shorter["chaos"] if "for" in fault]
@@ -210,8 +214,9 @@ def shorter_fault(case: Case) -> Iterator[str]:
         return
     case.count("same outages" if before["outages"] == after["outages"] else "shorter outages", scenario)
     had = [harm["name"] for harm in before["harms"]]
+    reported = had + ["client-outage"] * ("long-outage" in had)
     for harm in after["harms"]:
-        if harm["name"] in OUTAGE_HARMS and harm["name"] not in had:
+        if harm["name"] in OUTAGE_HARMS and harm["name"] not in reported:
             yield f"shortening {fault['do']} to {fault['for']} adds {harm['name']} to {had}: {harm['text']}"
 
 

@@ -14,6 +14,8 @@ from typing import Any
 
 RECORD = re.compile(r'\{"at_ns":\d+,"record":"(?:started|crashed|paused|resumed|action_begin|action_end|term|'
                     r'became_\w+|committed|partition_led|partition_left|partition_changed)".*')
+BROKERS = 3  # Replicas are assigned to b1, b2 and b3 in turn.
+ISR_CHANGE = {"isr expands": 1, "broker back": 1, "isr shrinks": -1, "session lost": -1}
 
 
 @dataclass
@@ -31,10 +33,13 @@ class Cluster:
         nodes = scenario["cluster"]["nodes"]
         self.voters = scenario["cluster"].get("controllers") or [f"n{i + 1}" for i in range(nodes)]
         self.faults = scenario["timeline"] + scenario["chaos"]
-        self.partitions = [f"{topic['name']}/{i}" for topic in scenario.get("topics", [])
-                           for i in range(topic["partitions"])]
-        self.replicates = any(client.get("produce", {}).get("acks") == "all" for client in scenario["clients"]) and all(
-            topic["replication_factor"] > 1 for topic in scenario["topics"])
+        self.topics = {f"{topic['name']}/{i}": topic for topic in scenario.get("topics", [])
+                       for i in range(topic["partitions"])}
+        self.partitions = list(self.topics)
+        self.replicas = {name: {f"b{(first + i) % BROKERS + 1}" for i in range(topic["replication_factor"])}
+                         for first, (name, topic) in enumerate(self.topics.items())}
+        self.in_sync = {name: len(nodes) for name, nodes in self.replicas.items()}  # The trace omits the ISR's members.
+        self.acks_all = any(client.get("produce", {}).get("acks") == "all" for client in scenario["clients"])
         self.needs_followers: dict[str, bool] = {}  # Without followers in its ISR, a leader may work while isolated.
         self.running: set[str] = set()
         self.isolated: dict[int, str] = {}  # This maps each active isolation to its node.
@@ -62,18 +67,24 @@ class Cluster:
                 del self.first_index[node]
         elif kind == "partition_led":
             self.leaders[self.partitions[record["partition"]]] = node, term
+            self.learn_isr(self.partitions[record["partition"]])
         elif kind == "partition_left":
             self.resign(self.partitions[record["partition"]], node)
-        elif kind == "partition_changed":  # The trace omits the ISR, but after these changes it has a follower.
+        elif kind == "partition_changed":
             name = self.partitions[record["partition"]]
-            leader = self.leaders.get(name)
-            if not (leader and leader[0] in self.isolated.values()):  # An isolated leader does not learn of the change.
-                self.needs_followers[name] = self.replicates and record["why"] in ("initial", "isr expands")
+            in_sync = self.in_sync[name] + ISR_CHANGE.get(record["why"], 0)
+            self.in_sync[name] = max(1, in_sync) if record["leader"] else 0
+            if (self.leaders.get(name) or [None])[0] == record["leader"]:  # A deposed leader keeps its old ISR.
+                self.learn_isr(name)
         if kind in ("started", "term"):
             self.terms[node] = term
         if kind == "crashed" or record.get("was") == "leader":
             self.first_index.pop(node, None)
             self.resign(None, node)
+
+    def learn_isr(self, name: str) -> None:
+        needed = max(self.in_sync[name], self.topics[name].get("min_insync_replicas", 1))
+        self.needs_followers[name] = self.acks_all and needed > 1
 
     def resign(self, name: str | None, node: str) -> None:
         if (leader := self.leaders.get(name)) and leader[0] == node:
@@ -84,9 +95,11 @@ class Cluster:
 
     def is_working(self, name: str | None, node: str, term: int) -> bool:
         reachable = self.reachable()
-        if name:
-            return node in (reachable if self.needs_followers[name] else self.running)
         peers = reachable if node in reachable else self.running & {node}
+        if name:  # A successor that is cut off from its followers cannot acknowledge either, so the outage continues.
+            replicas = self.replicas[name]
+            cut_off = replicas & peers == {node} and not replicas.isdisjoint(self.isolated.values())
+            return node in self.running and not (cut_off and self.needs_followers[name])
         return 2 * sum(voter in peers and self.terms[voter] <= term for voter in self.voters) > len(self.voters)
 
 
@@ -98,11 +111,14 @@ def find_outages(scenario: dict[str, Any], trace: str) -> list[Outage]:
         cluster.apply(record)
         now = record["at_ns"] / 1e6
         for name, leader in cluster.leaders.items():
-            if leader and cluster.is_working(name, *leader):
+            works = leader and cluster.is_working(name, *leader)
+            # Replies in flight let a leader commit after it has lost its quorum. That commit separates two outages.
+            commits = not name and record["record"] == "committed" and leader == (record["node"], record["term"])
+            if leader and (works or commits):
                 if outage := ongoing.pop(name, None):
                     outage.end_ms, outage.ended = now, "resumed" if leader[0] == last_working[name] else "replaced"
                 last_working[name] = leader[0]
-            elif name in last_working and name not in ongoing:
+            if not works and name in last_working and name not in ongoing:
                 ongoing[name] = Outage(name, now)
                 outages.append(ongoing[name])
     return [outage for outage in outages if not str(outage.name).startswith("__consumer_offsets/")]

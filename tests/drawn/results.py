@@ -75,11 +75,13 @@ def printed_and_measured(scenario, run):
         for cause in leaders["failover"]["causes"]:
             if not cause["not_ended"]:
                 yield cause["cause"], cause["longest_ms"], metric_statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
-    first = next((k[0]["convergence"] for k in kinds if k[0]["convergence"]["count"] + k[0]["convergence"]["not_converged"]), None)
-    yield "convergence", first["longest_ms"] if first and not first["not_converged"] else None, metrics["convergence_ms"]
-    causes: list = next((k[0]["failover"]["causes"] for k in kinds if k[0]["failover"]["causes"]), [])
-    ended = causes and not any(cause["not_ended"] for cause in causes)
+    causes = [cause for kind in kinds for cause in kind[0]["failover"]["causes"]]
+    ended = causes and not any(row["ended"] == "never" for row in run["outages"] if row["subject"] in ("leader", "partition"))
     yield "failover", max(cause["longest_ms"] for cause in causes) if ended else None, metrics["failover_ms"]
+    if not any(kind[0]["convergence"]["not_converged"] for kind in kinds):
+        times = [leaders["convergence"]["longest_ms"] for leaders, _, scope, _ in kinds
+                 if metric_statistic(metrics, f"{scope}.convergence_ms", "count")]
+        yield "convergence", max(times, default=None), metrics["convergence_ms"]
 
 
 def result_times(run):
@@ -104,12 +106,14 @@ def check_shortened_run(test_name, scenario, whole):
     run = run_raftsim("run", scenario)
     if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
         return
-    counts["cut off"] += run["episodes"][-1]["announce_ms"] is None
+    counts["cut off"] += (last := whole["episodes"][-1])["at_ms"] + last["total_ms"] > run["simulated_ms"]
     yield test_name, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
                       for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
     yield from check_run(scenario, run)
     checked = run_raftsim("run", {**scenario, "expect": {"convergence_ms": "<= 1000h"}})
-    yield HASH, [key for key in ("trace_hash", "metrics", "results") if checked[key] != run[key]]
+    # An election that never converges is awaited for as long as the check allows, which changes other metrics.
+    unconverged = run["metrics"]["not_converged"] or run["metrics"].get("partition.not_converged")
+    yield HASH, [key for key in (["trace_hash"] if unconverged else ["trace_hash", "metrics", "results"]) if checked[key] != run[key]]
 
 
 def check_full_and_shortened_runs(scenario):

@@ -310,6 +310,12 @@ def stepped_down(ctx, at, node):
     return ctx.facts.find("stepped_down", *at, node=node) or ctx.facts.find(left, *at, node=node)
 
 
+@checks_sentence(r"^The cluster lost its .* in a run of {d}\.$")
+def run_lasted(ctx, length):
+    """Checks only the length of the run, which includes the extra time."""
+    return length.contains(ctx.facts.end)
+
+
 @checks_sentence("[Aa]t {t}:? {n} lost its quorum")
 def lost_quorum(ctx, _at, node):
     """Checks that the node got too few replies, or could not reach a quorum of nodes whose disks did not hang."""

@@ -77,13 +77,13 @@ static const struct {
      "no-leader long-outage not-survived", "no-leader long-outage not-survived", 0},
     {"a range says that the outage ends",
      QUORUM_LOST ", 'expect': {'outage.longest_ms': ['>= 10s', '<= 20s']}",
-     "no-leader long-outage not-survived", "", 1},
+     "no-leader long-outage not-survived", "long-outage not-survived", 1},
     {"a bound on another outage does not allow one that went on after the end",
      ALL_DOWN_LATE ", 'strict': true, 'expect': {'startup.total_ms': '<= 5s'}",
-     "no-leader not-survived", "", 1},
+     "long-outage not-survived", "", 1},
     {"a bound that has measured all of it does",
      ALL_DOWN_LATE ", 'strict': true, 'expect': {'outage.longest_ms': '<= 30s'}",
-     "no-leader not-survived", "no-leader not-survived", 0},
+     "long-outage not-survived", "long-outage not-survived", 0},
     {"a time that never ends misses its bound",
      QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 10min'}",
      "no-leader long-outage not-survived", "", 1},
@@ -91,17 +91,17 @@ static const struct {
      QUORUM_LOST ", 'expect': {'outage.longest_ms': '<= 2h'}", "no-leader long-outage not-survived",
      "", 6},
     {"a run too short to require a leader goes on", "'duration': '7s', " LAN REMOVED_LEADER,
-     "no-leader", "", 4},
+     "no-leader long-outage", "", 4},
     {"small loss only lengthens the wait",
      "'duration': '7s', 'network': {'latency': '1ms', 'loss': 0.01, 'transport': "
      "'tcp'}, " REMOVED_LEADER,
-     "no-leader", "", 4},
+     "no-leader long-outage", "", 4},
     {"so does ample bandwidth",
      "'duration': '7s', 'network': {'latency': '1ms', 'bandwidth': '1Gbit/s'}, " REMOVED_LEADER,
-     "no-leader", "", 4},
+     "no-leader long-outage", "", 4},
     {"heavy loss requires no leader",
-     "'duration': '7s', 'network': {'latency': '1ms', 'loss': 0.05}, " REMOVED_LEADER, "no-leader",
-     "", 0},
+     "'duration': '7s', 'network': {'latency': '1ms', 'loss': 0.05}, " REMOVED_LEADER,
+     "no-leader long-outage", "", 0},
     {"nor do clocks that stand still",
      "'duration': '15s', 'cluster': {'nodes': 3}, " LAN
      "'timeline': [{'at': '2s', 'do': 'clock-jump', 'node': 'all', 'by': '-1h'}, {'at': '3s', "
@@ -139,7 +139,9 @@ static const struct {
      "'duration': '40s', " KAFKA PRODUCER
      "'timeline': [{'at': '15s', 'do': 'cut', 'from': 'partition-leader:t/0', 'to': ['n1', 'n2', "
      "'n3'], 'both': true}]",
-     "partitions-down clients-unserved long-outage", "", 0},
+     "partitions-down clients-unserved long-outage not-survived records-dropped "
+     "replica-out-of-sync",
+     "", 0},
     {"a partition below its minimum in sync is broken without a producer too",
      "'duration': '40s', " KAFKA "'timeline': [{'at': '5s', 'do': 'crash', 'node': ['n1', 'n2']}]",
      "clients-unserved not-survived", "", 0},
@@ -210,7 +212,7 @@ static const struct {
      "['vote_reply']}], "
      "'continue_after': ['durable-before-claimed'], 'expect': {'safety': "
      "'broken:durable-before-claimed'}",
-     "safety no-leader long-outage", "safety", 0},
+     "safety no-leader long-outage term-churn", "safety", 0},
     {"a fault that never fires is amber",
      "'duration': '10s', " ETCD LAN "'timeline': [" ELECT_N1
      ", {'when': {'record': 'became_leader', 'count': 5}, 'do': 'crash', 'node': 'leader'}]",
@@ -228,7 +230,7 @@ static const struct {
      "'duration': '10s', " ETCD LAN
      "'until': {'record': 'crashed'}, 'timeline': [{'at': '5s', 'do': 'crash', 'node': 'all'}], "
      "'expect': {'liveness': 'holds'}",
-     "no-leader", "", 6},
+     "no-leader long-outage not-survived", "", 6},
     {"many short outages are a long time without a leader",
      "'duration': '60s', " ETCD LAN "'chaos': [{'every': '2200ms', 'until': '57s', 'do': 'crash', "
      "'node': 'leader', 'for': '200ms'}]",
@@ -281,18 +283,21 @@ TEST_EACH(each_scenario_has_the_listed_harms_and_exit_status, 0, countof(cases))
     stage_close(&stage);
 }
 
-TEST_EACH(continuing_past_the_duration_changes_neither_the_hash_nor_the_metrics, 0, countof(cases))
+TEST_EACH(continuing_past_the_duration_changes_neither_the_hash_nor_traffic_and_shares, 0,
+          countof(cases))
 {
     struct stage stage;
     read_scenario(&stage, cases[_i].scenario);
     run_execute(stage.run, &stage.scenario, 1, &(struct run_options){.stops_at_duration = true});
     uint64_t hash = stage.run->trace_hash, end_ns = stage.run->simulated_ns;
-    double leaderless_ms = run_metric(stage.run, "leaderless_ms");
-    ck_assert_uint_eq(stage.run->account.ran_on_ns, 0);
+    double share = run_metric(stage.run, "availability"),
+           sent = run_metric(stage.run, "messages.sent");
+    ck_assert_uint_eq(run_extra_time_ns(stage.run), 0);
     stage_run(&stage);
     ck_assert_uint_eq(stage.run->trace_hash, hash);
-    ck_assert_uint_eq(stage.run->simulated_ns, end_ns);
-    ck_assert_double_eq(run_metric(stage.run, "leaderless_ms"), leaderless_ms);
+    ck_assert_uint_eq(stage.run->duration_ns, end_ns);
+    ck_assert_double_eq(run_metric(stage.run, "availability"), share);
+    ck_assert_double_eq(run_metric(stage.run, "messages.sent"), sent);
     stage_close(&stage);
 }
 

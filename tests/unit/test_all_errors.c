@@ -129,7 +129,7 @@ TEST(a_suggested_action_or_metric_comes_with_its_help_text)
         "'expect': {'unclean_elections': '< 1', 'messages_dropped': '< 1', "
         "'commit_latency_ms': '< 1', 'commit_latency_ms.p99': '< 1', 'latency_p95': '< 1'}",
         "'partition.unclean'? (|'messages.lost'? (|'command.latency_ms'? (mean|"
-        "client.slowest_ms|client.slowest_ms");
+        "request.latency_ms|request.latency_ms");
 }
 
 TEST(the_value_of_an_unknown_key_causes_no_second_error)

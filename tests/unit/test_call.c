@@ -54,7 +54,7 @@ TEST(who_knows_no_leader_refuses)
     struct stage stage;
     stage_open(&stage, "'duration': '900ms', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
                        "['1s', '2s'], 'heartbeat': '50ms'}}, 'clients': [{'propose': {'every': "
-                       "'200ms'}, 'read': {'every': '200ms'}}]");
+                       "'200ms'}, 'read': {'every': '200ms'}}], 'expected_harms': 'no-leader'");
     expect_of(&stage, known);
 }
 
@@ -125,7 +125,7 @@ TEST(a_client_notices_that_its_node_has_stopped)
 {
     static const char *const known[] = {"command.acked", "0", "command.unknown", "1", NULL};
     expect_values("'clients': [{'propose': {'every': '1s', 'from': '2s', 'one_at_a_time': true}, "
-                  "'timeout': '60s'}],",
+                  "'timeout': '60s'}], 'expected_harms': 'no-leader',",
                   "{'at': '3002ms', 'do': 'crash', 'node': 'n1'}", known);
 }
 

@@ -8,7 +8,9 @@
 #include "tests/unit/stage.h"
 #include "tests/unit/unit.h"
 
-#define WINDOWS "'windows': {'early': ['0s', '2s'], 'mid': ['2s', '6s'], 'late': ['6s', '10s']}, "
+#define WINDOWS                                                                                    \
+    "'windows': {'duration': ['0s', '10s'], 'early': ['0s', '2s'], 'mid': ['2s', '6s'], 'late': "  \
+    "['6s', '10s']}, "
 #define QUIET                                                                                      \
     "'duration': '10s', 'cluster': {'nodes': 3, 'raft': {'election_timeout': ['50s', '90s'], "     \
     "'heartbeat': '40s'}}, "

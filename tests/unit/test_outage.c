@@ -267,7 +267,7 @@ enum {
     LONG_WAIT_MS = 1200,
     /* In a long gap between commits, at most this much time may pass before an outage begins. */
     SLACK_MS = 700,
-    COMMANDS_MAX = 4096
+    COMMANDS_MAX = 16384
 };
 
 static bool config_supports_action(const struct config *config, const struct action *action)

@@ -53,13 +53,13 @@ static const struct figure {
     {"crash", "kraft", "", "", CRASH, "partition.leader_changes", 1},
     {"crash", "kraft", "", "", CRASH, "partition.spurious", 0},
     {"crash", "kraft", "", "", CRASH, "broker.fenced", 1},
-    /* The session outlives the run: it ends without a leader, 5 s after the loss. */
+    /* The session outlives the duration, and the run continues until the failover is over. */
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}",
-     "partition.unavailable_ms", 5000},
+     "partition.unavailable_ms", 9003},
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}", "partition.leaderless",
-     1},
+     0},
     {"late", "kraft", "", "", "{'at': '55s', 'do': 'crash', 'node': 'n2'}", "partition.total_ms",
-     NONE},
+     9003},
     /* Back before its session ends: nobody noticed. */
     {"pause", "kraft", "", "", "{'at': '20s', 'do': 'pause', 'node': 'n2', 'for': '1s'}",
      "partition[pause].total_ms", 1000},
@@ -217,7 +217,8 @@ static const struct kept {
     {"'do': 'disk-stall', 'node': 'b1', 'for': '12s'", 12000, 12000, false},
     {"'do': 'disk-stall', 'node': ['b1', 'c1']}, {'at': '25s', 'do': 'heal', 'node': 'b1'", 5000,
      5000, false},
-    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true", 40000, 40000, false},
+    {"'do': 'cut', 'from': 'b1', 'to': ['b2', 'b3'], 'both': true, 'for': '40s'", 40000, 40000,
+     false},
     {"'do': 'cut', 'from': 'b2', 'to': 'b3', 'both': true", 0, 0, false},
     {"'do': 'cut', 'from': 'b1', 'to': 'c1', 'for': '3s'", 0, 0, false},
     /* Until the follower's session has ended. */
@@ -225,8 +226,7 @@ static const struct kept {
     {"'do': 'cut', 'from': 'b1', 'to': 'b2', 'for': '3s'", 3000, 3000, true},
 };
 
-TEST_EACH(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge, 0,
-          2 * countof(kepts))
+TEST_EACH(a_leader_that_stays_is_stuck_while_it_cannot_acknowledge, 0, 2 * countof(kepts))
 {
     const struct kept *kept = &kepts[_i / 2];
     struct scenario scenario;
@@ -235,7 +235,9 @@ TEST_EACH(a_leader_that_stays_is_no_failover_but_may_be_unable_to_acknowledge, 0
     read_apart("kraft", transports[_i & 1], kept->fault, &scenario);
     run_execute(run, &scenario, 1, NULL);
     double ms = run_metric(run, "partition.longest_outage_ms");
-    ck_assert_uint_eq(measures_partitions(run->measures, &episodes), 1);
+    bool stuck = ms > 0 && !kept->of_follower;
+    ck_assert_uint_eq(measures_partitions(run->measures, &episodes), stuck ? 2 : 1);
+    ck_assert_double_eq(run_metric(run, "partition.longest_stuck_ms"), stuck ? ms : 0);
     ck_assert_msg(ms >= kept->least_ms && ms <= kept->most_ms, "%s: %g", kept->fault, ms);
     ck_assert_double_eq(run_metric(run, "partition.unavailable_ms"), kept->of_follower ? 0 : ms);
     run_free(run);

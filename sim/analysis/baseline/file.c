@@ -157,7 +157,8 @@ static bool names_of(const cJSON *list, char **names, uint32_t *count, uint32_t 
     {
         struct metric_ref ref;
         const char *name = cJSON_GetStringValue(one);
-        if (!name || *count == most || !metric_resolve(name, &ref, NULL))
+        if (!name || *count == most || !metric_resolve(name, &ref, NULL) ||
+            ref.metric->kind == METRIC_REQUEST)
             return false;
         for (uint32_t i = 0; i < *count && (one->next || !gated); i++)
             if (strcmp(names[i], name) == 0)

@@ -19,8 +19,7 @@ enum check_side check_side(const struct expectation_result *failed)
     if (!failed->got.known) {
         if (failed->unended || ref.startup)
             return CHECK_WORSE;
-        return ref.metric->kind == METRIC_RUN && !metric_is_completed(&ref) ? CHECK_NEUTRAL
-                                                                            : CHECK_BETTER;
+        return metric_is_of_failovers(&ref) ? CHECK_BETTER : CHECK_NEUTRAL;
     }
     double got = failed->got.number;
     if (ref.metric->worse == WORSE_NEITHER || (bound->op == BOUND_NE && got != 0))

@@ -42,11 +42,6 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     columns_open(&side->columns, plan);
     side->objectives.scenario = plan;
     side->largest = allocate(side->columns.run_count, sizeof *side->largest);
-    side->counted_in = allocate(side->columns.run_count, sizeof *side->counted_in);
-    for (uint32_t i = 0; i < side->columns.run_count; i++)
-        for (enum harm_id id = 0; id < HARM_COUNT; id++)
-            if (metric_list_contains(harm_at(id)->counts_in, side->columns.run[i].name))
-                side->counted_in[i] |= 1U << id;
     if (runs->side_count == 1)
         runs->yardstick = plan;
 }
@@ -99,7 +94,7 @@ uint64_t run_fingerprint(const struct run *run, const struct columns *columns)
     uint64_t print = run->trace_hash;
     for (uint32_t i = 0; i < columns->run_count; i++) {
         const struct metric_ref *ref = &columns->run[i].ref;
-        if (ref->metric->worse == WORSE_NEITHER || columns->run[i].completed)
+        if (ref->metric->worse == WORSE_NEITHER)
             continue;
         struct value value = measure_value(run->measures, ref, 0);
         uint64_t bits = UINT64_MAX;
@@ -126,7 +121,7 @@ static float amount_of(const struct run *run, const struct metric_ref *ref)
                         : (float)(ref->metric->worse == WORSE_LOWER ? -value.number : value.number);
 }
 
-static void measure_harms(const struct runs *runs, const struct side *side, const struct run *run,
+static void measure_harms(const struct runs *runs, const struct run *run,
                           struct run_account *account)
 {
     for (uint32_t i = 0; i < run->scenario->client_count; i++) {
@@ -138,11 +133,7 @@ static void measure_harms(const struct runs *runs, const struct side *side, cons
         const struct metric_ref *own = &runs->harm_metrics[id];
         struct harm_amount *amount = &account->amounts[id];
         amount->metric = amount_of(run, own);
-        for (uint32_t i = 0; harm_at(id)->kind == HARM_EXCESS && i < side->columns.run_count; i++) {
-            const struct column *column = &side->columns.run[i];
-            if (side->counted_in[i] >> id & 1 && column->ref.metric->unit == own->metric->unit)
-                amount->extent = fmaxf(amount->extent, amount_of(run, &column->ref));
-        }
+        amount->size = (float)value_ms(run->account.signs[id].size_ns).number;
     }
 }
 
@@ -176,12 +167,8 @@ static void take_verdict(const struct run *run, struct judged *judged)
     judged->account.harms = account->harms;
     judged->account.expected = account->expected;
     judged->account.outweighed = account->outweighed;
-    judged->account.open = account_ongoing_conditions(account);
-    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        enum harm_id id = harms_first_in_table(left);
-        uint64_t length_ns = account->signs[id].length_ns + account->lasted_on_ns[id];
-        judged->account.amounts[id].extent = (float)value_ms(length_ns + 1).number;
-    }
+    judged->account.open = account->open;
+    judged->account.gave_up = account->open && run_extra_time_ns(run);
     take_checks(run, &judged->account);
 }
 
@@ -276,14 +263,12 @@ static void run_side(const struct runs *runs, const struct side *side, struct ru
     bool shorter = has_shorter_timeouts(runs->yardstick, side->plan);
     struct run *run = job.done && !yardstick_matters(runs->yardstick, job.done) ? job.done : world;
     if (run == world)
-        run_execute(run, side->plan, seed,
-                    &(struct run_options){.yardstick = runs->yardstick,
-                                          .stops_at_duration = shorter || runs->metrics_only});
+        run_execute(run, side->plan, seed, &(struct run_options){.yardstick = runs->yardstick});
     bool again = false;
     bool as_in_sweep = job.done || runs->with_results || side->plan->objectives.count;
     if (!runs->metrics_only) {
         judged.fingerprint = run_fingerprint(run, &side->columns);
-        measure_harms(runs, side, run, &judged.account);
+        measure_harms(runs, run, &judged.account);
         again = shorter || (has_less_patience(run) && (as_in_sweep || has_trouble(run)));
     }
     columns_pack(&side->columns, run, result);
@@ -558,7 +543,6 @@ void runs_close(struct runs *runs)
         free(side->facts);
         free(side->curves);
         free(side->largest);
-        free(side->counted_in);
         objectives_close(&side->objectives);
         if (side->plan)
             columns_close(&side->columns);

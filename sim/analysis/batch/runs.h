@@ -41,9 +41,7 @@ struct table {
 /* How much of a harm a run has, also if that is too little to be one. Higher is worse. */
 struct harm_amount {
     float metric; /* the harm's own */
-    /* Of a state, its length in ms. Else the largest metric of that unit that the harm counts in:
-     * its own may not cover all of it, such as the outages of partitions. */
-    float extent;
+    float size;   /* size_ns of struct harm_sign, in ms */
 };
 
 /* Later expectations share the last bit. */
@@ -58,14 +56,24 @@ enum { RISK_SLOTS = 32 };
 /* A run as `raftsim run` judges it, without a yardstick. Only the amounts are measured with one. */
 struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
-    uint32_t open;                        /* account_ongoing_conditions */
-    uint64_t missed;                      /* expectations by their position, without "strict" */
-    uint64_t gone;                        /* failed checks whose symptom is gone: see checks.h */
-    uint64_t too_bad;                     /* the checks whose values are too bad, or never ended */
-    uint32_t ack_risk;                    /* the highest enum ack_risk of any producer */
+    uint32_t open;                        /* the same */
+    /* The run used extra time, and an outage still did not end. Whatever grows during that outage
+     * then depends on how long the run waited, which differs from side to side. */
+    bool gave_up;
+    uint64_t missed;               /* expectations by their position, without "strict" */
+    uint64_t gone;                 /* failed checks whose symptom is gone: see checks.h */
+    uint64_t too_bad;              /* the checks whose values are too bad, or never ended */
+    uint32_t ack_risk;             /* the highest enum ack_risk of any producer */
     uint8_t ack_risks[RISK_SLOTS]; /* [client % RISK_SLOTS]: the sum of these clients' risks */
     struct harm_amount amounts[HARM_COUNT];
 };
+
+/* Returns the harms that never ended in either run, if the runs may have waited unequally long. */
+static inline uint32_t unended_in_both(const struct run_account *one,
+                                       const struct run_account *other)
+{
+    return one->gave_up || other->gave_up ? one->open & other->open : 0;
+}
 
 struct run_facts {
     bool done, broken, absent;
@@ -93,7 +101,6 @@ struct side {
     struct side_rows *rows;  /* [table] */
     uint64_t hash;           /* of all its runs */
     double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
-    uint32_t *counted_in;    /* [columns.run_count]: the harms that add to each */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
     uint64_t broken_seed; /* the least with the verdict SAFETY, if `rule` is not empty */
     char rule[64];        /* that it broke */
@@ -121,7 +128,7 @@ struct runs {
      * run whose harms differ from the saved ones is judged again by those limits. */
     const struct scenario *saved_limits;
     struct paths *exercised; /* optional; the runs of a suite share it (change/exercise.h) */
-    bool metrics_only; /* nobody reads verdicts or harms, so no run goes on after its duration */
+    bool metrics_only;       /* nobody reads verdicts or harms */
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they are measured without the yardstick. */
     bool with_results;

@@ -6,7 +6,7 @@
 
 #include "sim/analysis/change/clients.h"
 #include "sim/observe/measure/service.h"
-#include "sim/observe/run/complete.h"
+#include "sim/show/tally.h"
 
 static const struct criterion table[] = {
 #define CRITERION(name, words, ...) {.metric = name, .title = words, __VA_ARGS__},
@@ -19,43 +19,47 @@ _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit"
 
 /* ---- the most common cause of failover ---- */
 
+/* Returns the cause of the most elections, because the criteria time elections. For partitions, a
+ * fault comes before any move of a healthy leader. Among equals, the slowest comes first. */
+static const char *cause_to_compare(const struct leader_results *leaders, bool of_partitions)
+{
+    const struct result_cause *best = leaders->failover;
+    bool best_is_fault = false;
+    for (const struct result_cause *one = best; one < leaders->failover + leaders->cause_count;
+         one++) {
+        bool is_fault = of_partitions && one->convergence.count &&
+                        partition_cause_is_fault((enum partition_cause)one->id);
+        if (is_fault != best_is_fault ? is_fault
+                                      : one->convergence.count > best->convergence.count) {
+            best = one;
+            best_is_fault = is_fault;
+        }
+    }
+    return best->name;
+}
+
 /* Does a few runs to find the most common cause of leader loss, and returns the names of the
  * metrics that measure such failovers. */
 struct typical_failover_metrics typical_failover_metrics_find(const struct scenario *scenario,
                                                               uint64_t seed)
 {
     enum { TRIES = 8 };
-    uint64_t losses[CAUSE_COUNT] = {0};
-    uint64_t moves[PARTITION_CAUSE_COUNT] = {0};
+    struct results_tally *tally = results_tally_new(scenario);
     struct run *run = run_new();
     for (uint64_t i = 0; i < TRIES; i++) {
-        const struct episode *episodes = NULL;
-        const struct partition_episode *partitions = NULL;
-        run_execute(run, scenario, seed + i, &(struct run_options){.stops_at_duration = true});
-        uint32_t count = measures_episodes(run->measures, &episodes);
-        for (uint32_t at = 1; at < count; at++)
-            losses[episodes[at].cause]++;
-        if (!scenario->layout.partition_count)
-            continue;
-        run_complete(run);
-        count = measures_completed_partitions(run->measures, &partitions);
-        for (uint32_t at = 0; at < count; at++)
-            moves[partitions[at].cause] += partitions[at].outcome != PARTITION_KEPT;
+        run_execute(run, scenario, seed + i, NULL);
+        results_add_run(tally, run);
     }
     run_free(run);
-
+    const struct results results = results_tally_finish(tally);
     struct typical_failover_metrics usual = {0};
-    enum cause most = CAUSE_START;
-    for (enum cause cause = 0; cause < CAUSE_COUNT; cause++)
-        if (cause != CAUSE_START && losses[cause] > losses[most])
-            most = cause;
-    if (losses[most] == 0)
-        text_add(&usual.raft, COLD_START);
+    if (results.raft.cause_count)
+        text_add(&usual.raft, "failover[%s].total_ms", cause_to_compare(&results.raft, false));
     else
-        text_add(&usual.raft, "failover[%s].total_ms", cause_name(most));
-    enum partition_cause cause = partition_usual_cause(moves);
-    if (cause != PARTITION_LOST_START)
-        text_add(&usual.partitions, "partition[%s].total_ms", partition_cause_name(cause));
+        text_add(&usual.raft, COLD_START);
+    if (results.partitions.cause_count)
+        text_add(&usual.partitions, "partition[%s].total_ms",
+                 cause_to_compare(&results.partitions, true));
     return usual;
 }
 

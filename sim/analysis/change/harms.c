@@ -47,25 +47,21 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
 }
 
 /* Returns which run is worse when only one run reports the harm: 0 for the original scenario, 1 for
- * the changed one, or NEITHER. `has` is the index of the run that reports the harm. For an event
- * such as lost data (HARM_EVENT), that run is worse. Other harms are reported only above a
- * threshold that depends on the timeouts, so their measured sizes, such as an outage's length,
- * decide. For an excess of something normal (HARM_EXCESS), the other run can even be worse, because
- * its longer timeout may hide a longer outage. */
+ * the changed one, or NEITHER. `has` is the index of the run that reports the harm. That run is
+ * worse, unless the harm is an excess of something normal (HARM_EXCESS). The threshold of such a
+ * harm depends on the timeouts, so the sizes decide: a longer timeout may hide a longer outage. */
 static int worse_run_if_only_one_has_harm(const struct pair *pair, enum harm_id id, int has)
 {
     enum harm_kind kind = harm_at(id)->kind;
     const struct harm_amount *own = &pair->accounts[has]->amounts[id];
     const struct harm_amount *other = &pair->accounts[!has]->amounts[id];
-    if (kind == HARM_EVENT || !pair->scenarios[0])
+    if (kind != HARM_EXCESS || !pair->scenarios[0])
         return has;
-    if (kind == HARM_STATE)
-        return own->extent > other->extent ? has : NEITHER;
     if (exceeds_by_fraction(own->metric, other->metric, pair->tolerance) ||
-        exceeds_by_fraction(own->extent, other->extent, pair->tolerance))
+        exceeds_by_fraction(own->size, other->size, pair->tolerance))
         return has;
     return exceeds_by_fraction(other->metric, own->metric, pair->tolerance) ||
-                   exceeds_by_fraction(other->extent, own->extent, pair->tolerance)
+                   exceeds_by_fraction(other->size, own->size, pair->tolerance)
                ? !has
                : NEITHER;
 }
@@ -85,6 +81,17 @@ static int worse_run_if_both_have_harm(const struct pair *pair, enum harm_id id)
     if (exceeds_by_fraction(second, first, pair->tolerance))
         return 1;
     return exceeds_by_fraction(first, second, pair->tolerance) ? 0 : NEITHER;
+}
+
+/* Returns true if harm `id` may only reflect how long the runs waited for the `unended` harms. */
+static bool grows_while_waiting(enum harm_id id, uint32_t unended)
+{
+    const uint32_t outages =
+        HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved);
+    if (!(unended & outages))
+        return id == HARM_apply_stalled && harms_have(unended, HARM_followers_behind);
+    return harm_at(id)->kind == HARM_EXCESS || id == HARM_replica_out_of_sync ||
+           (id == HARM_no_leader && harms_have(unended, id));
 }
 
 /* Returns which run did worse on the checks that both scenarios have: 0 for the original scenario,
@@ -172,6 +179,8 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
         const bool has[2] = {harms_have(first->harms, id), harms_have(second->harms, id)};
         int worse = has[0] && has[1] ? worse_run_if_both_have_harm(pair, id)
                                      : worse_run_if_only_one_has_harm(pair, id, has[1]);
+        if (grows_while_waiting(id, unended_in_both(first, second)))
+            worse = NEITHER;
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;

@@ -52,10 +52,27 @@ static uint32_t find_beside(const struct runs *runs, uint32_t metric, const char
 
 /* ---- pairs ---- */
 
+/* Two times that never ended cannot be compared: both get the smaller lower bound. If the runs'
+ * longest waits that did end differ, those are compared instead. */
 static double value_at(const struct comparison *c, int which, uint32_t metric, uint64_t seed,
                        uint32_t row)
 {
-    return runs_value(c->runs, c->sides[which], metric, seed, row);
+    const struct runs *runs = c->runs;
+    const struct metric_ref *ref = &runs->metrics[metric].ref;
+    double value = runs_value(runs, c->sides[which], metric, seed, row);
+    const struct run_account *own = &runs->sides[c->sides[which]].facts[seed - runs->first].account;
+    const struct run_account *other =
+        &runs->sides[c->sides[!which]].facts[seed - runs->first].account;
+    uint32_t unended = unended_in_both(own, other);
+    unended &= unended ? harms_that_lengthen(ref->metric) : 0;
+    if (!unended || isnan(value))
+        return value;
+    float ended = own->amounts[HARM_client_outage].size,
+          other_ended = other->amounts[HARM_client_outage].size;
+    if (harms_have(unended, HARM_clients_unserved) && ended > 0 && other_ended > 0 &&
+        ended != other_ended)
+        return ended;
+    return fmin(value, runs_value(runs, c->sides[!which], metric, seed, row));
 }
 
 static void add_values(struct comparison *c, int which, uint64_t seed)

@@ -78,11 +78,7 @@ static struct blamed_fault most_likely_fault(const struct explain *explain,
     return best;
 }
 
-/* Returns the link fault that most likely delayed the selected messages between messages.node and
- * messages.peer. With TCP, a fault in either direction counts, because acknowledgements travel the
- * other way. */
-static struct blamed_fault fault_of_link(const struct explain *explain,
-                                         struct message_filter messages)
+struct blamed_fault fault_of_link(const struct explain *explain, struct message_filter messages)
 {
     struct fault_query query = {.during = timespan(messages.from_ns, messages.to_ns),
                                 .both = explain->page.scenario->tcp,

@@ -23,6 +23,10 @@ struct message_filter select_replication_messages(uint32_t follower, uint32_t le
 struct message_filter select_broker_heartbeats(uint32_t broker, uint32_t controller,
                                                struct timespan when);
 
+/* Returns the link fault that most likely delayed the selected messages between messages.node and
+ * messages.peer. With TCP, a fault in either direction counts, because acknowledgements travel the
+ * other way. */
+struct blamed_fault fault_of_link(const struct explain *explain, struct message_filter messages);
 /* Returns the fault that most likely delayed the messages that the filter `messages` selects: a
  * fault on messages.node, or on its link with messages.peer. If the filter names no message kinds,
  * only process and disk faults count. */

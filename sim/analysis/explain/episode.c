@@ -468,16 +468,7 @@ void ended_line(const struct explain *explain, uint32_t at, struct lines *lines)
     const struct episode *episode = &explain->page.episodes[at];
     struct text *text = lines_add(lines, "ended");
     const struct run *run = explain->run;
-    uint64_t timeout_ns = longest_timeout_ns(run->scenario);
-    if (episode->outcome == OUTCOME_OPEN && run->end == RUN_DURATION &&
-        !harms_have(run->account.harms, HARM_no_leader) &&
-        run->simulated_ns - episode->begin_ns < timeout_ns)
-        text_add(text,
-                 "The run ended only %s after %s, but an election timeout can take %s. Increase "
-                 "\"duration\" to see the election.",
-                 short_span(run->simulated_ns - episode->begin_ns).text,
-                 at ? "the leader was lost" : "it started", short_span(timeout_ns).text);
-    else if (episode->outcome == OUTCOME_OPEN)
+    if (episode->outcome == OUTCOME_OPEN)
         text_add(text, "The run ended at %s without a working leader.",
                  short_at(run->simulated_ns).text);
     else if (episode->outcome == OUTCOME_RESUMED)

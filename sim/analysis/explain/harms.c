@@ -51,11 +51,7 @@ static void append_data_loss_cause(const struct explain *explain, enum harm_id i
     const struct fault_query down = {.running = true,
                                      .effects = EFFECT(KEEPS_DOWN) | EFFECT(FAILS_WRITES)};
     struct raft_set gone = {{0}}, erased = {{0}};
-    if (harms_have(explain->run->account.from_sequel, id)) {
-        text_add(text, "The data was lost only when raftsim simulated past the end of the run. "
-                       "Increase \"duration\" to see how.");
-        return;
-    }
+    (void)id;
     for (uint32_t node = 1; node <= explain->cluster->node_count; node++)
         if (has_lost_disk(explain->cluster, node))
             raft_set_add(&erased, node);
@@ -316,8 +312,9 @@ static void append_why_fault_never_fired(const struct explain *explain, enum har
         fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1}))
         text_add(text, " was not tested because it had nothing to act on.");
     else
-        text_add(text, " had not started when the run ended at %s.",
-                 short_at(explain->run->simulated_ns).text);
+        text_add(text, " had not started when the run %s at %s.",
+                 run_extra_time_ns(explain->run) ? "stopped injecting faults" : "ended",
+                 short_at(explain->run->duration_ns).text);
 }
 
 static bool most_terms_began_in_outages(const struct run *run)

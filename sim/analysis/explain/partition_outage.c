@@ -11,6 +11,8 @@
 #include "sim/observe/measure/service.h"
 #include "sim/show/ending.h"
 
+#define HEARTBEATS_LOST "was still up, but its heartbeats no longer reached the controller"
+
 /* The context shared by the functions that describe one outage. */
 struct outage_context {
     const struct explain *explain;
@@ -278,6 +280,25 @@ static void append_shutdown_handover(const struct outage_context *ctx, struct te
         text_add(text, ". The other in-sync replicas of %s were down or shutting down", name.text);
 }
 
+/* Returns the fault that made the broker's disk hang at `at_ns`, if any. A stuck leader without
+ * such a fault is cut off from its followers. */
+static struct blamed_fault fault_hanging_disk(const struct outage_context *ctx, uint32_t broker,
+                                              uint64_t at_ns)
+{
+    const struct fault_query query = {
+        .during = timespan_at(at_ns), .node = broker, .effects = EFFECT(HANGS_WRITES)};
+    return (struct blamed_fault){.fault = fault_find(ctx->explain->cluster, query), .query = query};
+}
+
+/* Appends why the leader was stuck at `at_ns`. The caller has already appended its name. */
+static void append_why_stuck(const struct outage_context *ctx, uint32_t leader, uint64_t at_ns,
+                             struct text *text)
+{
+    text_add(text, "was the leader, but it %s",
+             fault_hanging_disk(ctx, leader, at_ns).fault ? "could not store records"
+                                                          : "was cut off from its followers");
+}
+
 /* Appends why the broker stopped leading, such as "crashed" or "gave leadership back to the
  * preferred replica". The caller has already appended the broker's name. */
 static void append_why_leadership_ended(const struct outage_context *ctx, struct text *text)
@@ -286,8 +307,7 @@ static void append_why_leadership_ended(const struct outage_context *ctx, struct
         [PARTITION_LOST_START] = "had no leader yet",
         [PARTITION_LOST_PAUSE] = "no longer counted as the leader because its process was stalled",
         [PARTITION_LOST_ISOLATE] = "could no longer exchange messages with the controller",
-        [PARTITION_LOST_SESSION] =
-            "was still up, but its heartbeats no longer reached the controller",
+        [PARTITION_LOST_SESSION] = HEARTBEATS_LOST,
         [PARTITION_LOST_SPURIOUS] = "was replaced although it was healthy",
         [PARTITION_LOST_PREFERRED] = "gave leadership back to the preferred replica",
         [PARTITION_LOST_UNCLEAN] = "was replaced by an out-of-sync replica",
@@ -301,6 +321,8 @@ static void append_why_leadership_ended(const struct outage_context *ctx, struct
                                       .effects = EFFECT(PAUSES)};
     if (failover->cause == PARTITION_LOST_STOP)
         append_shutdown_handover(ctx, text);
+    else if (failover->cause == PARTITION_LOST_STUCK)
+        append_why_stuck(ctx, failover->lost, failover->begin_ns, text);
     else if (failover->cause == PARTITION_LOST_CRASH)
         text_add(text, "%s", ending_words(how_broker_process_ended(cluster, failover))->past);
     else if (failover->cause == PARTITION_LOST_PAUSE && fault_find(cluster, pause))
@@ -324,6 +346,107 @@ bool no_controller_text(const struct explain *explain, const struct partition_ep
         " Partition leaders are elected by the controller, and there was no controller after %s.",
         short_at(last->begin_ns).text);
     return true;
+}
+
+/* Returns the fencing of the lost leader during the outage, or NULL. */
+static const struct fencing *fencing_of_lost_leader(const struct outage_context *ctx)
+{
+    const struct brokers_seen *seen = &ctx->explain->watch->brokers;
+    const struct partition_outage *outage = ctx->outage;
+    for (size_t i = 0; i < seen->fencing_count; i++)
+        if (seen->fencings[i].broker == outage->episode->lost &&
+            seen->fencings[i].at_ns >= outage->from_ns && seen->fencings[i].at_ns <= outage->to_ns)
+            return &seen->fencings[i];
+    return NULL;
+}
+
+static void append_hung_disk_remedy(const struct explain *explain, uint32_t leader,
+                                    struct text *text)
+{
+    text_add(text,
+             " The controller did not notice the problem, because broker heartbeats do not use the "
+             "data disk. The controller will not elect another replica until %s is stopped.",
+             name_of(explain, leader));
+}
+
+/* Names the fault that made the leader stuck at `at_ns`, and says why no election followed. */
+static void blame_stuck_leader(struct outage_context *ctx, uint32_t leader, uint64_t at_ns,
+                               struct text *text)
+{
+    const struct explain *explain = ctx->explain;
+    uint32_t partition = ctx->outage->partition;
+    const struct raft_set replicas =
+        replicas_of(explain, partition, metadata_all(&explain->page.scenario->layout, partition));
+    struct blamed_fault disk = fault_hanging_disk(ctx, leader, at_ns), link = {0};
+    for (uint32_t id = 0; (id = raft_set_next(&replicas, id));)
+        link = likelier_fault(link, fault_of_link(explain, select_replication_messages(
+                                                               id, leader, timespan_at(at_ns))));
+    blame_fault_once(ctx, disk.fault ? disk : link, text);
+    if (disk.fault && has_controller(explain->run))
+        append_hung_disk_remedy(explain, leader, text);
+}
+
+/* Describes the later fault, if any, that cost a stuck leader its leadership. */
+static void append_how_stuck_leader_was_lost(struct outage_context *ctx, struct text *text)
+{
+    const struct explain *explain = ctx->explain;
+    const struct partition_outage *outage = ctx->outage;
+    const struct fencing *fencing = fencing_of_lost_leader(ctx);
+    uint32_t leader = outage->episode->lost;
+    const struct fault_query down = {.during = timespan(outage->from_ns, outage->to_ns),
+                                     .node = leader,
+                                     .effects = EFFECTS_ENDING_PROCESS | EFFECT(KEEPS_DOWN)};
+    const struct deed *ended = fault_next(explain->cluster, &down, NULL);
+    if (ended && (!fencing || ended->began_ns <= fencing->at_ns)) {
+        text_add(text, " %s remained the leader until ", name_of(explain, leader));
+        fault_with_times_text(explain, ended, &down, text);
+        text_add(text, ".");
+    } else if (fencing && fencing->reason == METADATA_FENCED) {
+        const struct blamed_fault blamed =
+            fault_delaying_messages(explain, select_heartbeats_before(ctx, leader, fencing->at_ns));
+        if (!blamed.fault || blamed.fault->began_ns <= outage->from_ns)
+            return;
+        text_add(text, " At %s %s " HEARTBEATS_LOST ".", short_at(blamed.fault->began_ns).text,
+                 name_of(explain, leader));
+        blame_fault_once(ctx, blamed, text);
+    }
+}
+
+/* Returns the last change in which a broker took over without ending the outage, because that
+ * broker was stuck too. Returns NULL if there is none. */
+static const struct isr_change *stuck_successor(const struct explain *explain,
+                                                const struct partition_outage *outage)
+{
+    const struct isr_history *isr = explain->watch->brokers.isr;
+    for (const struct isr_change *change = isr_at(isr, outage->partition, outage->to_ns), *before;
+         change && change->at_ns > outage->to_ns - outage->length_ns; change = before) {
+        before = isr_previous_change(isr, change);
+        if (change->at_ns < outage->to_ns && change->leader && change->leader == change->agreed &&
+            before && before->leader != change->leader)
+            return change;
+    }
+    return NULL;
+}
+
+static void append_stuck_successor(struct outage_context *ctx, const struct isr_change *successor,
+                                   struct text *text)
+{
+    text_add(text, "From %s %s ", short_at(successor->at_ns).text,
+             name_of(ctx->explain, successor->leader));
+    append_why_stuck(ctx, successor->leader, successor->at_ns, text);
+    text_add(text, ".");
+    blame_stuck_leader(ctx, successor->leader, successor->at_ns, text);
+}
+
+/* Returns what the partition lacked, such as "had no leader". */
+static const char *outage_phrase(const struct explain *explain,
+                                 const struct partition_outage *outage)
+{
+    if (!outage->episode)
+        return "acknowledged no writes";
+    return outage->episode->cause == PARTITION_LOST_STUCK || stuck_successor(explain, outage)
+               ? "had no working leader"
+               : "had no leader";
 }
 
 /* Adds a line that says since when the old leader had led, when and why it stopped, and which fault
@@ -350,6 +473,11 @@ static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines
              name_of(explain, failover->lost));
     append_why_leadership_ended(ctx, text);
     text_add(text, ".");
+    if (failover->cause == PARTITION_LOST_STUCK) {
+        blame_stuck_leader(ctx, failover->lost, failover->begin_ns, text);
+        append_how_stuck_leader_was_lost(ctx, text);
+        return;
+    }
     uint64_t seen_ns = partition_cause_is_fault(failover->cause) && failover->elected_ns < NS_MAX
                            ? failover->elected_ns
                            : failover->begin_ns;
@@ -370,18 +498,6 @@ static void add_lost_leader_line(struct outage_context *ctx, struct lines *lines
         text_add(text, " %s kept working as leader until at least %s.",
                  name_of(explain, failover->lost),
                  short_at(ctx->outage->to_ns - ctx->outage->length_ns).text);
-}
-
-/* Returns the fencing of the lost leader during the outage, or NULL. */
-static const struct fencing *fencing_of_lost_leader(const struct outage_context *ctx)
-{
-    const struct brokers_seen *seen = &ctx->explain->watch->brokers;
-    const struct partition_outage *outage = ctx->outage;
-    for (size_t i = 0; i < seen->fencing_count; i++)
-        if (seen->fencings[i].broker == outage->episode->lost &&
-            seen->fencings[i].at_ns >= outage->from_ns && seen->fencings[i].at_ns <= outage->to_ns)
-            return &seen->fencings[i];
-    return NULL;
 }
 
 /* Adds a hint to check the controller, if the controller fenced all other brokers at once although
@@ -532,15 +648,25 @@ static void add_outage_end_line(const struct outage_context *ctx, struct lines *
     const struct partition_episode *failover = ctx->outage->episode;
     struct text *text = lines_add(lines, "ended");
     const char *leader = name_of(explain, failover->leader);
+    const struct isr_change *successor = stuck_successor(explain, ctx->outage);
     if (failover->outcome == PARTITION_OPEN) {
         bool decided =
             failover->decided_ns != UINT64_MAX && failover->decided_ns >= failover->begin_ns;
         text_add(text, "The outage lasted until the end of the run.");
         if (!no_controller_text(explain, failover, text) && !decided &&
             !fencing_of_lost_leader(ctx))
-            text_add(text, has_controller(explain->run) && partition_cause_is_fault(failover->cause)
+            text_add(text, has_controller(explain->run) &&
+                                   partition_cause_is_fault(failover->cause) &&
+                                   failover->cause != PARTITION_LOST_STUCK
                                ? " The controller had not yet fenced the old leader."
                                : " No new leader was chosen.");
+        return;
+    }
+    if (successor
+            ? successor->leader == failover->leader
+            : failover->cause == PARTITION_LOST_STUCK && failover->outcome == PARTITION_RESUMED) {
+        text_add(text, "%s recovered at %s, and remained the leader.", leader,
+                 short_at(failover->end_ns).text);
         return;
     }
     if (failover->outcome == PARTITION_RESUMED) {
@@ -821,11 +947,7 @@ static void explain_unnoticed_hung_disk(const struct outage_context *ctx,
 {
     if (period->delivery.stage == DELIVERY_STORING &&
         period->delivery.broker == period->change->leader)
-        text_add(text,
-                 " The controller did not notice the problem, because broker heartbeats do not use "
-                 "the data "
-                 "disk. The controller will not elect another replica until %s is stopped.",
-                 name_of(ctx->explain, period->leader));
+        append_hung_disk_remedy(ctx->explain, period->leader, text);
 }
 
 /* Appends a sentence if the producer's metadata request for the new leader also timed out, which
@@ -1014,7 +1136,7 @@ static void append_outage_title(const struct explain *explain,
         text_add(text, " got a new leader after %s",
                  short_span(outage->to_ns - outage->from_ns).text);
     else if (outage->length_ns)
-        text_add(text, " %s for %s", outage->episode ? "had no leader" : "acknowledged no writes",
+        text_add(text, " %s for %s", outage_phrase(explain, outage),
                  short_span(outage->length_ns).text);
     else
         text_add(text, " changed leader without downtime");
@@ -1034,6 +1156,9 @@ static void add_partition_outage_lines(struct outage_context *ctx, struct lines 
         add_session_expiry_line(ctx, fencing, lines);
         add_no_successor_line(ctx, fencing, lines);
     }
+    const struct isr_change *successor = stuck_successor(ctx->explain, ctx->outage);
+    if (successor)
+        append_stuck_successor(ctx, successor, lines_add(lines, "stuck"));
     add_outage_end_line(ctx, lines);
 }
 
@@ -1095,10 +1220,12 @@ void add_partition_timeline_lines(const struct explain *explain,
     struct text *text = lines_add(lines, short_at(fencing->at_ns).text);
     text_add(text, "%s fenced %s, whose session had expired.", controller, broker);
     append_hint_if_all_fenced(explain, fencing, text);
+    const struct isr_change *successor = stuck_successor(explain, outage);
     if (failover->outcome != PARTITION_OPEN)
         text_add(lines_add(lines, short_at(failover->end_ns).text), "%s %s as leader of %s.",
                  name_of(explain, failover->leader),
-                 failover->leader == failover->lost ? "resumed" : "took over",
+                 failover->leader == (successor ? successor->leader : failover->lost) ? "resumed"
+                                                                                      : "took over",
                  partition_name(explain->page.scenario, outage->partition).text);
 }
 
@@ -1115,7 +1242,7 @@ bool partition_headline(const struct explain *explain, uint64_t least_ns, struct
 
 /* Summarizes the loss of a partition leader and its cause, beginning like "At 20.105 s n2 crashed.
  * orders/1 had no leader for 7.819 s." */
-static void append_leader_loss_summary(const struct outage_context *ctx, struct text *text)
+static void append_leader_loss_summary(struct outage_context *ctx, struct text *text)
 {
     const struct explain *explain = ctx->explain;
     const struct partition_outage *outage = ctx->outage;
@@ -1133,8 +1260,13 @@ static void append_leader_loss_summary(const struct outage_context *ctx, struct 
                  short_span(outage->to_ns - outage->from_ns).text,
                  short_span(outage->length_ns).text);
     else
-        text_add(text, " had no leader for %s%s.", short_span(outage->length_ns).text,
+        text_add(text, " %s for %s%s.", outage_phrase(explain, outage),
+                 short_span(outage->length_ns).text,
                  outage->open ? ", until the end of the run" : "");
+    if (failover->cause == PARTITION_LOST_STUCK && is_brief(explain)) {
+        blame_stuck_leader(ctx, failover->lost, failover->begin_ns, text);
+        append_how_stuck_leader_was_lost(ctx, text);
+    }
     no_controller_text(explain, failover, text);
     if (!fencing || fencing->reason != METADATA_FENCED)
         return;
@@ -1171,7 +1303,12 @@ uint32_t partition_outage_summary(const struct explain *explain, uint64_t least_
         return UINT32_MAX;
     struct outage_context ctx = outage_context_of(explain, &outages[0]);
     if (outages[0].episode) {
+        const struct isr_change *successor = stuck_successor(explain, &outages[0]);
         append_leader_loss_summary(&ctx, text);
+        if (successor) {
+            text_add(text, " ");
+            append_stuck_successor(&ctx, successor, text);
+        }
         return outages[0].alike + 1;
     }
     struct stall_period period = longest_stall_period(&ctx);

@@ -155,7 +155,8 @@ static void end_text(const struct explain *explain, const struct group *group, s
     const struct partition_episode *one = group->one;
     switch ((enum partition_outcome)one->outcome) {
     case PARTITION_OPEN:
-        text_add(text, " When the run ended, there had been no leader for ");
+        text_add(text, " When the run ended, there had been no %sleader for ",
+                 one->cause == PARTITION_LOST_STUCK ? "working " : "");
         break;
     case PARTITION_RESUMED:
         text_add(text, " The same broker resumed as leader after ");
@@ -198,7 +199,8 @@ void partition_lines(const struct explain *explain, struct lines *lines)
     for (uint32_t i = 0; i < count; i++) {
         struct group one;
         uint32_t at = 0;
-        if (is_told(outages, outage_count, &episodes[i]))
+        if (is_told(outages, outage_count, &episodes[i]) ||
+            partition_episode_is_write_stall(measures, &episodes[i]))
             continue;
         find_decision(explain, &index, &episodes[i], &one);
         while (at < group_count && !alike(&groups[at], &one))
@@ -259,7 +261,8 @@ void partitions_summary(const struct explain *explain, uint32_t told, struct tex
             stopped_ns = begin_ns;
         uint64_t length_ns = stopped_ns < end_ns ? end_ns - stopped_ns : 0;
         kept += episodes[i].cause == PARTITION_LOST_SPURIOUS;
-        if (episodes[i].cause == PARTITION_LOST_START || episodes[i].outcome == PARTITION_KEPT)
+        if (episodes[i].cause == PARTITION_LOST_START || episodes[i].outcome == PARTITION_KEPT ||
+            partition_episode_is_write_stall(explain->run->measures, &episodes[i]))
             continue;
         lost += length_ns > 0;
         moved += length_ns == 0;

@@ -19,9 +19,10 @@ uint32_t worst_outage_index(const struct explain *explain)
     const struct run *run = explain->run;
     const struct episode *episodes = explain->page.episodes;
     uint32_t last = explain->page.episode_count - 1;
-    bool ends_leaderless = harms_have(run->account.harms, HARM_no_leader);
+    /* A scenario that expects no-leader gets no extra time, so its last outage may be a brief one.
+     */
     bool stays_leaderless =
-        ends_leaderless && run->account.ran_on_ns && harms_have(run->account.open, HARM_no_leader);
+        harms_have(run->account.harms, HARM_no_leader) && run_extra_time_ns(run);
     if (last == 0 || (stays_leaderless && current_quorum_loss(explain)))
         return last;
     bool with_start = harms_have(run->account.harms, HARM_long_outage) &&
@@ -30,9 +31,7 @@ uint32_t worst_outage_index(const struct explain *explain)
     for (uint32_t i = 1; i <= last; i++)
         if (outage_duration_ns(run, &episodes[i]) > outage_duration_ns(run, &episodes[best]))
             best = i;
-    uint64_t last_ns =
-        outage_duration_ns(run, &episodes[last]) + run->account.lasted_on_ns[HARM_no_leader];
-    return ends_leaderless && last_ns > outage_duration_ns(run, &episodes[best]) ? last : best;
+    return best;
 }
 
 static uint64_t without_ns(const struct explain *explain)

@@ -23,11 +23,7 @@ bool partitions_are_worst(const struct explain *explain);
 bool catch_up_is_worst(const struct explain *explain);
 /* Returns the index of the outage that the summary describes, which is normally the longest. The
  * startup election counts only if there is no other outage, or if the run has the harm long-outage
- * for the Raft leader.
- *
- * A run that ends in an outage may be continued past its duration to see how the outage ends. The
- * added time counts towards that outage's length. That outage is always chosen if the quorum was
- * missing and the added time brought no leader. */
+ * for the Raft leader. A loss of quorum that outlasts the extra time is always chosen. */
 uint32_t worst_outage_index(const struct explain *explain);
 
 /* Appends a sentence if the run is undecided because it hit a limit on events or simulated time. */

@@ -230,10 +230,6 @@ static void judge(struct testbed *bed, struct trial *trial)
         snprintf(trial->rule, sizeof trial->rule, "limit of events");
         text_add(&detail, "undecided: the limit of %s events was reached at %s",
                  short_count(cluster->popped).text, short_at(cluster->now_ns).text);
-    } else if (run->account.ran_on_ns && run->sequel->cluster->stream->judge.broken) {
-        trial->end = EXPLORE_UNDECIDED;
-        snprintf(trial->rule, sizeof trial->rule, "a rule was violated after the run's end");
-        text_add(&detail, "%s", run->why);
     } else if (bed->style == STYLE_RECOVERY && run->verdict == VERDICT_EXPECTATION) {
         trial->end = EXPLORE_EXPECTATION;
         trial->failure = run_failure(run);

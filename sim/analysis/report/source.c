@@ -1,5 +1,6 @@
 #include <cjson/cJSON.h>
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,6 +149,32 @@ struct drawn_samples source_samples(const struct source *source, const char *met
     return read_samples(source, &sql);
 }
 
+/* Returns evenly spaced quantiles of the requests that the query counts. Closes `sql`. */
+static struct drawn_samples read_requests(const struct source *source, struct text *sql)
+{
+    enum { POINTS = 10000 };
+    struct time_counts all = {0};
+    sqlite3_stmt *row = store_prepare(source->store, "%s", text_of(sql));
+    while (store_step(source->store, row))
+        time_counts_add_ms(&all,
+                           sqlite3_column_type(row, 0) == SQLITE_NULL
+                               ? (double)NAN
+                               : sqlite3_column_double(row, 0),
+                           (uint64_t)sqlite3_column_int64(row, 2));
+    sqlite3_finalize(row);
+    text_close(sql);
+    struct drawn_samples drawn = {.all = (size_t)min_u64(all.total, POINTS)};
+    for (size_t room = 0; drawn.count < drawn.all; drawn.count++) {
+        uint64_t rank = quantile_rank(all.total, drawn.count + 1, drawn.all);
+        if (rank > all.total - all.unended)
+            break;
+        drawn.items = make_room(drawn.items, &room, drawn.count + 1, sizeof *drawn.items);
+        drawn.items[drawn.count] = time_counts_at_ms(&all, rank);
+    }
+    free(all.counts);
+    return drawn;
+}
+
 struct drawn_samples source_objective_samples(const struct source *source,
                                               const struct expectation *objective)
 {
@@ -157,8 +184,11 @@ struct drawn_samples source_objective_samples(const struct source *source,
     if (!stored_objective_find(&source->columns, objective, &position))
         return source_samples(source, objective->metric);
     text_add(&sql,
-             "SELECT value, 1 FROM asked WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
+             "SELECT value, 1, requests FROM asked WHERE seed BETWEEN %" PRIu64 " AND %" PRIu64
              " AND expectation = %u AND kind IN ('sample', 'at least')",
              source->range.first, source->range.last, scenario->sweep_expect.count + position);
+    struct metric_ref ref;
+    if (metric_resolve(objective->metric, &ref, NULL) && ref.metric->kind == METRIC_REQUEST)
+        return read_requests(source, &sql);
     return read_samples(source, &sql);
 }

@@ -24,6 +24,7 @@ static const struct {
     [PARTITION_LOST_MANUAL] = {false, "after a manual election"},
     [PARTITION_LOST_UNPLANNED] = {true, "after the leader stepped down"},
     [PARTITION_LOST_STOP] = {false, "after the leader's broker was stopped"},
+    [PARTITION_LOST_STUCK] = {true, "after the leader got stuck"},
 };
 
 static bool comes_before(const struct group *group, const struct group *other)

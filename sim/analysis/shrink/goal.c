@@ -18,13 +18,12 @@ enum harm_id shrink_main_harm(const struct shrink_trial *trial)
 }
 
 /* Returns true if the smaller scenario's run still has shrink->harm, and no new harm that is more
- * serious. Unless `may_be_late` is set, the harm must show within the scenario's duration. */
+ * serious. */
 static bool still_has_original_harm(const struct shrink *shrink, const struct shrink_trial *outcome)
 {
     uint32_t more_serious = (1U << shrink->harm) - 1;
     return harms_have(outcome->harms, shrink->harm) &&
-           !(outcome->harms & more_serious & ~shrink->first.harms) &&
-           (shrink->may_be_late || !harms_have(outcome->late_harms, shrink->harm));
+           !(outcome->harms & more_serious & ~shrink->first.harms);
 }
 
 /* Returns true if the original run and the smaller scenario's run agree on whether they end without
@@ -48,8 +47,7 @@ bool reproduces_original_failure(const struct shrink *shrink, const struct shrin
     if (first->of_objective && failure_kind_of_trial(first) == VERDICT_EXPECTATION &&
         !ends_with_same_outages(first, outcome))
         return false;
-    if (outcome->ends_well || (failure_kind_of_trial(first) == VERDICT_LIVENESS &&
-                               outcome->absent_late && !shrink->may_be_late))
+    if (outcome->ends_well)
         return false;
     if (shrink->harm < HARM_COUNT && !still_has_original_harm(shrink, outcome))
         return false;

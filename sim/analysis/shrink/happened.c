@@ -170,7 +170,6 @@ static bool history_open(struct history *history, const struct shrink *shrink)
         struct run *run = run_new();
         run_execute(run, &scenario, scenario.seed,
                     &(struct run_options){.event_limit = shrink->state->event_limit,
-                                          .stops_at_duration = true,
                                           .subscribe = subscribe,
                                           .context = history});
         run_free(run);

@@ -132,39 +132,10 @@ static bool is_wanting(struct shrink *shrink)
     return reproduces_original_failure(shrink, &bare);
 }
 
-/* The time that the run went on becomes a part of it, in which no chaos begins. */
-static void include_sequel(cJSON *plan, uint64_t duration_ns, uint64_t ran_on_ns)
-{
-    cJSON *item;
-    cJSON_ArrayForEach(item, json_member(plan, "chaos"))
-    {
-        if (!json_member(item, "until"))
-            tree_put(item, "until", duration_write(duration_ns).text);
-    }
-    tree_put(plan, "duration", duration_write(duration_ns + ran_on_ns).text);
-}
-
-/* A failure should show within the duration. If it came later, the run is lengthened first. */
 static bool reach_goal(struct shrink *shrink)
 {
-    const struct shrink_trial as_given = shrink->outcome = probe_plan(shrink);
-    uint64_t ran_on_ns = max_u64(shrink->first.ran_on_ns, as_given.ran_on_ns);
-    if (reproduces_original_failure(shrink, &as_given))
-        return true;
-    cJSON *given = shrink->plan;
-    shrink->plan = cJSON_Duplicate(given, true);
-    include_sequel(shrink->plan, shrink->first.simulated_ns, ran_on_ns);
-    if (ran_on_ns)
-        shrink->outcome = probe_plan(shrink);
-    if (reproduces_original_failure(shrink, &shrink->outcome)) {
-        cJSON_Delete(given);
-        return true;
-    }
-    cJSON_Delete(shrink->plan);
-    shrink->plan = given;
-    shrink->outcome = as_given;
-    shrink->may_be_late = true;
-    return reproduces_original_failure(shrink, &as_given);
+    shrink->outcome = probe_plan(shrink);
+    return reproduces_original_failure(shrink, &shrink->outcome);
 }
 
 static bool set_goal(struct shrink *shrink, struct error *error)

@@ -35,15 +35,10 @@ struct shrink_trial {
      * that normally rank above long-outage, but rank below it here because the outage cost more
      * time. */
     uint32_t harms, expected, outweighed;
-    /* Harms that count only because of what happened after the scenario's duration, such as an
-     * outage that was still within its limit then. */
-    uint32_t late_harms;
     char harm_text[240]; /* a description of the trial's main harm */
-    uint64_t ran_on_ns;  /* how long the run was continued past its duration, or 0 */
     bool strict_missed;
     bool all_held;     /* every expectation was checked and met */
     bool in_doubt;     /* an expectation could not be judged, because a harm had not ended */
-    bool absent_late;  /* liveness failed only after the scenario's duration */
     bool of_objective; /* `key` names an objective */
     /* True if the failure only seems to be reproduced, because the duration cuts an outage off. The
      * scenario meets the original expectation when its run is continued past the duration. */
@@ -67,9 +62,8 @@ struct shrink {
      * there is none. A smaller scenario must also not add a harm that is more serious than this
      * one. */
     enum harm_id harm;
-    bool may_be_late; /* accept a failure that shows only after the scenario's duration */
-    uint64_t seed;    /* the seed that fails */
-    uint64_t runs;    /* the number of scenarios tried */
+    uint64_t seed; /* the seed that fails */
+    uint64_t runs; /* the number of scenarios tried */
     /* True if the Raft library or elector is an external program. Parallel workers would have to
      * restart it for each batch of scenarios. */
     bool program;

@@ -101,13 +101,6 @@ static void note_harms(const struct run *run, struct shrink_trial *outcome)
     outcome->harms = account->harms;
     outcome->expected = account->expected;
     outcome->outweighed = account->outweighed;
-    outcome->late_harms = account->from_sequel;
-    outcome->ran_on_ns = account->ran_on_ns;
-    for (uint32_t left = account->harms & account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
-        if (sign->length_ns <= max_u64(sign->limit_ns, sign->ordinary_ns))
-            outcome->late_harms |= 1U << harms_first_in_table(left);
-    }
     if (account->harms)
         account_harm_text(run, shrink_main_harm(outcome), &words);
     snprintf(outcome->harm_text, sizeof outcome->harm_text, "%s", text_of(&words));
@@ -122,10 +115,9 @@ static void note(const struct run *run, struct shrink_trial *outcome)
     outcome->faults = cluster->deed_count;
     outcome->nodes = cluster->node_count;
     outcome->events = run->events;
-    outcome->popped = (run->account.ran_on_ns ? run->sequel->cluster : cluster)->popped;
-    outcome->simulated_ns = run->simulated_ns;
+    outcome->popped = cluster->popped;
+    outcome->simulated_ns = run->duration_ns;
     outcome->absent = run->liveness_absent;
-    outcome->absent_late = run->liveness_absent && !run->liveness.absent;
     outcome->in_doubt = run->doubt && run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET;
     snprintf(outcome->why, sizeof outcome->why, "%s",
              run->verdict == VERDICT_UNDECIDED ? run->why : run_liveness(run).text);
@@ -156,12 +148,14 @@ static bool meets_original(const struct trials *trials, const char *text, struct
     must(ok);
     tree_put(json_member(json.root, "expect"), shrink->first.key, shrink->first.wanted);
     ok = scenario_build(&scenario, shrink->file, json.root, &error);
+    bool had_no_leader = harms_have(run->account.open, HARM_no_leader);
     if (ok)
         run_execute(run, &scenario, scenario.seed,
                     &(struct run_options){.event_limit = shrink->state->event_limit});
     scenario_close(&scenario);
     json_close(&json);
-    return !ok || run->missed_count == 0;
+    return !ok || run->missed_count == 0 ||
+           (had_no_leader && !harms_have(run->account.open, HARM_no_leader));
 }
 
 static void work(void *context, void *state, uint64_t job, struct bytes *result)
@@ -179,7 +173,7 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
         outcome.refused = options.event_limit && run->cluster->popped >= options.event_limit;
         note(run, &outcome);
         if (failure_kind_of_trial(&trials->shrink->first) == VERDICT_EXPECTATION &&
-            outcome.all_held && run->account.open_at_end)
+            outcome.all_held && run->account.open)
             outcome.ends_well = meets_original(trials, text, run);
     }
     scenario_close(&scenario);

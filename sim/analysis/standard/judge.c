@@ -61,10 +61,9 @@ static bool is_over_twice_as_long(struct result_time time, struct result_time us
     return time.known && (!usual.known || time.ms > 2 * usual.ms);
 }
 
-static struct result_time median_failover(const struct suite_case *test_case)
+static struct result_time median_failover(const struct leader_results *leaders)
 {
-    const struct result_cause *failover = results_main_failover(&test_case->results);
-    return failover ? failover->times.p50 : (struct result_time){0};
+    return leaders->cause_count ? leaders->failover[0].times.p50 : (struct result_time){0};
 }
 
 /* Returns true if the median failover or client wait is over twice as long as in `larger`, the runs
@@ -73,9 +72,13 @@ static struct result_time median_failover(const struct suite_case *test_case)
 static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
                                           const struct suite_case *larger)
 {
-    return larger &&
-           (is_over_twice_as_long(median_failover(test_case), median_failover(larger)) ||
-            is_over_twice_as_long(test_case->results.waits.p50, larger->results.waits.p50));
+    if (!larger)
+        return false;
+    const struct results *own = &test_case->results, *other = &larger->results;
+    return is_over_twice_as_long(median_failover(&own->raft), median_failover(&other->raft)) ||
+           is_over_twice_as_long(median_failover(&own->partitions),
+                                 median_failover(&other->partitions)) ||
+           is_over_twice_as_long(own->waits.p50, other->waits.p50);
 }
 
 /* Returns the verdict on one fault. A harm is a weakness of the system, and not a failure, if the

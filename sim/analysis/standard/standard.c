@@ -18,7 +18,10 @@ uint32_t count_faults_with_verdict(const struct standard *standard, enum standar
 /* Returns the traffic-light colour of the verdict over all standard faults. */
 enum light standard_faults_traffic_light(const struct standard *standard)
 {
+    bool cautioned = false;
+    for (uint32_t i = 0; i < standard->suite->count; i++)
+        cautioned |= objectives_find_caution(&standard->suite->cases[i].objectives) != NULL;
     return light_of(!count_faults_with_verdict(standard, STANDARD_FAILED) &&
                         !count_faults_with_verdict(standard, STANDARD_UNDECIDED),
-                    count_faults_with_verdict(standard, STANDARD_WEAKNESS));
+                    cautioned || count_faults_with_verdict(standard, STANDARD_WEAKNESS));
 }

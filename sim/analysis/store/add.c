@@ -128,13 +128,14 @@ const char *store_asked_kind(uint32_t kind)
     return names[kind];
 }
 
-static bool add_asked(struct store *store, uint64_t seed, int64_t expectation, double value,
-                      const char *kind)
+static bool add_asked(struct store *store, uint64_t seed, int64_t expectation,
+                      struct expectation_sample sample, const char *kind)
 {
     sqlite3_bind_int64(store->asked, 1, (sqlite3_int64)seed);
     sqlite3_bind_int64(store->asked, 2, expectation);
-    bind_number(store->asked, 3, value);
+    bind_number(store->asked, 3, sample.value);
     bind_text(store->asked, 4, kind);
+    sqlite3_bind_int64(store->asked, 5, (sqlite3_int64)sample.requests);
     return insert(store, store->asked);
 }
 
@@ -159,12 +160,14 @@ bool store_add(struct store *store, const struct bytes *packed)
         ok = add_episode(store, result.seed, i) && ok;
     uint32_t omitted = store_partition_outages(store, &result);
     if (omitted)
-        ok = add_asked(store, result.seed, -1, omitted, STARTS_OMITTED) && ok;
+        ok = add_asked(store, result.seed, -1, (struct expectation_sample){.value = omitted},
+                       STARTS_OMITTED) &&
+             ok;
     for (uint32_t i = 0; i < result.asked_count; i++) {
         struct expectation_sample asked = unpack_asked(&store->unpacking);
-        ok = add_asked(store, result.seed, asked.expectation, asked.value,
-                       store_asked_kind(asked.kind)) &&
-             ok;
+        ok =
+            add_asked(store, result.seed, asked.expectation, asked, store_asked_kind(asked.kind)) &&
+            ok;
     }
     unpack_end(&store->unpacking);
     return ok && !store->failed;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/text.h"
+#include "sim/observe/run/objective_samples.h"
 
 /* ---- which ---- */
 
@@ -26,9 +27,9 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
         struct metric_ref ref = metric_ref_at(i);
         if (ref.metric->kind != kind || !is_kept(ref.metric, family_at(ref.family), scenario))
             continue;
-        bool completed = metric_is_completed(&ref);
-        columns[count++] = (struct column){
-            ref.metric->name, ref, completed ? 0 : harms_that_lengthen(ref.metric), completed};
+        columns[count++] =
+            (struct column){ref.metric->name, ref,
+                            metric_is_of_failovers(&ref) ? 0 : harms_that_lengthen(ref.metric)};
     }
     return count;
 }
@@ -42,14 +43,17 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
     columns->values = allocate(metric_count(), sizeof *columns->values);
     columns->run_count = find_columns(columns->run, METRIC_RUN, scenario);
+    while (family_at(columns->run[columns->extra_time].ref.family) != &family_extra_time)
+        columns->extra_time++;
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, scenario);
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, scenario);
     for (uint32_t i = 0; i < expect->count; i++) {
         struct metric_ref ref;
         const char *statistic;
         if (!expect->items[i].word && expectation_resolve(&expect->items[i], &ref, &statistic))
-            columns->asks_beyond_columns |=
-                expect->items[i].window > 0 || family_at(ref.family)->unended;
+            columns->asks_beyond_columns |= expect->items[i].window > 0 ||
+                                            ref.metric->kind == METRIC_REQUEST ||
+                                            family_at(ref.family)->unended;
     }
 }
 
@@ -154,7 +158,7 @@ static double number_of(struct value value)
 static void pack_episodes(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
-    uint32_t count = measures_completed_episodes(run->measures, &episodes);
+    uint32_t count = measures_episodes(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *one = &episodes[i];
         bool unended;
@@ -169,7 +173,7 @@ static void pack_episodes(const struct columns *columns, struct run *run, struct
 static void pack_partitions(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_completed_partitions(run->measures, &episodes);
+    uint32_t count = measures_partitions(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct partition_episode *one = &episodes[i];
         bool unended;
@@ -185,6 +189,12 @@ static void pack_partitions(const struct columns *columns, struct run *run, stru
 static uint32_t pack_samples(struct samples samples, struct expectation_sample asked,
                              struct bytes *out)
 {
+    if (samples.requests) {
+        uint32_t packed = 0;
+        for (size_t bucket = 0; next_request_sample(samples.requests, &bucket, &asked); packed++)
+            bytes_add(out, &asked, sizeof asked);
+        return packed;
+    }
     for (uint32_t i = 0; i < samples.count + samples.unended; i++) {
         asked.value = i < samples.count ? samples.items[i] : (double)NAN;
         bytes_add(out, &asked, sizeof asked);
@@ -198,34 +208,33 @@ static uint32_t pack_expectation(const struct columns *columns, struct run *run,
     const struct expectation *expectation = &columns->scenario->sweep_expect.items[position];
     struct metric_ref ref;
     const char *statistic;
-    bool known = expectation_resolve(expectation, &ref, &statistic), at_least;
+    bool known = expectation_resolve(expectation, &ref, &statistic);
     must(known);
-    bool cut_short = run_was_cut_short(run, expectation, &ref);
-    bool replaces = expectation->window == 0;
-    if (replaces && ref.metric->kind == METRIC_RUN && metric_is_completed(&ref)) {
+    bool at_least = run_has_lower_bound(run, expectation, &ref);
+    bool replaces = expectation->window == 0 && ref.metric->kind != METRIC_REQUEST;
+    if (replaces && ref.metric->kind == METRIC_RUN && metric_is_of_failovers(&ref)) {
         /* Its column cannot tell a time that has not ended from one that never began. */
         struct samples unended = {.unended = measure_samples(run->measures, &ref, 0).unended};
-        return pack_samples(unended, (struct expectation_sample){position, SAMPLE_MEASURED, 0},
+        return pack_samples(unended, (struct expectation_sample){position, SAMPLE_MEASURED, 0, 0},
                             out);
     }
-    if (replaces && !cut_short && !(run->account.ran_on_ns && ref.metric->unit == UNIT_MS))
+    if (replaces && !at_least)
         return 0;
+    struct samples samples = measure_samples(run->measures, &ref, expectation->window);
     uint32_t packed =
-        replaces ? pack_samples(measure_samples(run->measures, &ref, 0),
-                                (struct expectation_sample){position, SAMPLE_REPLACED, 0}, out)
+        replaces ? pack_samples(samples,
+                                (struct expectation_sample){position, SAMPLE_REPLACED, 0, 0}, out)
                  : 0;
-    struct samples samples = run_samples(run, expectation, &ref, &at_least);
-    enum expectation_sample_kind kind = at_least || cut_short ? SAMPLE_AT_LEAST : SAMPLE_MEASURED;
+    enum expectation_sample_kind kind = at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED;
     must(kind == SAMPLE_MEASURED || samples.count <= 1); /* only a whole run's time is so */
-    return packed + pack_samples(samples, (struct expectation_sample){position, kind, 0}, out);
+    return packed + pack_samples(samples, (struct expectation_sample){position, kind, 0, 0}, out);
 }
 
 static uint32_t pack_asked(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct expectations *expect = &columns->scenario->sweep_expect;
-    const struct account *account = &run->account;
     uint32_t packed = 0;
-    if (!columns->asks_beyond_columns && !account->ran_on_ns && !(account->open & account->harms))
+    if (!columns->asks_beyond_columns && !run->account.open)
         return 0;
     for (uint32_t i = 0; i < expect->count; i++)
         if (!expect->items[i].word)
@@ -265,21 +274,6 @@ static const char *detail_of(const struct run *run)
     return run->why;
 }
 
-static void take_run_values(const struct columns *columns, struct run *run)
-{
-    const struct column *column = columns->run;
-    uint32_t first = columns->run_count;
-    for (uint32_t c = columns->run_count; c-- > 0;)
-        if (column[c].completed)
-            first = c;
-        else
-            columns->values[c] = number_of(measure_whole_run(run->measures, &column[c].ref));
-    run_complete_in_place(run);
-    for (uint32_t c = first; c < columns->run_count; c++)
-        if (column[c].completed)
-            columns->values[c] = number_of(measure_whole_run(run->measures, &column[c].ref));
-}
-
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
@@ -293,7 +287,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
     struct result result = {.seed = run->seed,
                             .trace_hash = run->trace_hash,
                             .events = run->events,
-                            .simulated_ns = run->simulated_ns,
+                            .simulated_ns = run->duration_ns,
                             .verdict = run->only_unjudged ? VERDICT_PASS : run->verdict,
                             .broken = judge->broken,
                             .absent = run->liveness_absent,
@@ -303,7 +297,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
                             .harms = run->account.harms,
                             .expected = run->account.expected,
                             .outweighed = run->account.outweighed,
-                            .open = account_ongoing_conditions(&run->account),
+                            .open = run->account.open,
                             .values = columns->values,
                             .rule = run->verdict == VERDICT_SAFETY ? judge->rule : "",
                             .later = text_of(&later),
@@ -314,8 +308,9 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
         text_add(&detail, "%s\n%s", result.detail, run->last_output.text);
         result.detail = text_of(&detail);
     }
-    take_run_values(columns, run);
-    result.partition_count = measures_completed_partitions(run->measures, &partitions);
+    for (uint32_t c = 0; c < columns->run_count; c++)
+        columns->values[c] = number_of(measure_whole_run(run->measures, &columns->run[c].ref));
+    result.partition_count = measures_partitions(run->measures, &partitions);
     pack_head(columns, &result, out);
     text_close(&detail);
     text_close(&later);
@@ -385,8 +380,12 @@ struct result unpack_head(struct unpacking *unpacking)
     result.rule = take(unpacking, head.rule_size);
     result.later = take(unpacking, head.later_size);
     result.detail = take(unpacking, head.detail_size);
-    if (result.verdict != VERDICT_DIED)
-        result.values = take_values(unpacking, unpacking->columns->run_count);
+    if (result.verdict == VERDICT_DIED)
+        return result;
+    result.values = take_values(unpacking, unpacking->columns->run_count);
+    double extra_ns = result.values[unpacking->columns->extra_time] * NS_PER_MS;
+    result.settled = extra_ns >= 0 && extra_ns < (double)NS_MAX;
+    result.end_ns = result.simulated_ns + (result.settled ? (uint64_t)llround(extra_ns) : 0);
     return result;
 }
 
@@ -421,6 +420,23 @@ struct expectation_sample unpack_asked(struct unpacking *unpacking)
     return asked;
 }
 
+void packed_note_partition_outages(struct objective_tally *tally, const struct columns *columns,
+                                   const struct bytes *packed)
+{
+    if (!columns->partition_count || !tally->scenario->objectives.count)
+        return;
+    struct head head;
+    struct row row;
+    memcpy(&head, packed->data, sizeof head);
+    size_t at = packed->size - head.asked_count * sizeof(struct expectation_sample);
+    for (uint32_t i = 0; i < head.partition_count && !tally->partitions_failed; i++) {
+        at -= sizeof row + columns->partition_count * sizeof(double);
+        memcpy(&row, packed->data + at, sizeof row);
+        tally->partitions_failed = partition_episode_is_outage(&(struct partition_episode){
+            .cause = (uint8_t)row.cause, .outcome = (uint8_t)row.outcome});
+    }
+}
+
 void packed_objectives_add(struct objective_tally *tally, const struct columns *columns,
                            const struct bytes *packed)
 {
@@ -428,6 +444,7 @@ void packed_objectives_add(struct objective_tally *tally, const struct columns *
     struct unpacking unpacking = {columns, packed, 0, NULL};
     memcpy(&head, take(&unpacking, sizeof head), sizeof head);
     tally->runs += head.verdict != VERDICT_DIED;
+    packed_note_partition_outages(tally, columns, packed);
     unpacking.at = packed->size - head.asked_count * sizeof(struct expectation_sample);
     for (uint32_t i = 0; i < head.asked_count; i++) {
         struct expectation_sample sample = unpack_asked(&unpacking);

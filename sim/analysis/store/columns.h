@@ -12,13 +12,13 @@ struct column {
     const char *name; /* "term.last"; of episodes: "detect_ms" */
     struct metric_ref ref;
     uint32_t grows_in; /* of a whole run's time: the states (harms) during which it grows */
-    bool completed;    /* see metric_is_completed */
 };
 
 struct columns {
     const struct scenario *scenario;
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
+    uint32_t extra_time;      /* the position of ran_on_ms in `run` */
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
     double *values;           /* room for the row that is being packed */
     struct scenario *stored;  /* has the objectives of the stored runs, if flags changed them */
@@ -47,6 +47,8 @@ struct episode_result {
 /* An unpacked run: loans of the bytes and of the reader's memory. */
 struct result {
     uint64_t seed, trace_hash, events, simulated_ns;
+    uint64_t end_ns;  /* simulated_ns plus the extra time; set by unpack_head */
+    bool settled;     /* false: stored by 0.6.0 or earlier, whose metrics stopped at the duration */
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     bool broken, absent;
     /* It ends without a leader and "liveness": "holds" could not be judged. Its verdict here is a
@@ -58,11 +60,11 @@ struct result {
     bool
         harms_known; /* false: it is from an older store, and has the harms that its columns show */
     uint32_t harms, expected, outweighed; /* as in struct account */
-    uint32_t open;        /* states that lasted at its duration, other than a request in flight */
-    const double *values; /* [run_count]; NaN: null. NULL: it died */
-    const char *rule;     /* safety; "" */
-    const char *later;    /* rules that broke after the first, with blanks between; "" or NULL */
-    const char *detail;   /* why it did not pass; "" */
+    uint32_t open;                        /* as in struct account */
+    const double *values;                 /* [run_count]; NaN: null. NULL: it died */
+    const char *rule;                     /* safety; "" */
+    const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */
+    const char *detail; /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
 };
 
@@ -77,13 +79,16 @@ static inline bool result_met_until(const struct result *run, const struct scena
            (!scenario->duration_given || run->simulated_ns < scenario->duration_ns);
 }
 
-/* Packs a finished run. Read its other metrics first: this calls run_complete_in_place. */
+/* Packs a finished run. */
 void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);
 /* The parts of that: the head, then its episodes, those of partitions, and each expectation_sample.
  */
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out);
 void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out);
 
+/* Sets tally->partitions_failed if a partition's leader had an outage in the packed run. */
+void packed_note_partition_outages(struct objective_tally *tally, const struct columns *columns,
+                                   const struct bytes *packed);
 /* Adds a run, as columns_pack packed it. */
 void packed_objectives_add(struct objective_tally *tally, const struct columns *columns,
                            const struct bytes *packed);

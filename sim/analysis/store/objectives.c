@@ -3,7 +3,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/observe/measure/stuck_leader.h"
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/objective_samples.h"
 #include "sim/scenario/settings.h"
@@ -57,13 +56,12 @@ struct sampling {
     bool from_column, cut_off;
     uint32_t column;
     bool never_led, any_open; /* the startup election, or any outage, did not end */
-    bool partition_open;      /* a partition's failover did not end */
 };
 
 static void add_sample(const struct sampling *at, uint32_t kind, double value)
 {
     objectives_add_sample(at->tally, at->run.seed,
-                          (struct expectation_sample){at->position, kind, value});
+                          (struct expectation_sample){at->position, kind, value, 0});
 }
 
 /* Adds a duration as a sample, unless it is NaN. If the outage is `unended`, adds NaN instead, or
@@ -74,12 +72,24 @@ static void add_duration_sample(const struct sampling *at, double value, bool un
         add_sample(at, SAMPLE_MEASURED, unended ? (double)NAN : value);
 }
 
+static bool metric_times_all_leaders(const struct metric_ref *ref)
+{
+    return ref->metric->kind == METRIC_RUN &&
+           metric_list_contains("failover_ms convergence_ms", ref->metric->name);
+}
+
 /* Returns true if an older raftsim stored this run and its value cannot be used. Older versions
- * counted lost data differently, and did not record which random faults fired. */
+ * counted lost data differently, and did not record which random faults fired. Up to 0.6.0,
+ * failover times also left out stuck partition leaders. */
 static bool is_stored_value_outdated(const struct sampling *at)
 {
     const struct scenario *scenario = at->tally->scenario;
     bool chaos = scenario->item_count && scenario->items[scenario->item_count - 1].chaos;
+    bool of_partitions =
+        scenario->layout.partition_count &&
+        (at->ref.metric->kind == METRIC_PARTITION || metric_times_all_leaders(&at->ref));
+    if (!at->run.settled && of_partitions && !at->ref.one_cause)
+        return true;
     return at->run.older && (chaos || !at->run.harms_known || at->ref.metric->unit != UNIT_MS);
 }
 
@@ -95,49 +105,10 @@ static bool find_column(struct sampling *at)
                                [METRIC_EPISODE] = all->episode_count,
                                [METRIC_PARTITION] = all->partition_count};
     enum metric_kind kind = at->ref.metric->kind;
-    for (at->column = 0; at->column < counts[kind]; at->column++)
+    for (at->column = 0; kind != METRIC_REQUEST && at->column < counts[kind]; at->column++)
         if (lists[kind][at->column].ref.metric == at->ref.metric)
             return true;
     return false;
-}
-
-/* Returns the value in the column with this name, or NaN if there is no such column. */
-static double column_value_by_name(const struct column *columns, uint32_t count,
-                                   const double *values, const char *name)
-{
-    for (uint32_t i = 0; values && i < count; i++)
-        if (strcmp(columns[i].name, name) == 0)
-            return values[i];
-    return (double)NAN;
-}
-
-/* Returns true if the objective is an upper limit on the longest time. Only the longest sample of a
- * run matters for such an objective. */
-static bool limits_longest_time(const struct expectation *objective)
-{
-    const struct bound *limit = objective->bounds;
-    const char *statistic = objective->statistic ? objective->statistic : "max";
-    return objective->bound_count == 1 && (limit->op == BOUND_LE || limit->op == BOUND_LT) &&
-           strcmp(statistic, "max") == 0;
-}
-
-/* Counts a stuck partition leader as a failover. A leader is stuck if it cannot acknowledge writes
- * and is not being replaced, for example because its disk hangs. A results file holds only each
- * run's longest such period, `stuck_ms`, measured up to the scenario's duration. If that is not
- * enough to judge the objective, the sample is marked SAMPLE_NOT_STORED. In older files `stuck_ms`
- * is NaN, and the longest outage, `outage_ms`, is its upper bound. */
-static void sample_stuck_leader(const struct sampling *at, double stuck_ms, double outage_ms)
-{
-    const struct expectation *objective = &at->tally->scenario->objectives.items[at->position];
-    bool longest_suffices = limits_longest_time(objective) && !at->run.open && !at->partition_open;
-    bool unknown = harms_have(at->run.open, HARM_partitions_down) && !at->partition_open;
-    if (isnan(stuck_ms))
-        unknown |= outage_ms > value_ms(STALL_MAX_NS).number &&
-                   !(longest_suffices && outage_ms < objective->bounds->number);
-    if (unknown || (stuck_ms > 0 && !longest_suffices))
-        add_sample(at, SAMPLE_NOT_STORED, 0);
-    else if (stuck_ms > 0)
-        add_sample(at, SAMPLE_MEASURED, stuck_ms);
 }
 
 /* Unpacks the run's Raft outages, and notes in `at` whether any did not end. Adds their values as
@@ -164,7 +135,6 @@ static void sample_partition_outages(struct sampling *at)
         struct episode_result row = unpack_partition(&at->unpacking);
         bool open = row.outcome == PARTITION_OPEN;
         at->any_open |= open;
-        at->partition_open |= open;
         if (!wanted ||
             !partition_counts(&at->ref, &(struct partition_episode){.cause = (uint8_t)row.cause}))
             continue;
@@ -172,7 +142,7 @@ static void sample_partition_outages(struct sampling *at)
         add_duration_sample(at, row.values[at->column], open && missing);
         /* The run ended in a bad state, so a time such as acked_ms may be missing only because the
          * run ended first. The file then does not have the true value. */
-        if (missing && !open && at->run.open)
+        if (missing && !open && at->run.open && !at->run.settled)
             add_sample(at, SAMPLE_NOT_STORED, 0);
     }
 }
@@ -186,7 +156,9 @@ static void add_run_metric_sample(const struct sampling *at, double value)
     bool growing = column->grows_in & at->run.open;
     if (!isnan(value))
         add_sample(at, growing ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, value);
-    else if (growing || at->run.older || (column->completed && at->any_open))
+    else if (at->run.settled && at->any_open && metric_times_all_leaders(&at->ref))
+        add_duration_sample(at, value, true);
+    else if (growing || at->run.older || (metric_is_of_failovers(&at->ref) && at->any_open))
         add_sample(at, SAMPLE_NOT_STORED, 0);
 }
 
@@ -197,16 +169,9 @@ static void add_samples_from_metric_column(struct sampling *at)
     bool of_run = at->from_column && at->ref.metric->kind == METRIC_RUN;
     /* Copy the value now, before the run's outages are unpacked. */
     double value = of_run ? at->run.values[at->column] : 0;
-    const struct columns *all = at->unpacking.columns;
-    double outage_ms = column_value_by_name(all->run, all->run_count, at->run.values,
-                                            "partition.longest_outage_ms");
-    double stuck_ms =
-        column_value_by_name(all->run, all->run_count, at->run.values, STUCK_LEADER_METRIC);
     at->cut_off = at->run.broken || at->run.verdict == VERDICT_UNDECIDED;
     sample_raft_outages(at);
     sample_partition_outages(at);
-    if (at->from_column && objective_counts_stuck_leaders(&at->ref))
-        sample_stuck_leader(at, stuck_ms, outage_ms);
     if (of_run)
         add_run_metric_sample(at, value);
     else if (at->from_column && at->never_led && !at->ref.startup)
@@ -239,8 +204,9 @@ static void collect_run_samples(struct sampling *at, bool counts_faults)
     for (uint32_t i = 0; i < at->run.asked_count; i++) {
         struct expectation_sample sample = unpack_asked(&at->unpacking);
         bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
+        sample.expectation = at->position;
         if (sample.kind == SAMPLE_NOT_FIRED ? counts_faults : own)
-            add_sample(at, sample.kind, sample.value);
+            objectives_add_sample(at->tally, at->run.seed, sample);
     }
 }
 
@@ -252,6 +218,7 @@ void stored_objectives_add(struct objective_tally *tally, const struct columns *
         return;
     }
     tally->runs++;
+    packed_note_partition_outages(tally, columns, packed);
     for (uint32_t i = 0, done = 0; i < tally->scenario->objectives.count; i++) {
         struct sampling at = {.tally = tally, .position = i};
         const char *statistic;

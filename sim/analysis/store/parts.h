@@ -8,7 +8,7 @@
 #include "sim/base/text.h"
 
 /* Columns of a table before those of metrics. */
-enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 4 };
+enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
 
 struct store {
     sqlite3 *handle;

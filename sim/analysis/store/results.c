@@ -3,8 +3,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/observe/measure/stuck_leader.h"
-
 /* Returns the index of the column with this name, or `count` if there is none. */
 static uint32_t find_column(const struct column *columns, uint32_t count, const char *name)
 {
@@ -22,10 +20,10 @@ void packed_results_open(struct packed_results *results, const struct columns *c
     *results = (struct packed_results){
         .columns = columns,
         .tally = results_tally_new(columns->scenario),
-        .at = {.outage_total = find_column(run, columns->run_count, "outage.total_ms"),
+        .at = {.leaderless = find_column(run, columns->run_count, "leaderless_share"),
                .wait = find_column(run, columns->run_count, RESULTS_WAIT),
                .cold_wait = find_column(run, columns->run_count, RESULTS_COLD_WAIT),
-               .stuck = find_column(run, columns->run_count, STUCK_LEADER_METRIC),
+               .term_rate = find_column(run, columns->run_count, "terms.per_minute"),
                .outage = find_column(outage, columns->episode_count, "outage_ms"),
                .convergence = find_column(outage, columns->episode_count, "convergence_ms"),
                .first_term = find_column(outage, columns->episode_count, "won_in_first_term"),
@@ -38,32 +36,20 @@ void packed_results_open(struct packed_results *results, const struct columns *c
         results->at.counts[i] = find_column(run, columns->run_count, tallied_metric(i));
 }
 
-/* Returns the longest time for which a partition's leader was stuck: unable to acknowledge writes,
- * but not being replaced. A stall that was still going on at the end may be the start of an
- * ordinary failover, so it counts only if the run has a harm that confirms it. */
-static struct result_time longest_stuck_leader(const struct packed_results *results,
-                                               const struct result *run)
-{
-    double ms =
-        results->at.stuck < results->columns->run_count ? run->values[results->at.stuck] : 0;
-    bool ongoing = harms_have(run->open, HARM_partitions_down);
-    bool confirmed = !ongoing || run->harms & (HARM_BIT(partitions_down) | HARM_BIT(not_survived));
-    return ms > 0 && confirmed ? (struct result_time){true, ongoing, ms} : (struct result_time){0};
-}
-
 void packed_results_begin_run(struct packed_results *results, const struct result *run)
 {
     const struct columns *columns = results->columns;
-    bool has_wait = results->at.wait < columns->run_count;
+    bool whole = results->at.wait < columns->run_count; /* not with "until": "failover" */
     struct tallied_run tallied = {
         .seed = run->seed,
         .simulated_ns = run->simulated_ns,
-        .outage_total_ms = run->values[results->at.outage_total],
-        .wait_ms = has_wait ? run->values[results->at.wait] : (double)NAN,
+        .end_ns = run->end_ns,
+        .leaderless_share = whole ? run->values[results->at.leaderless] : 0,
+        .terms_per_minute = whole ? run->values[results->at.term_rate] : 0,
+        .wait_ms = whole ? run->values[results->at.wait] : (double)NAN,
         .cold_wait_ms =
-            has_wait && !results->of_servers ? run->values[results->at.cold_wait] : (double)NAN,
-        .still_waits = has_wait && columns->run[results->at.wait].grows_in & run->open,
-        .stuck = longest_stuck_leader(results, run),
+            whole && !results->of_servers ? run->values[results->at.cold_wait] : (double)NAN,
+        .still_waits = whole && columns->run[results->at.wait].grows_in & run->open,
         .of_servers = results->of_servers};
     for (enum tallied_count i = 0; i < TALLIED_COUNTS; i++)
         if (results->at.counts[i] < columns->run_count)

@@ -11,7 +11,8 @@ struct packed_results {
     struct results_tally *tally;
     /* The index of each metric's column. For a metric without a column, the number of columns. */
     struct {
-        uint32_t counts[TALLIED_COUNTS], outage_total, wait, cold_wait, stuck; /* columns of runs */
+        uint32_t counts[TALLIED_COUNTS], leaderless, wait, cold_wait,
+            term_rate;                                      /* columns of runs */
         uint32_t outage, convergence, first_term, announce; /* columns of outages */
         uint32_t partition_failover, partition_convergence; /* columns of partitions */
     } at;

@@ -122,7 +122,7 @@ static void pack_outages_and_samples(struct scan *scan, struct result *run)
         struct expectation_sample asked = {(uint32_t)column_as_u64(row, 1),
                                            store_find_name(store_text(row, 3), store_asked_kind,
                                                            SAMPLE_KIND_COUNT, SAMPLE_MEASURED),
-                                           column_as_double(row, 2)};
+                                           column_as_double(row, 2), column_as_u64(row, 4)};
         bytes_add(&scan->rows, &asked, sizeof asked);
         run->asked_count++;
     }

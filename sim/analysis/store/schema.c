@@ -47,8 +47,9 @@ static const char tail[] =
     "  expectation INTEGER, -- its position in sweep.expect; the objectives follow, with all "
     "samples\n"
     "  value REAL, -- null: an episode that had not ended\n"
-    "  kind TEXT -- sample; at least: it had not ended; replaced: a column's, which does not "
+    "  kind TEXT, -- sample; at least: it had not ended; replaced: a column's, which does not "
     "count\n"
+    "  requests INTEGER -- for request.latency_ms, how many have this value (null value: failed)\n"
     ");\n";
 
 static void add_columns(struct text *sql, const struct column *columns, uint32_t count)

@@ -140,7 +140,7 @@ static void add_objectives(const struct overview *overview, struct doc *doc)
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
         for (uint32_t k = 0; k < one->objectives.count; k++) {
             const struct objective_answer *answer = &one->objectives.items[k];
-            struct text *list = answer->state == OBJECTIVE_MET ? &met : &lines;
+            struct text *list = answer->state == OBJECTIVE_MET && !answer->caution ? &met : &lines;
             text_add(list, "%s: ", suite_name(one));
             pr_comment_add_objective(answer, NULL, list);
         }

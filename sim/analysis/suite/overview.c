@@ -139,7 +139,7 @@ void overview_title(const struct suite *suite, struct text *text)
     else if (expected && !failed)
         text_add(text, ", %u with expected harm", expected);
     if (suite_count(suite, SUITE_UNCONFIRMED))
-        text_add(text, ". In %s, an objective needs a full sweep",
+        text_add(text, ". In %s, an objective needs a full sweep or another metric",
                  short_counted(suite_count(suite, SUITE_UNCONFIRMED), "scenario").text);
     if (vetoed)
         text_add(text, ". In %s, a shorter timeout is not advised",

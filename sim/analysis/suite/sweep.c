@@ -61,7 +61,7 @@ static void find_rows(struct missed *missed)
     bool run = ref->metric->kind == METRIC_RUN;
     const char *ends = run ? "NULL" : "outcome = 'open'";
     text_add(&missed->value, "\"%s\"", ref->metric->name);
-    if (missed->finding->expectation->window) {
+    if (missed->finding->expectation->window || ref->metric->kind == METRIC_REQUEST) {
         text_clear(&missed->value);
         text_add(&missed->value, "value");
         text_add(&missed->from, "asked WHERE expectation = %u", position_of(missed));
@@ -114,7 +114,10 @@ static uint64_t write_blame(const struct missed *missed)
         doc_print(missed->doc, "    %s run%s (%s %%) %s %s.", short_count(runs).text,
                   runs == 1 ? "" : "s",
                   short_number(100 * (double)runs / (double)missed->sweep->runs, 1).text,
-                  runs == 1 ? "is" : "are", to_blame(missed->finding->bound->op));
+                  missed->ref.metric->kind == METRIC_REQUEST ? "had requests"
+                  : runs == 1                                ? "is"
+                                                             : "are",
+                  to_blame(missed->finding->bound->op));
     return runs;
 }
 
@@ -162,7 +165,7 @@ static void write_phases(const struct missed *missed)
         {"detect", "detect_ms"}, {"elect", "elect_ms"}, {"publish", "publish_ms"}, {0}};
     enum metric_kind kind = missed->ref.metric->kind;
     bool timed = missed->ref.metric->unit == UNIT_MS && kind != METRIC_RUN &&
-                 !missed->finding->expectation->window;
+                 kind != METRIC_REQUEST && !missed->finding->expectation->window;
     if (timed)
         write_means(missed, kind == METRIC_EPISODE ? of_raft : of_partitions);
     else

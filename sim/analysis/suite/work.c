@@ -121,7 +121,6 @@ static void pack(struct bytes *result, const struct suite_result *head, const ch
 /* They point to constants and to the scenario, which a forked worker shares with its parent. */
 static void pack_results(struct run *run, struct bytes *result)
 {
-    run_complete(run);
     struct results results = results_of_run(run);
     bytes_add(result, &results, sizeof results);
     struct objective_answers answers = run_objectives(run);

@@ -55,6 +55,13 @@ static struct answer compute_checked_statistic(const struct totals *totals,
                                                const struct asked_pools *corrections,
                                                const struct samples *samples, const char *statistic)
 {
+    if (corrections->requests.total) {
+        /* One fault delays many requests, so only runs count as independent samples. */
+        const struct samples requests = samples_of_requests(&corrections->requests);
+        return (struct answer){.got = sample_statistic(&requests, statistic),
+                               .unended = requests.unended > 0,
+                               .samples = min_u64(totals->sweep.runs, corrections->requests.total)};
+    }
     if (!has_added_or_replaced_samples(corrections))
         return (struct answer){.got = sample_statistic(samples, statistic),
                                .samples = (uint64_t)samples->count + samples->unended};

@@ -169,11 +169,6 @@ void sweep_describe_pass_warning(const struct sweep *sweep, struct text *text)
 
 void sweep_describe_liveness_checks(const struct sweep *sweep, struct text *text)
 {
-    if (sweep->recovered_late)
-        text_add(text,
-                 "%s%s ended before the cluster had recovered. It did recover when raftsim "
-                 "simulated further.",
-                 text->count ? " " : "", short_counted(sweep->recovered_late, "run").text);
     if (sweep->judged + sweep->verdicts[VERDICT_DIED] == sweep->runs)
         return;
     text_add(text, "%sraftsim skipped the liveness check", text->count ? " " : "");

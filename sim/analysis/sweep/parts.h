@@ -35,6 +35,7 @@ struct pools {
 /* The corrections for one of sweep.expect. */
 struct asked_pools {
     struct pool kinds[SAMPLE_KIND_COUNT];
+    struct time_counts requests; /* all samples, for a metric of requests */
     bool must_end; /* a time has not ended, in a run that is not expected to end without a leader */
 };
 

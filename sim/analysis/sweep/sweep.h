@@ -106,9 +106,8 @@ struct sweep {
     struct seed_range range; /* that were asked for */
     uint64_t runs, verdicts[VERDICT_DIED + 1];
     uint64_t unsafe, absent;
-    uint64_t live;           /* decided, with a leader at the end, and without a lasting harm */
-    uint64_t judged;         /* runs in which liveness held or was absent */
-    uint64_t recovered_late; /* runs whose open states all ended when they were simulated further */
+    uint64_t live;   /* decided, with a leader at the end, and without a lasting harm */
+    uint64_t judged; /* runs in which liveness held or was absent */
     /* Runs in which it was neither, and that end without a leader although that is not expected. */
     uint64_t liveness_in_doubt;
     uint64_t lacking_starts; /* stored runs; if there is one, partition[start] has no summaries */

@@ -227,7 +227,7 @@ static void add_raft_outage(struct totals *totals, const struct result *run, uin
     struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
                            .open = isnan(ms)};
     if (outage.open)
-        outage.ms = value_ms(run->simulated_ns).number - value_ms(election.begin_ns).number;
+        outage.ms = value_ms(run->end_ns).number - value_ms(election.begin_ns).number;
     if (outage.ms > worst->ms)
         *worst = outage;
     if (election.outcome == OUTCOME_ELECTED)
@@ -267,8 +267,6 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
     sweep->live += !run->absent && run->verdict != VERDICT_UNDECIDED &&
                    (run->judged || result_met_until(run, sweep->scenario)) &&
                    !has_lasting_harm(run->harms);
-    sweep->recovered_late += run->open && run->harms_known && !has_lasting_harm(run->harms) &&
-                             !run->absent && run->simulated_ns >= sweep->scenario->duration_ns;
     if (!run->harms)
         return;
     sweep->outweighed |= run->outweighed;
@@ -303,7 +301,9 @@ static void add_expectation_sample(struct totals *totals, const struct result *r
     if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
         return; /* an objective's sample: stored_objectives_add has already counted it */
     struct asked_pools *asked = &totals->asked[sample.expectation];
-    if (isnan(sample.value))
+    if (sample.requests)
+        time_counts_add_ms(&asked->requests, sample.value, sample.requests);
+    else if (isnan(sample.value))
         asked->kinds[sample.kind].unended++;
     else
         spool_add(&asked->kinds[sample.kind].values, &totals->file, sample.value);
@@ -457,9 +457,11 @@ static void free_totals(struct totals *totals)
             spool_close(&totals->pools[kind].runs[scope]);
         free(totals->pools[kind].items);
     }
-    for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++)
+    for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++) {
+        free(totals->asked[i].requests.counts);
         for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
             spool_close(&totals->asked[i].kinds[kind].values);
+    }
     spool_close(&totals->terms.values);
     spool_file_close(&totals->file);
     unpack_close(&totals->unpacking);

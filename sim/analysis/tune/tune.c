@@ -154,8 +154,7 @@ static uint64_t seeds_of_miss(const struct tune *tune, const struct scenario *pl
 {
     struct run *run = run_new();
     run_execute(run, plan, tune->first, NULL);
-    double seeds =
-        run->account.ran_on_ns ? events_of(tune) / (double)run_cost(run->sequel) : WHOLE_MOST;
+    double seeds = run_extra_time_ns(run) ? events_of(tune) / (double)run_cost(run) : WHOLE_MOST;
     run_free(run);
     return (uint64_t)fmax(seeds, MISS_SEEDS_LEAST);
 }

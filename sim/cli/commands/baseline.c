@@ -40,6 +40,8 @@ static bool take_metric(void *field, const char *argument, struct error *error)
     struct suggestion nearest;
     if (!metric_resolve(argument, &ref, &nearest))
         return refuse(error, "unknown metric '%.80s'%s", argument, suggest_hint(&nearest).text);
+    if (ref.metric->kind == METRIC_REQUEST)
+        return refuse(error, "'%s' has no value per run; limit it with --objective", argument);
     *(const char **)field = argument;
     return true;
 }

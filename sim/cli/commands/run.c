@@ -118,7 +118,6 @@ static int execute(struct run *run, struct watch *watch, const struct run_flags 
     watch->lines = output->record ? out : NULL;
     watch->records_events = output->needs_recording;
     (given->verify ? run_verify : run_execute)(run, watch->scenario, seed, &options);
-    run_complete(run);
     report->verified = given->verify;
     if (output->needs_recording)
         recording_finish(&watch->recording, NULL, 0);

@@ -36,6 +36,7 @@ void plan_open(struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;
     world->state.deed_count = 0;
+    world->state.last_heal_ns = 0;
     world->state.sender_count = world->state.writer_count = world->state.stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
     world->item_seen = zeroed(world->item_seen, scenario->item_count);
@@ -64,8 +65,17 @@ void plan_free(struct world *world)
     free(world->item_visited);
 }
 
+/* Is the item a heal of the timeline? Those of chaos would repeat for ever. */
+static bool is_heal(const struct world *world, uint32_t index)
+{
+    const struct item *item = &world->state.scenario->items[index];
+    return !item->chaos && action_does(item->action, EFFECT(HEALS));
+}
+
 static void schedule(struct world *world, uint32_t item, uint64_t at_ns)
 {
+    if (is_heal(world, item))
+        world->state.last_heal_ns = max_u64(world->state.last_heal_ns, at_ns);
     queue_push(&world->queue, at_ns, (struct event){.kind = EVENT_BEGIN, .number = item});
 }
 
@@ -97,7 +107,7 @@ static void miss(struct world *world, uint32_t index)
 {
     const struct item *item = &world->state.scenario->items[index];
     world_emit(world, (struct record){.kind = RECORD_ACTION_SKIPPED, .index = index});
-    if (item->chaos || item->optional || world->state.missed_item > 0 || world_runs_on(world))
+    if (item->chaos || item->optional || world->state.missed_item > 0 || world->extended)
         return;
     world->state.missed_item = index + 1;
     world->stream.stopped = true;
@@ -106,8 +116,6 @@ static void miss(struct world *world, uint32_t index)
 static void begin_item(struct world *world, uint32_t index)
 {
     const struct item *item = &world->state.scenario->items[index];
-    if (item->chaos && world_runs_on(world))
-        return;
     uint32_t turn = world->item_turns[index]++;
     if (item->chaos)
         schedule_next(world, index, world->state.now_ns);
@@ -133,6 +141,8 @@ void plan_event(struct world *world, const struct event *event)
 {
     if (event->kind == EVENT_BEGIN) {
         uint32_t index = (uint32_t)event->number;
+        if (world->extended && !is_heal(world, index))
+            return;
         begin_item(world, index);
         /* The turn's end is already queued, so it precedes a next turn at the same instant. */
         if (world->item_turns[index] < world->state.scenario->items[index].turns)
@@ -170,7 +180,7 @@ void plan_observe(struct world *world, const struct record *record)
                      world->state.now_ns + sample(world, &item->after, item, 0, ITEM_AFTER));
     }
     if (fires(&scenario->until, record, &world->item_seen[scenario->item_count]) &&
-        !world->run_on_ns)
+        !world->extended)
         world->until_met = world->stream.stopped = true;
 }
 

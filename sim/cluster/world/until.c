@@ -1,11 +1,9 @@
 #include "sim/cluster/world/until.h"
 #include "sim/cluster/faults.h"
 
-/* Ends the run, unless it is being continued past its duration to see how an outage ends
- * (run_on_ns). */
 static void end_run_unless_extended(struct world *world)
 {
-    if (!world->run_on_ns)
+    if (!world->extended)
         world->until_met = world->stream.stopped = true;
 }
 

@@ -112,7 +112,7 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
     world->state.event_limit = scenario->max_events ? scenario->max_events : UINT64_MAX;
     world->queue.event_limit = &world->state.event_limit;
     world->time_limit_ns = TIME_LIMIT_NS;
-    world->run_on_ns = 0;
+    world->extensible = world->extended = false;
     world->costly_steps = costs_time(&scenario->step_time);
     world->until_met = world->ended = false;
     world->state.missed_item = 0;
@@ -150,8 +150,7 @@ void world_begin(struct world *world)
     const struct scenario *scenario = world->state.scenario;
     cluster_subscribe(&world->state, world->when_kinds,
                       (struct subscription){.observe = see_record, .state = world});
-    world->state.end_ns =
-        scenario->duration_given ? scenario->duration_ns + world->run_on_ns : world->time_limit_ns;
+    world->state.end_ns = scenario->duration_given ? scenario->duration_ns : world->time_limit_ns;
     until_begin(world);
     plan_begin(world);
     for (uint32_t id = 1; id <= world->state.node_count; id++)
@@ -243,7 +242,7 @@ static inline void happen(struct world *world, struct event *event, struct momen
 /* The time of an empty queue or of an event after the end is the end itself, if there is one. */
 static enum run_end run_out(struct world *world, bool empty)
 {
-    bool limited = !world->state.scenario->duration_given;
+    bool limited = !world->state.scenario->duration_given && !world->extended;
     if (empty && limited)
         return RUN_NOTHING_LEFT;
     world->state.now_ns = world->state.end_ns;
@@ -259,27 +258,26 @@ static enum run_end over(const struct world *world)
     return world->until_met ? RUN_UNTIL : RUN_LIMIT;
 }
 
-static enum run_end finish(struct world *world, enum run_end end)
+void world_end(struct world *world)
 {
     if (!world->ended)
         world_emit(world, (struct record){.kind = RECORD_END});
     world->ended = true;
+}
+
+static enum run_end finish(struct world *world, enum run_end end)
+{
+    if (!world->extensible || (end != RUN_DURATION && end != RUN_UNTIL))
+        world_end(world);
     return end;
 }
 
-void world_resume(struct world *world, uint64_t run_on_ns)
+void world_extend(struct world *world, uint64_t end_ns)
 {
-    must(world->until_met && world->ended);
+    must(world->extensible && !world->ended && end_ns >= world->state.now_ns);
     world->until_met = world->stream.stopped = false;
-    world->run_on_ns = run_on_ns;
-    world->state.end_ns += world->state.scenario->duration_given ? run_on_ns : 0;
-}
-
-enum run_end world_stop(struct world *world)
-{
-    must(world->run_on_ns > 0);
-    world->state.end_ns = world->state.now_ns;
-    return finish(world, RUN_DURATION);
+    world->extended = true;
+    world->state.end_ns = end_ns;
 }
 
 static enum run_end step(struct world *world)
@@ -291,7 +289,7 @@ static enum run_end step(struct world *world)
     if (!queue_pop(&world->queue, &moment, &event))
         return finish(world, run_out(world, true));
     if (moment.at_ns > world->state.end_ns) {
-        drop_event(world, &event);
+        queue_push_at(&world->queue, moment, event); /* the run may be extended */
         return finish(world, run_out(world, false));
     }
     must(moment.at_ns >= world->state.now_ns);

@@ -183,9 +183,10 @@ struct world {
     const struct raft_backend *forced_backend; /* instead of the scenario's; NULL: the scenario's */
     uint64_t seed;
     uint64_t time_limit_ns; /* for a plan without a duration */
-    /* The run ignores `until` and goes on this long after its duration. In that extra time no chaos
-     * begins, and a missed target does not stop it. */
-    uint64_t run_on_ns;
+    /* At `duration` or `until`, the caller chooses between world_extend and world_end. */
+    bool extensible;
+    /* The run is in its extra time: `until` is ignored, and no action but a heal begins. */
+    bool extended;
     bool ended;
     struct queue queue;
     struct node *nodes; /* [1 .. node_count] */
@@ -242,17 +243,10 @@ void world_open(struct world *world, const struct scenario *scenario, uint64_t s
 void world_begin(struct world *world);
 /* Events happen until more than `last` have, or the stream's deadline has come; at least one. */
 enum run_end world_run(struct world *world, uint64_t last);
-/* Lets a run that `until` has stopped continue, as if it had had this run_on_ns from the start. */
-void world_resume(struct world *world, uint64_t run_on_ns);
-/* Ends a run that has a run_on_ns, now. */
-enum run_end world_stop(struct world *world);
-
-static inline bool world_runs_on(const struct world *world)
-{
-    const struct scenario *scenario = world->state.scenario;
-    return world->run_on_ns && scenario->duration_given &&
-           world->state.now_ns > scenario->duration_ns;
-}
+/* Lets an extensible run that has reached its end continue until `end_ns`. */
+void world_extend(struct world *world, uint64_t end_ns);
+/* Emits the run's last record, unless that has been done. */
+void world_end(struct world *world);
 /* The next event happens. Anything but RUN_GOES_ON: the run is over, nothing happened. */
 static inline enum run_end world_step(struct world *world)
 {

@@ -1,4 +1,5 @@
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/outage.h"
 
 #include <string.h>
 
@@ -152,15 +153,21 @@ static uint64_t failover_allowance_ns(const struct scenario *scenario, uint64_t 
            (of_partition ? elector->timeout_ns + elector->check_ns : 0);
 }
 
-uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition)
+uint64_t time_to_replace_ns(const struct harm_view *view, bool of_partition)
 {
     return failover_allowance_ns(view->cluster->scenario, view->timeout_ns, of_partition);
 }
 
+uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition)
+{
+    return min_u64(time_to_replace_ns(view, of_partition), DERIVED_LIMIT_MAX_NS);
+}
+
 uint64_t scenario_ordinary_failover_max_ns(const struct scenario *scenario)
 {
-    return failover_allowance_ns(scenario, typical_timeout_ns(scenario),
-                                 scenario->layout.partition_count > 0);
+    return min_u64(failover_allowance_ns(scenario, typical_timeout_ns(scenario),
+                                         scenario->layout.partition_count > 0),
+                   DERIVED_LIMIT_MAX_NS);
 }
 
 const char *leader_or_controller_noun(const struct harm_view *view)
@@ -171,11 +178,9 @@ const char *leader_or_controller_noun(const struct harm_view *view)
 
 uint64_t harm_leaderless_ns(const struct harm_view *view)
 {
-    const struct episode *episodes;
-    uint32_t count = measures_episodes(view->measures, &episodes);
     uint64_t without_ns = 0;
-    for (uint32_t i = 0; i < count; i++)
-        without_ns += min_u64(episodes[i].end_ns, view->cluster->now_ns) - episodes[i].begin_ns;
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF(LEADER), &one);)
+        without_ns += outage_length_ns(&one);
     return without_ns;
 }
 

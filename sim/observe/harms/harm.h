@@ -21,7 +21,7 @@ enum harm_id {
 
 enum harm_kind {
     HARM_EVENT, /* something that has happened, which more time cannot undo */
-    HARM_STATE, /* a condition that persists at the end of the run, but might end later */
+    HARM_STATE, /* a condition that is a harm only if it outlasts the extra time */
     HARM_EXCESS /* a normal effect of faults, which is a harm only above a limit */
 };
 
@@ -43,15 +43,22 @@ struct harm_sign {
     /* Total time lost to the harm. If long-outage cost more time, this harm is reported as less
      * serious than long-outage. 0 if the harm is not ranked by time. */
     uint64_t cost_ns;
+    /* For a harm of outages: how much of it the run had, even if that is within the limit. Gates
+     * compare this, because the limits of two scenarios can differ. */
+    uint64_t size_ns;
     /* `limit_ns` and `limit_count` apply to HARM_STATE and HARM_EXCESS. */
-    uint64_t limit_ns;    /* a longer length_ns is a harm, even if the condition ends later */
+    uint64_t limit_ns;    /* a longer length_ns is not ordinary */
     uint64_t limit_count; /* the smallest count that is a harm, if smaller counts are normal */
     /* The remaining fields apply only to HARM_STATE. */
-    /* A condition shorter than this, such as a request in flight, is ignored. One between
-     * ordinary_ns and limit_ns can be a harm only if it is never seen to end. */
+    /* A condition shorter than this, such as a request in flight, is ignored. */
     uint64_t ordinary_ns;
-    bool stuck; /* the cluster cannot recover by itself */
+    bool permanent; /* the cluster cannot end it by itself */
 };
+
+static inline bool harm_is_present(const struct harm_sign *sign)
+{
+    return sign->count && sign->length_ns >= sign->ordinary_ns;
+}
 
 /* Lists the expectations that make one harm acceptable, although they do not name it. For example,
  * a scenario that expects "liveness": "absent" also expects the harm no-leader. The run must meet
@@ -160,8 +167,13 @@ uint32_t harms_parse_below_long_outage(const char *names);
 
 /* An ordinary failover, with a split vote or two, takes at most this many election timeouts. */
 enum { ORDINARY_FAILOVER_TIMEOUTS = 3 };
-/* Returns how long an ordinary failover may take, computed from the timeouts. For a partition, this
- * includes the time that the controller needs to expire a broker's session. */
+/* No limit that is derived from timeouts exceeds this, so huge timeouts excuse no huge outage. */
+#define DERIVED_LIMIT_MAX_NS (60 * NS_PER_S)
+
+/* Returns the time that the timeouts allow for noticing and replacing a failed leader. For a
+ * partition, this includes the time that the controller needs to expire a broker's session. */
+uint64_t time_to_replace_ns(const struct harm_view *view, bool of_partition);
+/* Returns the limit for an outage, however it ended: that time, up to DERIVED_LIMIT_MAX_NS. */
 uint64_t ordinary_failover_max_ns(const struct harm_view *view, bool of_partition);
 /* Returns how long an ordinary failover may take, computed from the scenario alone. If the scenario
  * has topics, the time is that of a partition's failover. */

@@ -56,7 +56,7 @@ static struct value harm_metric_value(const void *state, const struct measures *
     struct harm_sign result = harm_detect(ids[row], &view);
     if (row == OPEN)
         return value_ms(result.length_ns);
-    return value_of(result.length_ns < result.ordinary_ns ? 0 : (double)result.count);
+    return value_of(harm_is_present(&result) ? (double)result.count : 0);
 }
 
 /* Saves the final cluster state, from which harm_metric_value later detects the harms. */

@@ -27,36 +27,44 @@ uint64_t quorum_start_ns(const struct scenario *scenario)
     return earliest_ns;
 }
 
-struct interval leader_outage_interval(const struct harm_view *view, uint32_t position)
+struct interval outage_downtime(const struct harm_view *view, const struct outage *outage)
 {
-    const struct episode *outages;
-    measures_episodes(view->measures, &outages);
-    struct interval outage = {outages[position].begin_ns,
-                              min_u64(outages[position].end_ns, view->cluster->now_ns)};
-    /* If the startup election looks too long, count it only from when a quorum had started. */
-    if (position == 0 && outage.to_ns - outage.from_ns > ordinary_failover_max_ns(view, false))
-        outage.from_ns = min_u64(quorum_start_ns(view->cluster->scenario), outage.to_ns);
-    return outage;
+    uint64_t from_ns = outage->from_ns;
+    if (outage->subject == OUTAGE_OF_PARTITION)
+        from_ns = outage->failover->stopped_ns;
+    else if (outage->cold_start && outage_length_ns(outage) > ordinary_failover_max_ns(view, false))
+        from_ns = quorum_start_ns(view->cluster->scenario);
+    return (struct interval){min_u64(from_ns, outage->to_ns), outage->to_ns};
+}
+
+uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *outage)
+{
+    uint64_t length_ns = outage->to_ns - outage_downtime(view, outage).from_ns;
+    bool of_partition = outage->subject == OUTAGE_OF_PARTITION;
+    return length_ns > ordinary_failover_max_ns(view, of_partition) ? length_ns : 0;
 }
 
 bool short_outages_add_up(const struct harm_view *view)
 {
     const struct episode *outages;
-    uint32_t count = measures_episodes(view->measures, &outages);
+    if (measures_episodes(view->measures, &outages) <= MANY_OUTAGES)
+        return false;
     uint64_t all_ns = 0;
     /* Without clients or partitions there are no client waits to check, so look for a series of
      * frequent leader outages instead. */
     bool checks_series = !view->cluster->scenario->client_count && !view->cluster->brokers;
     struct outage_series series = {0};
-    for (uint32_t i = 0; count > MANY_OUTAGES && i < count; i++) {
-        struct interval outage = leader_outage_interval(view, i);
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF(LEADER), &one);) {
+        struct interval outage = outage_downtime(view, &one);
+        if (outage.from_ns > measures_duration_ns(view->measures))
+            break; /* shares of time leave out the extra time */
         all_ns += outage.to_ns - outage.from_ns;
-        if (checks_series && i > 0 && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
+        if (checks_series && !one.cold_start && outage.to_ns - outage.from_ns >= LONG_WAIT_NS &&
             outage_series_add(&series, outage, ordinary_failover_max_ns(view, false)))
             return true;
     }
     return all_ns > MANY_OUTAGES * ordinary_failover_max_ns(view, false) &&
-           all_ns > view->cluster->now_ns / 3;
+           all_ns > measures_duration_ns(view->measures) / 3;
 }
 
 const struct client_plan *find_consumer_plan(const struct scenario *scenario, struct flow_id id)
@@ -110,8 +118,10 @@ static uint64_t wait_limit_without_timeout_ns(const struct harm_view *view, stru
 
 uint64_t failover_wait_limit_ns(const struct harm_view *view, struct flow_id id)
 {
+    uint64_t left_ns =
+        DERIVED_LIMIT_MAX_NS - ordinary_failover_max_ns(view, view->cluster->brokers);
     return wait_limit_without_timeout_ns(view, id) +
-           longest_request_timeout_ns(view->cluster->scenario, id);
+           min_u64(longest_request_timeout_ns(view->cluster->scenario, id), left_ns);
 }
 
 static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to_ns)
@@ -127,15 +137,13 @@ static uint64_t overlap_ns(struct interval during, uint64_t from_ns, uint64_t to
 static uint64_t outage_overlap_ns(const struct harm_view *view, struct interval during,
                                   uint32_t partition)
 {
-    const struct episode *outages;
-    const struct partition_gap *gaps;
     uint64_t total_ns = 0;
-    for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;)
-        total_ns += overlap_ns(during, outages[i].begin_ns, outages[i].end_ns);
-    for (size_t i = measures_partition_gaps(view->measures, &gaps);
-         i-- > 0 && total_ns < during.to_ns - during.from_ns;)
-        if (partition == ALL_PARTITIONS || gaps[i].partition == partition)
-            total_ns += overlap_ns(during, gaps[i].from_ns, gaps[i].to_ns);
+    for (struct outage one = {0};
+         total_ns < during.to_ns - during.from_ns &&
+         outage_next(view->measures, OUTAGES_OF(LEADER) | OUTAGES_OF(WRITES), &one);)
+        if (one.subject == OUTAGE_OF_LEADER || partition == ALL_PARTITIONS ||
+            one.who.number == partition)
+            total_ns += overlap_ns(during, one.from_ns, one.to_ns);
     return total_ns;
 }
 
@@ -166,8 +174,6 @@ uint64_t wait_limit_ns(const struct harm_view *view, const struct service_wait *
 uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wait *wait)
 {
     const struct interval during = {wait->from_ns, wait->to_ns};
-    if (!had_node_failure_or_outage(view, during))
-        return 0;
     /* A consumer waits for one partition, so count no failovers of other partitions. */
     uint32_t partition = wait->flow.kind == FLOW_CONSUMER
                              ? flow_partition(measures_service(view->measures), wait->flow)

@@ -5,6 +5,7 @@
 #define SIM_OBSERVE_HARMS_OUTAGES_H
 
 #include "sim/observe/harms/harm.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
 
 /* The metrics that grow while a client or partition waits. */
@@ -19,10 +20,11 @@
 
 /* Returns the time by which a quorum of the initial voters has started. */
 uint64_t quorum_start_ns(const struct scenario *scenario);
-/* Returns the start and end of the run's leaderless period number `position` (0 is the startup
- * election). A period that is still open is counted up to now. A long startup is counted only from
- * when a majority of the voters had started. */
-struct interval leader_outage_interval(const struct harm_view *view, uint32_t position);
+/* Returns the part of a leader's outage in which no leader worked. A partition's old leader may
+ * work while it is being replaced. A long cold start counts only from when a quorum had started. */
+struct interval outage_downtime(const struct harm_view *view, const struct outage *outage);
+/* Returns that downtime if it exceeds the limit of an ordinary failover, and otherwise 0. */
+uint64_t long_downtime_ns(const struct harm_view *view, const struct outage *outage);
 /* Returns true if the periods without a leader, even if each is short, together take so much of the
  * run that they are a harm. */
 bool short_outages_add_up(const struct harm_view *view);

@@ -484,8 +484,8 @@ static bool counts_when_applied(const struct cluster_state *cluster, const struc
                                 uint32_t id)
 {
     const struct node_state *node = cluster->nodes[id];
-    return health->sees_applies && node->applies_late && !node->apply_stalls &&
-           node->view->role == RAFT_LEADER && stall_is_watching(&health->stall, cluster, id);
+    return health->sees_applies && !node->apply_stalls && node->view->role == RAFT_LEADER &&
+           stall_is_watching(&health->stall, cluster, id);
 }
 
 static void observe_applied(void *state, const struct cluster_state *cluster,
@@ -577,7 +577,9 @@ void health_open(const struct cluster_state *cluster)
     if (!cluster_knows(cluster, KNOWS_LOGS))
         cluster_subscribe(cluster, KINDS(RECORD_PROPOSED),
                           (struct subscription){.observe = observe_proposed, .state = health});
-    health->sees_applies = cluster->calls && syncs_may_be_slow(cluster->scenario);
+    health->sees_applies = cluster->calls && !cluster->brokers &&
+                           cluster_knows(cluster, KNOWS_EVENTS) &&
+                           syncs_may_be_slow(cluster->scenario);
     if (health->sees_applies)
         cluster_subscribe(cluster, KINDS(RECORD_APPLIED, RECORD_SERVED),
                           (struct subscription){.observe = observe_applied, .state = health});

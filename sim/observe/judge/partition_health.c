@@ -39,21 +39,21 @@ enum leader_state leader_state(const struct partition_health *health,
     if (!health->acks_all[layout->topic_of[group->partition]])
         return LEADER_WORKS;
     uint16_t own = metadata_bit(layout, group->partition, group->leader);
-    uint16_t running = own, reached = own, present = own;
+    uint16_t reached = own, present = own;
+    bool cut = false; /* also from a stopped follower, or stopping it would end the outage */
     for (uint16_t set = group->replicas & (uint16_t)~own; set; set &= (uint16_t)(set - 1)) {
         uint32_t position = (uint32_t)__builtin_ctz(set);
         uint32_t id = metadata_replica(layout, group->partition, position);
-        if (!broker_runs(cluster, id))
-            continue;
-        running |= metadata_at(position);
-        if (linked_both_ways(cluster, id, group->leader))
+        if (!linked_both_ways(cluster, id, group->leader))
+            cut = true;
+        else if (broker_runs(cluster, id))
             reached |= metadata_at(position);
         if (!raft_set_has(&health->hung, id))
             present |= reached & metadata_at(position);
     }
     if (has_enough_replicas(cluster, group, present))
         return LEADER_WORKS;
-    return reached == own && running != own ? LEADER_FAILED : LEADER_WAITS;
+    return reached == own && cut ? LEADER_FAILED : LEADER_WAITS;
 }
 
 bool partition_can_fail_over(const struct partition_health *health,

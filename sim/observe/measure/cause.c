@@ -273,11 +273,11 @@ enum awaited cause_awaited(const struct cluster_state *cluster)
     const struct stall_watch *stall = &health->stall;
     if (!health->stalled)
         return AWAITED_NOTHING;
+    if (stall->deferred > stall->commit)
+        return AWAITED_APPLY;
     uint64_t since_ns = stall_unanswered_ns(stall, cluster, health_members(cluster, stall->leader));
     bool silent = since_ns <= health->serving_since_ns + healthy_reply_wait_ns(stall, 1);
-    if (silent)
-        return AWAITED_ANSWERS;
-    return health->stall.deferred > health->stall.commit ? AWAITED_APPLY : AWAITED_COMMIT;
+    return silent ? AWAITED_ANSWERS : AWAITED_COMMIT;
 }
 
 /* The voters that may have held the leader up: not those that it did without before `from_ns`, nor

@@ -354,8 +354,6 @@ void episodes_open(struct episodes *episodes, struct campaigns *campaigns,
 void episodes_finish(struct episodes *episodes)
 {
     struct campaigns *campaigns = episodes->campaigns;
-    for (uint32_t i = 0; i < episodes->count; i++) /* a resumed run is finished twice */
-        episodes->items[i].split_votes = 0;
     for (uint32_t i = 0; i < campaigns->term_count; i++) {
         const struct term_begun *term = &campaigns->terms[i];
         if (term->episode != UINT32_MAX && term_failed(term) && term->failure == FAILURE_SPLIT)

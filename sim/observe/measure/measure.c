@@ -8,6 +8,7 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/partition_log.h"
+#include "sim/observe/measure/requests.h"
 
 /* Where a window begins or ends. */
 struct edge {
@@ -16,26 +17,17 @@ struct edge {
     bool end;
 };
 
-/* The run's episodes with the ends that came after the run. */
-struct completed {
-    struct episode *episodes;
-    struct partition_episode *partitions;
-    size_t episode_room, partition_room;
-    uint32_t episode_count; /* 0: the run has none of this, and its own episodes count */
-    uint32_t partition_count, late_changes;
-};
-
 struct measures {
     const struct cluster_state *cluster;
     struct campaigns campaigns;
     struct episodes episodes;
-    struct completed completed;
+    struct requests requests;
     void **states; /* of the families */
     struct edge *edges;
     uint32_t edge_count, edge_next;
     size_t edge_room;
-    uint64_t end_ns; /* of the run, once finished */
-    double *items;   /* samples lent out */
+    struct period to_duration, to_end; /* the whole run without and with its extra time */
+    double *items;                     /* samples lent out */
     size_t item_room;
 };
 
@@ -57,8 +49,7 @@ void measures_free(struct measures *measures)
     }
     campaigns_close(&measures->campaigns);
     episodes_close(&measures->episodes);
-    free(measures->completed.episodes);
-    free(measures->completed.partitions);
+    requests_close(&measures->requests);
     free(measures->states);
     free(measures->edges);
     free(measures->items);
@@ -114,11 +105,16 @@ uint64_t measures_next_edge_ns(const struct measures *measures)
     return any ? measures->edges[measures->edge_next].at_ns : NS_MAX;
 }
 
+static inline void mark_family(struct measures *measures, size_t index, uint32_t number)
+{
+    if (family_at(index)->mark && family_takes_part(family_at(index), measures))
+        family_at(index)->mark(measures->states[index], measures->cluster, number);
+}
+
 static void mark(struct measures *measures, uint32_t number)
 {
     for (size_t i = 0; i < family_count(); i++)
-        if (family_at(i)->mark && family_takes_part(family_at(i), measures))
-            family_at(i)->mark(measures->states[i], measures->cluster, number);
+        mark_family(measures, i, number);
 }
 
 void measures_edge(struct measures *measures)
@@ -127,28 +123,23 @@ void measures_edge(struct measures *measures)
         mark(measures, measures->edge_next++);
 }
 
+static struct period whole_run_until_now(const struct measures *measures, uint32_t to_mark)
+{
+    return (struct period){.to_ns = measures->cluster->now_ns, .to_mark = to_mark};
+}
+
 static struct period period_of(const struct measures *measures, uint32_t window)
 {
     if (window == 0)
-        return (struct period){0, measures->end_ns, 0};
+        return measures->to_end;
     const struct window *asked = &measures->cluster->scenario->windows[window - 1];
-    uint64_t to_ns = asked->to_ns < measures->end_ns ? asked->to_ns : measures->end_ns;
-    return (struct period){asked->from_ns, to_ns, window};
-}
-
-void measures_marks(const struct measures *measures, const struct period *period, uint32_t *begin,
-                    uint32_t *end)
-{
-    *begin = UINT32_MAX;
-    *end = measures->edge_count;
-    for (uint32_t i = 0; i < measures->edge_count; i++) {
-        if (measures->edges[i].window + 1 != period->window)
-            continue;
-        if (measures->edges[i].end)
-            *end = i;
-        else
-            *begin = i;
-    }
+    struct period period = {.from_ns = asked->from_ns,
+                            .to_ns = min_u64(asked->to_ns, measures->to_duration.to_ns),
+                            .window = window};
+    for (uint32_t i = 0; i < measures->edge_count; i++)
+        if (measures->edges[i].window + 1 == window)
+            *(measures->edges[i].end ? &period.to_mark : &period.from_mark) = i;
+    return period;
 }
 
 /* ---- a run ---- */
@@ -156,8 +147,7 @@ void measures_marks(const struct measures *measures, const struct period *period
 void measures_open(struct measures *measures, const struct cluster_state *cluster)
 {
     measures->cluster = cluster;
-    measures->end_ns = 0;
-    measures->completed.episode_count = measures->completed.late_changes = 0;
+    measures->to_duration = measures->to_end = (struct period){0};
     open_windows(measures);
     campaigns_open(&measures->campaigns, cluster);
     episodes_open(&measures->episodes, &measures->campaigns, cluster);
@@ -186,25 +176,52 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
                                                     .state = measures->states[i],
                                                     .messages = family->messages});
     }
+    if (measures->requests.periods)
+        requests_close(&measures->requests);
+    if (any_client_gets_replies(cluster->scenario))
+        requests_open(&measures->requests, measures);
+}
+
+void measures_reach_duration(struct measures *measures)
+{
+    while (measures->edge_next < measures->edge_count)
+        mark(measures, measures->edge_next++);
+    measures->to_duration = whole_run_until_now(measures, measures->edge_count);
+#pragma GCC unroll 32
+    for (size_t i = 0; i < family_count(); i++)
+        if (family_at(i)->rows_at_duration)
+            mark_family(measures, i, measures->to_duration.to_mark);
 }
 
 void measures_finish(struct measures *measures, const struct cluster_state *cluster)
 {
     must(measures->cluster == cluster);
-    measures->end_ns = cluster->now_ns;
-    measures_edge(measures);
+    measures->to_end = whole_run_until_now(measures, measures->edge_count + 1);
 #pragma GCC unroll 32
-    for (size_t i = 0; i < family_count(); i++)
+    for (size_t i = 0; i < family_count(); i++) {
         if (family_at(i)->finish && family_takes_part(family_at(i), measures))
             family_at(i)->finish(measures->states[i], cluster);
-    while (measures->edge_next <= measures->edge_count)
-        mark(measures, measures->edge_next++);
+        if (family_at(i)->rows_at_duration != ALL_ROWS)
+            mark_family(measures, i, measures->to_end.to_mark);
+    }
     episodes_finish(&measures->episodes);
+    if (measures->requests.periods)
+        requests_finish(&measures->requests);
 }
 
 uint64_t measures_end_ns(const struct measures *measures)
 {
-    return measures->end_ns;
+    return measures->to_end.to_ns;
+}
+
+uint64_t measures_duration_ns(const struct measures *measures)
+{
+    return measures->to_duration.to_ns ? measures->to_duration.to_ns : measures->cluster->now_ns;
+}
+
+const struct cluster_state *measures_cluster(const struct measures *measures)
+{
+    return measures->cluster;
 }
 
 uint32_t measures_episodes(const struct measures *measures, const struct episode **episodes)
@@ -280,92 +297,17 @@ const struct catch_ups *measures_catch_ups(const struct measures *measures)
     return measures_state(measures, &family_snapshots);
 }
 
-/* ---- episodes that the end of the run cut off ---- */
-
-uint32_t measures_completed_episodes(const struct measures *measures,
-                                     const struct episode **episodes)
-{
-    if (!measures->completed.episode_count)
-        return measures_episodes(measures, episodes);
-    *episodes = measures->completed.episodes;
-    return measures->completed.episode_count;
-}
-
-uint32_t measures_completed_partitions(const struct measures *measures,
-                                       const struct partition_episode **episodes)
-{
-    if (!measures->completed.episode_count)
-        return measures_partitions(measures, episodes);
-    *episodes = measures->completed.partitions;
-    return measures->completed.partition_count;
-}
-
-uint32_t measures_late_changes(const struct measures *measures)
-{
-    return measures->completed.late_changes;
-}
-
-bool measures_awaits_leader(const struct measures *measures, uint32_t count)
+bool measures_awaits_leader(const struct measures *measures)
 {
     const struct episodes *episodes = &measures->episodes;
-    return (episodes->open && episodes->count <= count) ||
-           (episodes->announcing && episodes->announced_ns == UINT64_MAX &&
-            episodes->announced_in && episodes->announced_in <= count);
+    return episodes->open ||
+           (episodes->announcing && episodes->announced_ns == UINT64_MAX && episodes->announced_in);
 }
 
-void measures_begin_completion(struct measures *measures)
+void measures_stop_awaiting_followers(struct measures *measures)
 {
-    struct completed *all = &measures->completed;
-    const struct partition_episode *partitions;
-    all->episode_count = measures->episodes.count;
-    all->episodes =
-        make_room(all->episodes, &all->episode_room, all->episode_count, sizeof *all->episodes);
-    memcpy(all->episodes, measures->episodes.items, all->episode_count * sizeof *all->episodes);
-    all->partition_count = measures_partitions(measures, &partitions);
-    if (!all->partition_count)
-        return;
-    all->partitions =
-        make_room(all->partitions, &all->partition_room, all->partition_count, sizeof *partitions);
-    memcpy(all->partitions, partitions, all->partition_count * sizeof *partitions);
-}
-
-void measures_complete(struct measures *measures, struct measures *later)
-{
-    struct completed *all = &measures->completed;
-    if (!later) {
-        all->episodes[all->episode_count - 1].followers_unseen = true;
-        return;
-    }
-    episodes_finish(&later->episodes);
-    for (uint32_t i = 0; i < all->episode_count && i < later->episodes.count; i++) {
-        const struct episode *whole = &later->episodes.items[i];
-        struct episode *cut = &all->episodes[i];
-        if (cut->outcome != OUTCOME_RESUMED && whole->outcome != OUTCOME_OPEN &&
-            whole->begin_ns == cut->begin_ns)
-            *cut = *whole;
-    }
-    const struct partition_episode *partitions;
-    uint32_t count = measures_partitions(later, &partitions);
-    for (uint32_t i = 0; i < all->partition_count && i < count; i++) {
-        const struct partition_episode *whole = &partitions[i];
-        struct partition_episode *cut = &all->partitions[i];
-        if (!partition_is_unconverged(cut) || whole->outcome == PARTITION_OPEN)
-            continue;
-        all->late_changes +=
-            cut->outcome == PARTITION_OPEN && whole->lost && whole->leader != whole->lost;
-        *cut = *whole;
-    }
-    /* A leader that was cut off before the end is known to be lost only once it is replaced. */
-    for (uint32_t i = all->partition_count; i < count; i++) {
-        const struct partition_episode *late = &partitions[i];
-        if (late->begin_ns >= measures->end_ns)
-            continue;
-        all->partitions = make_room(all->partitions, &all->partition_room, all->partition_count + 1,
-                                    sizeof *late);
-        all->partitions[all->partition_count++] = *late;
-        all->late_changes +=
-            late->outcome != PARTITION_OPEN && late->lost && late->leader != late->lost;
-    }
+    if (measures_awaits_leader(measures))
+        measures->episodes.items[measures->episodes.count - 1].followers_unseen = true;
 }
 
 /* ---- values ---- */
@@ -399,16 +341,17 @@ struct value measure_value(struct measures *measures, const struct metric_ref *r
         struct samples samples = measure_samples(measures, ref, window);
         return sample_statistic(&samples, NULL);
     }
+    if (window == 0)
+        return measure_whole_run(measures, ref);
     /* A window that the run did not reach has no value, not even 0. */
-    if (window > 0 && period.from_ns >= measures->end_ns)
+    if (period.from_ns >= measures->to_duration.to_ns)
         return (struct value){0};
     return run_value(measures, ref, &period);
 }
 
 struct value measure_whole_run(struct measures *measures, const struct metric_ref *ref)
 {
-    struct period period = period_of(measures, 0);
-    return run_value(measures, ref, &period);
+    return run_value(measures, ref, ref->at_duration ? &measures->to_duration : &measures->to_end);
 }
 
 static int ascending(const void *a, const void *b)
@@ -431,7 +374,7 @@ static void add_episodes(struct measures *measures, const struct metric_ref *ref
                          const struct period *period, struct samples *samples)
 {
     const struct episode *episodes;
-    uint32_t count = measures_completed_episodes(measures, &episodes);
+    uint32_t count = measures_episodes(measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *episode = &episodes[i];
         bool unended;
@@ -450,7 +393,7 @@ static void add_partitions(struct measures *measures, const struct metric_ref *r
                            const struct period *period, struct samples *samples)
 {
     const struct partition_episode *episodes;
-    uint32_t count = measures_completed_partitions(measures, &episodes);
+    uint32_t count = measures_partitions(measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         bool unended;
         if (!partition_counts(ref, &episodes[i]) ||
@@ -472,6 +415,10 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
     struct period period = period_of(measures, window);
     if (!measure_is_seen(measures, ref))
         return samples;
+    if (ref->metric->kind == METRIC_REQUEST)
+        return measures->requests.periods
+                   ? samples_of_requests(&measures->requests.latencies[window])
+                   : samples;
     if (ref->metric->kind == METRIC_RUN) {
         const struct family *family = family_at(ref->family);
         struct value value = measure_value(measures, ref, window);

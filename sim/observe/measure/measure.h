@@ -3,6 +3,7 @@
 #define SIM_OBSERVE_MEASURE_MEASURE_H
 
 #include "sim/base/suggest.h"
+#include "sim/base/time_counts.h"
 #include "sim/cluster/faults.h"
 #include "sim/cluster/stream.h"
 #include "sim/observe/judge/health.h"
@@ -169,8 +170,9 @@ const char *phase_words(enum phase phase);
 uint64_t phase_begins_ns(const struct episode *episode, enum phase phase);
 
 enum unit { UNIT_MS, UNIT_COUNT, UNIT_FRACTION, UNIT_PER_MINUTE, UNIT_PER_SECOND };
-/* One value a run; one an episode without a leader; one an episode of a partition. */
-enum metric_kind { METRIC_RUN, METRIC_EPISODE, METRIC_PARTITION };
+/* One value per run, episode without a leader, episode of a partition, or request. Results files
+ * have columns only for the first three. */
+enum metric_kind { METRIC_RUN, METRIC_EPISODE, METRIC_PARTITION, METRIC_REQUEST };
 
 /* Which way a metric is worse. 0 is no answer, so that a row cannot leave it out. */
 enum worse { WORSE_HIGHER = 1, WORSE_LOWER, WORSE_NEITHER };
@@ -192,7 +194,8 @@ struct metric_ref {
     uint16_t family, row; /* as family_at counts, and within that family */
     bool startup;         /* episode metrics: of the first episode, else of the others */
     bool one_cause;
-    uint32_t cause; /* enum cause; partitions: enum partition_cause */
+    bool at_duration; /* see rows_at_duration in metric.h */
+    uint32_t cause;   /* enum cause; partitions: enum partition_cause */
 };
 
 /* One value, or nothing: what did not happen is null. */
@@ -204,8 +207,9 @@ struct value {
 /* The samples of a metric in one run (or many); an unended episode counts above every quantile. */
 struct samples {
     uint32_t count, unended;
-    const double *items;      /* ascending; a loan until the next call */
-    struct value first, last; /* in the order of time; null if that one has not ended */
+    const double *items;                /* ascending; a loan until the next call */
+    struct value first, last;           /* in the order of time; null if that one has not ended */
+    const struct time_counts *requests; /* if set, it replaces `items`, `first` and `last` */
 };
 
 struct partition_episode; /* sim/observe/measure/partition_episode.h */
@@ -218,6 +222,8 @@ void measures_open(struct measures *measures, const struct cluster_state *cluste
  * anything else happens at that time; an alarm of the world's makes it an event. */
 uint64_t measures_next_edge_ns(const struct measures *measures);
 void measures_edge(struct measures *measures);
+/* The run has reached its `duration` or `until`. Call it once, before measures_finish. */
+void measures_reach_duration(struct measures *measures);
 /* The run is over: what is still open ends unended. */
 void measures_finish(struct measures *measures, const struct cluster_state *cluster);
 void measures_free(struct measures *measures);
@@ -230,25 +236,12 @@ uint32_t measures_terms(const struct measures *measures, const struct term_begun
 uint32_t measures_partitions(const struct measures *measures,
                              const struct partition_episode **episodes);
 
-/* ---- episodes that the end of the run cut off (sim/observe/run/complete.h) ---- */
-
-/* The same episodes as above, but with the ends that measures_complete has found. Metrics and
- * results use these; pictures and harms use those above, which agree with the trace. */
-uint32_t measures_completed_episodes(const struct measures *measures,
-                                     const struct episode **episodes);
-uint32_t measures_completed_partitions(const struct measures *measures,
-                                       const struct partition_episode **episodes);
-/* Leader changes of partitions that ended only after the run. */
-uint32_t measures_late_changes(const struct measures *measures);
-/* Can one of the first `count` episodes still end or converge? */
-bool measures_awaits_leader(const struct measures *measures, uint32_t count);
-/* Copies the episodes of a finished run, so that measures_complete can change them. */
-void measures_begin_completion(struct measures *measures);
-/* Takes the missing ends from `later`, which has observed the same run for longer. It may be
- * `measures` itself. NULL: the run cannot go on, so its last election converged when it ended. */
-void measures_complete(struct measures *measures, struct measures *later);
-/* Can measures_complete change the metric? */
-bool metric_is_completed(const struct metric_ref *ref);
+/* Is there no working Raft leader, or a new one that not all voters follow yet? */
+bool measures_awaits_leader(const struct measures *measures);
+/* For a run that cannot be extended: its last election converged when it ended. */
+void measures_stop_awaiting_followers(struct measures *measures);
+/* Does the metric describe elections or failovers, so that it has no value without one? */
+bool metric_is_of_failovers(const struct metric_ref *ref);
 
 /* Elections of healthy partitions, and the times from one to the next of the same partition. */
 struct spurious {
@@ -257,6 +250,9 @@ struct spurious {
 struct spurious measures_spurious(const struct measures *measures);
 /* The simulated time that was measured. */
 uint64_t measures_end_ns(const struct measures *measures);
+/* The simulated time so far, without the extra time. */
+uint64_t measures_duration_ns(const struct measures *measures);
+const struct cluster_state *measures_cluster(const struct measures *measures);
 
 size_t metric_count(void);
 const struct metric *metric_at(size_t index);
@@ -290,6 +286,8 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
 /* "min", "max", "mean", a percentile, "count", "first", "last" of samples; NULL: max. A quantile
  * q is the order statistic ceil(q * n). */
 struct value sample_statistic(const struct samples *samples, const char *statistic);
+/* Returns samples that borrow `requests`. */
+struct samples samples_of_requests(const struct time_counts *requests);
 bool statistic_known(const char *statistic);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "sim/base/suggest.h"
 #include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/requests.h"
 
 enum { NAME_MAX_SIZE = 96 };
 
@@ -31,10 +32,13 @@ struct metric_ref metric_ref_at(size_t index)
     size_t family = 0, row = index;
     for (; row >= family_at(family)->count; family++)
         row -= family_at(family)->count;
+    uint32_t at_duration = family_at(family)->rows_at_duration;
     return (struct metric_ref){.metric = &family_at(family)->metrics[row],
                                .index = (uint32_t)index,
                                .family = (uint16_t)family,
-                               .row = (uint16_t)row};
+                               .row = (uint16_t)row,
+                               .at_duration =
+                                   at_duration == ALL_ROWS || (row < 32 && at_duration >> row & 1)};
 }
 
 size_t metric_count(void)
@@ -90,6 +94,7 @@ static const struct scopes scopes_of[] = {
     [METRIC_RUN] = {0},
     [METRIC_EPISODE] = {"failover", "startup", cause_of_failover, CAUSE_COUNT},
     [METRIC_PARTITION] = {"partition", NULL, cause_of_partition, PARTITION_CAUSE_COUNT},
+    [METRIC_REQUEST] = {0},
 };
 
 /* The scopes of a kind in their order: the first, all others, those of each cause. */
@@ -192,7 +197,7 @@ bool metric_resolve(const char *name, struct metric_ref *ref, struct suggestion 
             return true;
     }
     *ref = (struct metric_ref){0};
-    if (find(name, METRIC_RUN, ref))
+    if (find(name, METRIC_RUN, ref) || find(name, METRIC_REQUEST, ref))
         return true;
     if (nearest) {
         *nearest = (struct suggestion){.word = name};
@@ -216,6 +221,8 @@ static bool is_said(const struct measures *measures, const struct metric_ref *re
         return false;
     if (ref->metric->kind == METRIC_RUN)
         return true;
+    if (ref->metric->kind == METRIC_REQUEST)
+        return any_client_gets_replies(measures_cluster(measures)->scenario);
     if (ref->metric->kind == METRIC_EPISODE) {
         count = measures_episodes(measures, &episodes);
         for (uint32_t i = 0; i < count; i++)
@@ -223,7 +230,7 @@ static bool is_said(const struct measures *measures, const struct metric_ref *re
                 return true;
         return false;
     }
-    count = measures_completed_partitions(measures, &partitions);
+    count = measures_partitions(measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
         if (partition_counts(ref, &partitions[i]))
             return true;
@@ -249,9 +256,9 @@ void metric_each(const struct measures *measures,
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
 {
     static const char *const of_elections[] = {
-        "terms.failed", "terms.begun",     "split_votes",       "campaigns",
-        "outage.count", "outage.total_ms", "outage.longest_ms", "elections.unplanned"};
-    if (!scenario->until_failover || metric->kind != METRIC_RUN)
+        "terms.failed",    "terms.begun",       "split_votes",         "campaigns", "outage.count",
+        "outage.total_ms", "outage.longest_ms", "elections.unplanned", "ran_on_ms"};
+    if (!scenario->until_failover || scopes_of[metric->kind].name)
         return true;
     for (uint32_t row = 0; row < family_results.count; row++)
         if (metric == &family_results.metrics[row])
@@ -262,12 +269,9 @@ bool metric_is_measured(const struct metric *metric, const struct scenario *scen
     return false;
 }
 
-bool metric_is_completed(const struct metric_ref *ref)
+bool metric_is_of_failovers(const struct metric_ref *ref)
 {
-    const struct family *family = families[ref->family];
-    return ref->metric->kind != METRIC_RUN || family == &family_results ||
-           family == &family_partition_results ||
-           strcmp(ref->metric->name, "partition.leader_changes") == 0;
+    return scopes_of[ref->metric->kind].name || families[ref->family] == &family_results;
 }
 
 bool episode_counts(const struct metric_ref *ref, const struct episode *episode, uint32_t position)

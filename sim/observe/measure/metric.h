@@ -1,4 +1,4 @@
-/* A family of metrics: a row of sim/observe/measure/metrics.def and a file in sim/metrics/. */
+/* A family of metrics: a row of sim/observe/measure/metrics.def and a file in ../metrics/. */
 #ifndef SIM_OBSERVE_MEASURE_METRIC_H
 #define SIM_OBSERVE_MEASURE_METRIC_H
 
@@ -7,9 +7,12 @@
 
 /* The time that a value is about: the whole run, or one window of it. */
 struct period {
-    uint64_t from_ns, to_ns; /* to_ns is outside */
-    uint32_t window;         /* 0: the whole run */
+    uint64_t from_ns, to_ns;     /* to_ns is outside */
+    uint32_t window;             /* 0: the whole run */
+    uint32_t from_mark, to_mark; /* see `mark` below; only a window has a from_mark */
 };
+
+#define ALL_ROWS UINT32_MAX
 
 struct family {
     const struct metric *metrics;
@@ -21,13 +24,16 @@ struct family {
     const uint32_t *row_needs; /* [count]: what single metrics need besides; or NULL */
     const uint8_t *kinds;      /* records that it wants to see */
     uint64_t messages;         /* of records of messages: only these kinds, a bit each; 0: all */
+    /* Rows that leave out the extra time, a bit each, or ALL_ROWS. These are the counts of traffic,
+     * the rates and the shares of time, which must not depend on how long a run took to settle. */
+    uint32_t rows_at_duration;
     size_t state_size;
     /* `state` is zeroed memory the first time, and what the last run left in it later. */
     void (*open)(void *state, const struct cluster_state *cluster);
     void (*observe)(void *state, const struct cluster_state *cluster, const struct record *record);
     /* The run is over, and the last mark is still to come. */
     void (*finish)(void *state, const struct cluster_state *cluster);
-    /* Window edges and the run's end are marks, counted from 0 in the order of time. */
+    /* Window edges, the duration and the run's end are marks, numbered in the order of time. */
     void (*mark)(void *state, const struct cluster_state *cluster, uint32_t mark);
     struct value (*value)(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period);
@@ -56,19 +62,13 @@ struct tally {
 void tally_open(struct tally *tally, uint32_t width);
 void tally_mark(struct tally *tally, uint32_t mark);
 /* How much `which` grew within the period. */
-struct value tally_value(const struct tally *tally, const struct measures *measures, uint32_t which,
-                         const struct period *period);
+struct value tally_value(const struct tally *tally, uint32_t which, const struct period *period);
 /* What `which` was at the end of the period. */
-struct value tally_at_end(const struct tally *tally, const struct measures *measures,
-                          uint32_t which, const struct period *period);
+struct value tally_at_end(const struct tally *tally, uint32_t which, const struct period *period);
 void tally_close(struct tally *tally);
 
 /* What a family has kept of the run. */
 const void *measures_state(const struct measures *measures, const struct family *family);
-
-/* The marks at which a period begins (UINT32_MAX: at the start) and ends. */
-void measures_marks(const struct measures *measures, const struct period *period, uint32_t *begin,
-                    uint32_t *end);
 
 static inline struct value value_of(double number)
 {

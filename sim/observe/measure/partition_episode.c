@@ -80,7 +80,7 @@ static void end(struct partition_episodes *episodes, uint32_t partition, uint64_
     struct partition_state *state = &episodes->states[partition];
     struct partition_episode *episode = last(episodes, partition);
     go_on(episodes, partition);
-    state->open = false;
+    state->open = state->stuck = false;
     episode->end_ns = now_ns;
     episode->leader = state->leader;
     episode->outcome = (uint8_t)outcome;
@@ -107,6 +107,38 @@ static enum leader_state state_of_leader(struct partition_episodes *episodes,
                                       : leader_state(&episodes->health, cluster, &group);
 }
 
+/* Keeps an episode open for as long as the leader cannot acknowledge. An election that leaves the
+ * partition with such a leader has not ended the outage. */
+static void review_stuck(struct partition_episodes *episodes, uint32_t partition, bool failed,
+                         uint64_t now_ns)
+{
+    struct partition_state *state = &episodes->states[partition];
+    struct partition_episode *episode = last(episodes, partition);
+    if (!failed && state->stuck && state->agreed == state->leader)
+        end(episodes, partition, now_ns,
+            episode->lost == state->leader ? PARTITION_RESUMED : PARTITION_ELECTED);
+    if (!failed || state->open)
+        return;
+    if (partition_open_gap(episodes, partition)) {
+        episode->outcome = PARTITION_OPEN;
+        episode->end_ns = UINT64_MAX;
+        episode->leader = 0;
+    } else {
+        begin(episodes, partition, PARTITION_LOST_STUCK, now_ns);
+    }
+    state->open = state->stuck = true;
+}
+
+/* The leader is lost to a fault that began at `fault_ns`. If that fault had made it stuck, the open
+ * episode is an ordinary failover after all. */
+static void name_cause(struct partition_episodes *episodes, uint32_t partition,
+                       enum partition_cause cause, uint64_t fault_ns)
+{
+    struct partition_episode *episode = last(episodes, partition);
+    if (episode->cause == PARTITION_LOST_STUCK && fault_ns <= episode->begin_ns)
+        episode->cause = (uint8_t)cause;
+}
+
 /* Ends the partition's gap, begins one, or both. `by_fault`: a fault began or ended, and no
  * leader, ISR or process is new. */
 static void review(struct partition_episodes *episodes, const struct cluster_state *cluster,
@@ -116,6 +148,7 @@ static void review(struct partition_episodes *episodes, const struct cluster_sta
     if (!state->leader)
         return;
     enum leader_state leader = state_of_leader(episodes, cluster, partition);
+    review_stuck(episodes, partition, leader == LEADER_FAILED, cluster->now_ns);
     struct partition_gap next = {.from_ns = cluster->now_ns,
                                  .to_ns = NS_MAX,
                                  .since_ns = cluster->now_ns,
@@ -231,7 +264,9 @@ static void decided(struct partition_episodes *episodes, const struct cluster_st
     }
     if (is_spurious(cause))
         count_spurious(episodes, state, cluster->now_ns);
-    if (state->open)
+    if (state->stuck && partition_cause_is_fault(cause))
+        name_cause(episodes, partition, cause, fault_ns);
+    if (state->open && !state->stuck)
         return;
     state->decided_ns = cluster->now_ns;
     state->fault_ns = fault_ns;
@@ -304,7 +339,12 @@ static void changed(struct partition_episodes *episodes, const struct cluster_st
         episode->elected_ns = cluster->now_ns;
     if (is_kept(state, record->peer)) {
         state->epoch = state->agreed_epoch;
-        end(episodes, partition, cluster->now_ns, PARTITION_KEPT);
+        /* A leader that had failed or was deposed has had an outage. It ends when that leader
+         * takes over in the new epoch or, without epochs, as soon as it works. */
+        if (episode->stopped_ns == UINT64_MAX)
+            end(episodes, partition, cluster->now_ns, PARTITION_KEPT);
+        else if (!cluster->scenario->elector->epochs)
+            state->stuck = true;
     }
     if (first && cluster_knows(cluster, KNOWS_REPLICAS))
         partition_publish(episodes, cluster, state->episode);
@@ -342,6 +382,8 @@ static void left(struct partition_episodes *episodes, const struct cluster_state
         begin(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     else if (!state->open)
         begin_decided(episodes, partition, cluster->now_ns);
+    else if (!cluster->nodes[record->node]->running)
+        name_cause(episodes, partition, PARTITION_LOST_CRASH, cluster->now_ns);
     stop(episodes, partition);
 }
 

@@ -2,8 +2,9 @@
  * leader away, who decided, and how long each part took.
  *
  * A partition is led while the broker that took it over last runs and believes that it leads. That
- * leader works while it can also acknowledge. An episode is a time in which a leader is lost or
- * replaced; a gap is any time without a working leader, in an episode or not. */
+ * leader works while it can also acknowledge. An episode is a time in which a leader is lost, stuck
+ * or replaced. A gap is any time without acknowledgements, also while the leader waits for
+ * followers. */
 #ifndef SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 #define SIM_OBSERVE_MEASURE_PARTITION_EPISODE_H
 
@@ -26,7 +27,9 @@
     X(MANUAL, "manual", "by hand", "an operator requested an election or a reassignment")          \
     X(UNPLANNED, "unplanned", "unplanned",                                                         \
       "its leader stepped down without a decision by the elector")                                 \
-    X(STOP, "stop", "stop", "its leader received SIGTERM")
+    X(STOP, "stop", "stop", "its leader received SIGTERM")                                         \
+    X(STUCK, "stuck", "stuck",                                                                     \
+      "its leader could not acknowledge writes, which by itself started no election")
 
 enum partition_cause {
 #define X(id, name, words, help) PARTITION_LOST_##id,
@@ -45,12 +48,9 @@ const char *partition_cause_help(enum partition_cause cause);
 static inline bool partition_cause_is_fault(enum partition_cause cause)
 {
     return cause == PARTITION_LOST_CRASH || cause == PARTITION_LOST_PAUSE ||
-           cause == PARTITION_LOST_ISOLATE || cause == PARTITION_LOST_SESSION;
+           cause == PARTITION_LOST_ISOLATE || cause == PARTITION_LOST_SESSION ||
+           cause == PARTITION_LOST_STUCK;
 }
-
-/* The fault that took leaders away most often; without any, the most frequent other cause; START:
- * no leader ever changed. */
-enum partition_cause partition_usual_cause(const uint64_t counts[PARTITION_CAUSE_COUNT]);
 
 enum partition_outcome {
     PARTITION_OPEN,
@@ -76,6 +76,13 @@ struct partition_episode {
     uint8_t outcome;       /* enum partition_outcome */
     bool brokers_unseen;   /* published_ns cannot be observed, so convergence ends at end_ns */
 };
+
+/* The re-election of a working leader is no outage. Nor is a first election that has ended. */
+static inline bool partition_episode_is_outage(const struct partition_episode *episode)
+{
+    return episode->outcome != PARTITION_KEPT &&
+           (episode->cause != PARTITION_LOST_START || episode->outcome == PARTITION_OPEN);
+}
 
 /* When a new leader led and all brokers knew it; UINT64_MAX: not reached. */
 static inline uint64_t partition_converged_ns(const struct partition_episode *episode)
@@ -121,6 +128,7 @@ struct partition_state {
     uint8_t decided_cause;              /* enum partition_cause */
     bool led;                           /* that broker has not left it */
     bool open, stopped;                 /* in an episode; it is not led */
+    bool stuck;                         /* the episode ends as soon as the present leader works */
     bool under_replicated, under_min_isr, offline;
     bool ignored; /* see of_offsets; such a partition has no leader, episode or gap here */
 };

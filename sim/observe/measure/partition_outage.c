@@ -108,12 +108,25 @@ static struct partition_outage outage_from_stall(struct stall stall, uint32_t pa
                                      .open = stall.open};
 }
 
-/* Returns false if the partition kept its leader, or if this is its first election, at startup, and
- * that election has ended. Any other failover counts as an outage. */
-static bool is_outage(const struct partition_episode *failover)
+bool partition_episode_is_write_stall(const struct measures *measures,
+                                      const struct partition_episode *episode)
 {
-    return failover->outcome != PARTITION_KEPT &&
-           (failover->cause != PARTITION_LOST_START || failover->outcome == PARTITION_OPEN);
+    if (episode->cause != PARTITION_LOST_STUCK || episode->outcome == PARTITION_ELECTED)
+        return false;
+    const struct partition_episodes *all = measures_state(measures, &family_partitions);
+    const struct partition_state *state = &all->states[episode->partition];
+    const struct partition_outage stuck = outage_from_failover(measures, episode);
+    if (stuck.open && (state->stopped || state->agreed != episode->lost))
+        return false;
+    const struct service *service = measures_service(measures);
+    for (size_t i = 0; i < service->wait_count; i++) {
+        const struct service_wait *wait = &service->waits[i];
+        const struct partition_outage stall = {.from_ns = wait->from_ns, .to_ns = wait->to_ns};
+        if (wait->flow.kind == FLOW_PARTITION && wait->flow.number == episode->partition &&
+            !wait->first && 2 * overlap_ns(&stuck, &stall) > stuck.length_ns)
+            return true;
+    }
+    return false;
 }
 
 /* Moves each leader loss ahead of the producer waits that it mostly overlaps, because the loss
@@ -212,11 +225,12 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
         struct partition_outage loss = outage_from_failover(measures, &losses.failovers[i]);
         struct partition_outage wait =
             outage_from_stall(partition_longest_wait(measures, loss.partition), loss.partition);
-        if (is_loss_part_of_longer_wait(&loss, &wait))
+        if (is_loss_part_of_longer_wait(&loss, &wait) ||
+            partition_episode_is_write_stall(measures, loss.episode))
             continue;
         losses.earlier[i] = losses.latest[loss.partition];
         losses.latest[loss.partition] = i + 1;
-        if (is_outage(loss.episode))
+        if (partition_episode_is_outage(loss.episode))
             count = merge_or_insert_outage(outages, count, loss, open_first);
     }
     count = add_waits_despite_leader(&losses, outages, count, open_first);

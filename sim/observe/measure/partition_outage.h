@@ -31,6 +31,11 @@ uint32_t measures_partition_outages(const struct measures *measures, bool open_f
  * (from_ns to to_ns) then took longer than the time without a working leader (length_ns). */
 bool partition_failover_exceeds_outage(const struct partition_outage *outage);
 
+/* Returns true if a stuck leader kept its leadership while a producer waited. The list then has the
+ * producer's wait instead of this episode, because the wait also shows where records were held. */
+bool partition_episode_is_write_stall(const struct measures *measures,
+                                      const struct partition_episode *episode);
+
 /* Returns true if this partition failover is one of those that were merged into the outage. */
 bool partition_outage_includes(const struct partition_outage *outage,
                                const struct partition_episode *failover);

@@ -37,19 +37,6 @@ const char *partition_cause_help(enum partition_cause cause)
     return all[cause];
 }
 
-enum partition_cause partition_usual_cause(const uint64_t counts[PARTITION_CAUSE_COUNT])
-{
-    enum partition_cause usual = PARTITION_LOST_START;
-    for (enum partition_cause cause = usual + 1; cause < PARTITION_CAUSE_COUNT; cause++) {
-        bool fault = partition_cause_is_fault(cause);
-        bool before =
-            fault != partition_cause_is_fault(usual) ? fault : counts[cause] > counts[usual];
-        if (counts[cause] && (before || usual == PARTITION_LOST_START))
-            usual = cause;
-    }
-    return usual;
-}
-
 /* ---- published: every running broker that the Raft leader can reach has applied it ---- */
 
 /* Without a working leader nobody is excused. `serving` learns of a fault only after us. */

@@ -14,11 +14,21 @@ bool statistic_known(const char *statistic)
     return percentile_parse(statistic, &share, &of);
 }
 
+struct samples samples_of_requests(const struct time_counts *requests)
+{
+    return (struct samples){.count =
+                                (uint32_t)min_u64(requests->total - requests->unended, UINT32_MAX),
+                            .unended = (uint32_t)min_u64(requests->unended, UINT32_MAX),
+                            .requests = requests};
+}
+
 static struct value at_rank(const struct samples *samples, uint64_t rank)
 {
-    if (rank == 0 || rank > samples->count)
+    const struct time_counts *requests = samples->requests;
+    if (rank == 0 || rank > (requests ? requests->total - requests->unended : samples->count))
         return (struct value){0};
-    return (struct value){true, samples->items[rank - 1]};
+    return (struct value){true,
+                          requests ? time_counts_at_ms(requests, rank) : samples->items[rank - 1]};
 }
 
 static struct value mean_of(const struct samples *samples)
@@ -26,6 +36,11 @@ static struct value mean_of(const struct samples *samples)
     if (samples->count == 0 || samples->unended > 0)
         return (struct value){0};
     double sum = 0;
+    if (samples->requests) {
+        for (size_t i = 0; i < samples->requests->size; i++)
+            sum += time_counts_bucket_ms(i) * (double)samples->requests->counts[i];
+        return (struct value){true, sum / (double)samples->requests->total};
+    }
     for (uint32_t i = 0; i < samples->count; i++)
         sum += samples->items[i];
     return (struct value){true, sum / samples->count};
@@ -33,7 +48,8 @@ static struct value mean_of(const struct samples *samples)
 
 struct value sample_statistic(const struct samples *samples, const char *statistic)
 {
-    uint64_t all = (uint64_t)samples->count + samples->unended;
+    uint64_t all =
+        samples->requests ? samples->requests->total : (uint64_t)samples->count + samples->unended;
     if (!statistic || strcmp(statistic, "max") == 0)
         return samples->unended > 0 ? (struct value){0} : at_rank(samples, all);
     if (strcmp(statistic, "min") == 0)

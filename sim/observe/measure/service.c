@@ -5,6 +5,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
+#include "sim/observe/measure/partition_episode.h"
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
 enum { FAILING_ONE_IN = 20 };
@@ -188,8 +189,15 @@ static void on_client_request(struct service *service, struct flow_id id)
     begin_request(service, &client->flow, id.kind, client->asked_ns);
 }
 
+/* The share of failed requests must not depend on how long the run took to settle. */
+static bool is_counted(const struct service *service, uint64_t sent_ns)
+{
+    const struct scenario *scenario = service->cluster->scenario;
+    return sent_ns <= scenario->duration_ns || !scenario->duration_given;
+}
+
 /* Counts a successful request. Ends the client's current wait, and adds it to the statistics. */
-static void on_client_success(struct service *service, struct flow_id id)
+static void on_client_success(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
@@ -203,7 +211,7 @@ static void on_client_success(struct service *service, struct flow_id id)
     client->flow.since_ns = NS_MAX;
     client->flow.served = true;
     client->flow.pending--;
-    client->succeeded++;
+    client->succeeded += is_counted(service, sent_ns);
     client->failing_credit -= client->failing_credit > 0;
 }
 
@@ -225,7 +233,7 @@ static void on_client_reply(struct service *service, struct flow_id id, uint32_t
     struct client_flow *client = mutable_client_flow(service, id);
     client->skipped |= sequence > client->next_sequence;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
-    on_client_success(service, id);
+    on_client_success(service, id, sent_ns);
     record_client_latency(service, id, sent_ns);
 }
 
@@ -235,7 +243,7 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
 {
     struct client_flow *client = mutable_client_flow(service, id);
     client->flow.pending--;
-    client->failed++;
+    client->failed += is_counted(service, sent_ns);
     client->failed_ns = service->cluster->now_ns;
     if (!client->failing_credit) {
         client->failing = (struct stretch){0};
@@ -349,7 +357,8 @@ static void observe_record_stored(void *state, const struct cluster_state *clust
     const struct produced *produced =
         produced_at(cluster->brokers, replica_record_at(replica, record->value)->record);
     if (produced->acks == ACKS_NONE)
-        on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS});
+        on_client_success(state, (struct flow_id){produced->client, FLOW_COMMANDS},
+                          produced->first_ns);
 }
 
 /* Updates the waits, failures and latencies of a record's partition and producer, when the record
@@ -571,7 +580,7 @@ static void on_committed(struct service *service, const struct record *record)
             FLOW_COMMANDS};
         if (!id.number)
             continue;
-        on_client_success(service, id);
+        on_client_success(service, id, record->at_ns);
         struct client_flow *client = mutable_client_flow(service, id);
         if (command == client->timed_command)
             record_client_latency(service, id, client->timed_ns);
@@ -768,4 +777,22 @@ struct interval clients_longest_wait(const struct measures *measures, uint64_t f
             longest = first;
     }
     return longest;
+}
+
+uint64_t cold_start_end_ns(const struct measures *measures)
+{
+    const struct episode *elections;
+    const struct partition_episode *partitions;
+    measures_episodes(measures, &elections);
+    uint64_t end_ns = elections[0].outcome == OUTCOME_OPEN ? 0 : elections[0].end_ns;
+    for (uint32_t i = measures_partitions(measures, &partitions); i-- > 0;)
+        if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
+            end_ns = max_u64(end_ns, partitions[i].end_ns);
+    return end_ns;
+}
+
+uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind)
+{
+    return LONG_WAIT_NS + longest_request_interval_ns(plan, kind) +
+           (plan->one_at_a_time ? plan->timeout_ns : 0);
 }

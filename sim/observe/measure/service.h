@@ -179,6 +179,10 @@ const struct service *measures_service(const struct measures *measures);
 uint64_t healthy_request_limit_ns(const struct cluster_state *cluster);
 /* Returns the longest interval between two of the client's requests of this kind. */
 uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
+/* Returns when the cluster and all its partitions had their first working leaders, or 0. */
+uint64_t cold_start_end_ns(const struct measures *measures);
+/* Returns how long after the cold start the client may need for its first success. */
+uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns true if the client has stopped sending requests of this kind. */
 bool client_has_stopped_sending(const struct cluster_state *cluster, struct flow_id id);
 /* Returns when the client stops sending commands, records and reads, or NS_MAX if it never does. */

@@ -18,21 +18,20 @@ void tally_mark(struct tally *tally, uint32_t mark)
     memcpy(tally->marks + at, tally->now, tally->width * sizeof *tally->now);
 }
 
-struct value tally_value(const struct tally *tally, const struct measures *measures, uint32_t which,
-                         const struct period *period)
+static uint64_t count_at(const struct tally *tally, uint32_t which, uint32_t mark)
 {
-    uint32_t begin, end;
-    measures_marks(measures, period, &begin, &end);
-    uint64_t before = begin == UINT32_MAX ? 0 : tally->marks[(size_t)begin * tally->width + which];
-    return value_of((double)(tally->marks[(size_t)end * tally->width + which] - before));
+    return tally->marks[(size_t)mark * tally->width + which];
 }
 
-struct value tally_at_end(const struct tally *tally, const struct measures *measures,
-                          uint32_t which, const struct period *period)
+struct value tally_value(const struct tally *tally, uint32_t which, const struct period *period)
 {
-    uint32_t begin, end;
-    measures_marks(measures, period, &begin, &end);
-    return value_of((double)tally->marks[(size_t)end * tally->width + which]);
+    uint64_t before = period->window ? count_at(tally, which, period->from_mark) : 0;
+    return value_of((double)(count_at(tally, which, period->to_mark) - before));
+}
+
+struct value tally_at_end(const struct tally *tally, uint32_t which, const struct period *period)
+{
+    return value_of((double)count_at(tally, which, period->to_mark));
 }
 
 void tally_close(struct tally *tally)

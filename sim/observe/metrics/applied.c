@@ -39,7 +39,8 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    return tally_value(&((const struct applied *)state)->tally, measures, row, period);
+    (void)measures;
+    return tally_value(&((const struct applied *)state)->tally, row, period);
 }
 
 static void close(void *state)
@@ -52,6 +53,7 @@ const struct family family_applied = {
     .count = ROWS,
     .kinds = KINDS(RECORD_APPLIED, RECORD_APPLY_DISCARDED),
     .needs = KNOWS_LOGS,
+    .rows_at_duration = ALL_ROWS,
     .state_size = sizeof(struct applied),
     .open = open,
     .observe = observe,

@@ -170,6 +170,7 @@ const struct family family_availability = {
     .count = ROWS,
     .row_needs = row_needs,
     .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED, RECORD_END),
+    .rows_at_duration = 1U << AVAILABILITY | 1U << LEADERLESS_SHARE,
     .state_size = sizeof(struct availability),
     .open = open,
     .observe = observe,

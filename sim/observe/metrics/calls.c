@@ -82,17 +82,18 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
+    (void)measures;
     const struct tally *tally = &((const struct totals *)state)->tally;
     if (row == READ_SLOWEST) {
-        struct value slowest = tally_at_end(tally, measures, row, period);
+        struct value slowest = tally_at_end(tally, row, period);
         return slowest.number > 0 ? value_of(slowest.number / (double)NS_PER_MS)
                                   : (struct value){0};
     }
-    struct value value = tally_value(tally, measures, row, period);
+    struct value value = tally_value(tally, row, period);
     if (row != READ_LATENCY && row != COMMAND_LATENCY)
         return value;
     enum row counted = row == READ_LATENCY ? READS : COMMANDS;
-    double count = tally_value(tally, measures, counted, period).number;
+    double count = tally_value(tally, counted, period).number;
     return count > 0 ? value_of(value.number / count / (double)NS_PER_MS) : (struct value){0};
 }
 
@@ -107,6 +108,7 @@ const struct family family_calls = {
     .count = ROWS,
     .of_calls = true,
     .kinds = KINDS(RECORD_ANSWERED),
+    .rows_at_duration = 1U << READS | 1U << COMMANDS,
     .state_size = sizeof(struct totals),
     .open = open,
     .observe = observe,

@@ -1,10 +1,10 @@
 /* Metrics of client waits and failures, computed from the data in service.h. */
 #include <stdlib.h>
 
-#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
 
-enum row { OUTAGE, WAIT, COLD_START, UNSERVED, FAILED, SLOWEST, ROWS };
+enum row { OUTAGE, WAIT, COLD_START, UNSERVED, FAILED, SLOWEST, LATENCY, ROWS };
 
 static const struct metric metrics[] = {
     [OUTAGE] = {"client.outage_ms",
@@ -30,20 +30,11 @@ static const struct metric metrics[] = {
     [SLOWEST] = {"client.slowest_ms",
                  "latency of the slowest successful request after the cold start", UNIT_MS,
                  METRIC_RUN, WORSE_HIGHER},
+    [LATENCY] = {"request.latency_ms",
+                 "latency of each command, read or produced record after the cold start, rounded "
+                 "up to three digits. A failed request is slower than every limit",
+                 UNIT_MS, METRIC_REQUEST, WORSE_HIGHER},
 };
-
-/* Returns when the cluster and all its partitions had their first working leaders. */
-static uint64_t cold_start_end_ns(const struct measures *measures)
-{
-    const struct episode *elections;
-    const struct partition_episode *partitions;
-    measures_episodes(measures, &elections);
-    uint64_t end_ns = elections[0].outcome == OUTCOME_OPEN ? 0 : elections[0].end_ns;
-    for (uint32_t i = measures_partitions(measures, &partitions); i-- > 0;)
-        if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
-            end_ns = max_u64(end_ns, partitions[i].end_ns);
-    return end_ns;
-}
 
 struct waits_by_phase {
     uint64_t start_end_ns, retry_ns; /* end of the cold start; time until a client retries */
@@ -76,8 +67,7 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
         const struct client_plan *plan = &scenario->clients[i];
         for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
             const struct client_flow *client = &service->clients[i][kind];
-            split.retry_ns = LONG_WAIT_NS + longest_request_interval_ns(plan, kind) +
-                             (plan->one_at_a_time ? plan->timeout_ns : 0);
+            split.retry_ns = client_retry_ns(plan, kind);
             split_first_wait(&split, client->first, client->flow.served);
         }
     }
@@ -101,23 +91,19 @@ static uint64_t overlap_with_period_ns(const struct period *period, uint64_t fro
 static uint64_t highest_total_wait_ns(const struct service *service,
                                       const struct measures *measures, const struct period *period)
 {
-    const struct partition_gap *gaps;
-    size_t gap_count = measures_partition_gaps(measures, &gaps);
-    if (!gap_count && !service->wait_count)
+    if (!measures_of_topics(measures) && !service->wait_count)
         return 0;
     /* Sum the waits per client or partition and per kind of request. The extra column sums the
      * periods in which a partition could not acknowledge writes. */
     uint64_t(*sums_ns)[FLOW_KINDS + 1] = allocate(flow_array_size(service), sizeof *sums_ns);
     uint64_t most_ns = 0;
-    for (const struct service_wait *wait = service->waits;
-         wait < service->waits + service->wait_count; wait++)
-        most_ns = max_u64(most_ns, sums_ns[wait->flow.number][wait->flow.kind] +=
-                                   overlap_with_period_ns(period, wait->from_ns, wait->to_ns));
-    for (size_t i = 0; i < gap_count; i++) {
-        uint64_t to_ns = min_u64(gaps[i].to_ns, measures_end_ns(measures));
-        if (to_ns - gaps[i].since_ns >= LONG_WAIT_NS)
-            most_ns = max_u64(most_ns, sums_ns[gaps[i].partition][FLOW_KINDS] +=
-                                       overlap_with_period_ns(period, gaps[i].from_ns, to_ns));
+    for (struct outage one = {0};
+         outage_next(measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);) {
+        uint64_t *sum_ns =
+            &sums_ns[one.who.number][one.subject == OUTAGE_OF_WRITES ? FLOW_KINDS : one.who.kind];
+        if (outage_length_ns(&one) >= LONG_WAIT_NS)
+            *sum_ns += overlap_with_period_ns(period, one.from_ns, one.to_ns);
+        most_ns = max_u64(most_ns, *sum_ns);
     }
     free(sums_ns);
     return most_ns;

@@ -188,8 +188,9 @@ static void save_lag_at_window_edge(void *state, const struct cluster_state *clu
 static struct value follower_lag_metric_value(const void *state, const struct measures *measures,
                                               uint32_t row, const struct period *period)
 {
+    (void)measures;
     const struct followers *followers = state;
-    struct value kept = tally_at_end(&followers->tally, measures, row, period);
+    struct value kept = tally_at_end(&followers->tally, row, period);
     return kept.known && kept.number > 0 ? value_ms((uint64_t)kept.number - 1) : (struct value){0};
 }
 

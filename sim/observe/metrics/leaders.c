@@ -107,7 +107,7 @@ static struct value value(const void *state, const struct measures *measures, ui
         return value_ms(intervals_sum(&leaders->two, period->from_ns, period->to_ns));
     if (row == UNPLANNED || row == RESUMED)
         return value_of(count_episodes(measures, period, row == RESUMED));
-    return tally_value(&leaders->tally, measures, row, period);
+    return tally_value(&leaders->tally, row, period);
 }
 
 static void close(void *state)

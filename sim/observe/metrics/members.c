@@ -38,7 +38,8 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    return tally_value(&((const struct members *)state)->tally, measures, row, period);
+    (void)measures;
+    return tally_value(&((const struct members *)state)->tally, row, period);
 }
 
 static void close(void *state)

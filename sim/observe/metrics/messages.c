@@ -64,7 +64,8 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    return tally_value(&((const struct messages *)state)->tally, measures, row, period);
+    (void)measures;
+    return tally_value(&((const struct messages *)state)->tally, row, period);
 }
 
 static void close(void *state)
@@ -76,6 +77,7 @@ const struct family family_messages = {
     .metrics = metrics,
     .count = countof(metrics),
     .needs = KNOWS_MESSAGES,
+    .rows_at_duration = ALL_ROWS,
     .state_size = sizeof(struct messages),
     .open = open,
     .mark = mark,

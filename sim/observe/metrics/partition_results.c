@@ -24,7 +24,7 @@ static struct value partition_election_metric_value(const void *state,
                                                     const struct period *period)
 {
     const struct partition_episode *elections;
-    uint32_t all = measures_completed_partitions(measures, &elections), count = 0;
+    uint32_t all = measures_partitions(measures, &elections), count = 0;
     (void)state;
     for (const struct partition_episode *one = elections; one < elections + all; one++)
         if (period_has_episode(period, one->begin_ns))

@@ -1,6 +1,4 @@
-#include <stdlib.h>
-
-#include "sim/observe/measure/stuck_leader.h"
+#include "sim/observe/measure/outage.h"
 
 enum row {
     DETECT,
@@ -101,10 +99,9 @@ static const struct metric metrics[] = {
     [OFFLINE] = {"partition.offline_ms",
                  "time with no leader in the metadata, summed over partitions", UNIT_MS, METRIC_RUN,
                  WORSE_HIGHER},
-    [LONGEST_STUCK] = {STUCK_LEADER_METRIC,
+    [LONGEST_STUCK] = {"partition.longest_stuck_ms",
                        "longest time that a partition's leader could not acknowledge writes and "
-                       "was not being replaced; 0 if no such stall exceeded 5 s. A stall at the "
-                       "end of the run counts even if a failover would have followed",
+                       "was not being replaced",
                        UNIT_MS, METRIC_RUN, WORSE_HIGHER},
 };
 
@@ -204,26 +201,22 @@ static struct value unavailable(const struct partition_episodes *all, const stru
 }
 
 /* The wait for the first leader counts only if none came. */
-static struct value longest_outage(const struct partition_episodes *all,
-                                   const struct period *period)
+static struct value longest_outage(const struct measures *measures, const struct period *period)
 {
     uint64_t longest_ns = 0;
-    for (uint32_t partition = 0; partition < all->partition_count; partition++)
-        if (!all->states[partition].leader && !all->states[partition].ignored)
-            return value_ms(period->to_ns - period->from_ns);
-    for (size_t i = 0; i < all->gap_count; i++)
-        longest_ns =
-            max_u64(longest_ns, within_ns(all->gaps[i].since_ns, all->gaps[i].to_ns, period));
+    for (struct outage one = {0};
+         outage_next(measures, OUTAGES_OF(PARTITION) | OUTAGES_OF(WRITES), &one);)
+        if (one.subject == OUTAGE_OF_WRITES || one.cold_start)
+            longest_ns = max_u64(longest_ns, within_ns(one.from_ns, one.to_ns, period));
     return value_ms(longest_ns);
 }
 
 static struct value longest_stuck(const struct measures *measures, const struct period *period)
 {
     uint64_t longest_ns = 0;
-    struct interval *stuck;
-    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++)
-        longest_ns = max_u64(longest_ns, within_ns(stuck[i].from_ns, stuck[i].to_ns, period));
-    free(stuck);
+    for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);)
+        if (one.failover->cause == PARTITION_LOST_STUCK)
+            longest_ns = max_u64(longest_ns, within_ns(one.from_ns, one.to_ns, period));
     return value_ms(longest_ns);
 }
 
@@ -234,14 +227,12 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == UNAVAILABLE)
         return unavailable(state, period);
     if (row == LONGEST_OUTAGE)
-        return longest_outage(state, period);
+        return longest_outage(measures, period);
     if (row == LONGEST_STUCK)
         return longest_stuck(measures, period);
     if (row == LEADERLESS)
-        return tally_at_end(tally, measures, COUNT_LEADERLESS, period);
-    struct value value = tally_value(tally, measures, count_of(row), period);
-    if (row == LEADER_CHANGES && period->window == 0)
-        value.number += measures_late_changes(measures);
+        return tally_at_end(tally, COUNT_LEADERLESS, period);
+    struct value value = tally_value(tally, count_of(row), period);
     if (row == UNDER_REPLICATED || row == UNDER_MIN_ISR || row == OFFLINE)
         value.number /= (double)NS_PER_MS;
     if (row == PROPOSAL_RATE && period->to_ns == period->from_ns)
@@ -266,6 +257,7 @@ const struct family family_partitions = {
                    RECORD_PARTITION_LEFT, RECORD_ELECTOR_NOTE, RECORD_METADATA_PROPOSED,
                    RECORD_BROKER_FENCED, RECORD_APPENDED, RECORD_ACKED, RECORD_APPLIED,
                    PARTITION_HEALTH_RECORDS),
+    .rows_at_duration = 1U << PROPOSALS | 1U << PROPOSAL_RATE | 1U << UNDER_REPLICATED,
     .state_size = sizeof(struct partition_episodes),
     .open = partition_episodes_open,
     .observe = partition_episodes_observe,

@@ -27,16 +27,17 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
+    (void)measures;
     static const enum produce_count counts[ROWS] = {[ACKED] = COUNT_ACKED,
                                                     [UNKNOWN] = COUNT_UNKNOWN,
                                                     [LOST] = COUNT_LOST,
                                                     [CONFLICTING] = COUNT_CONFLICTING,
                                                     [LATENCY] = COUNT_WAITED_NS};
     const struct tally *tally = &((const struct partition_logs *)state)->tally;
-    struct value value = tally_value(tally, measures, counts[row], period);
+    struct value value = tally_value(tally, counts[row], period);
     if (row != LATENCY)
         return value;
-    double acked = tally_value(tally, measures, COUNT_ACKED, period).number;
+    double acked = tally_value(tally, COUNT_ACKED, period).number;
     return acked > 0 ? value_of(value.number / acked / (double)NS_PER_MS) : (struct value){0};
 }
 
@@ -48,6 +49,7 @@ const struct family family_produce = {
     .row_needs = row_needs,
     .of_topics = true,
     .kinds = KINDS(RECORD_APPENDED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_PARTITION_LED),
+    .rows_at_duration = 1U << ACKED,
     .state_size = sizeof(struct partition_logs),
     .open = partition_logs_open,
     .observe = partition_logs_observe,

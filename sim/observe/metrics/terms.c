@@ -117,7 +117,7 @@ static struct value value(const void *state, const struct measures *measures, ui
     if (row == CAMPAIGNS)
         return count_campaigns(measures, period);
     for (uint32_t i = 0; i < all; i++)
-        if (period->window == 0 || period_has(period, terms[i].at_ns))
+        if (period->window ? period_has(period, terms[i].at_ns) : terms[i].at_ns <= period->to_ns)
             count += counts(&terms[i], (enum row)row);
     if (row != PER_MINUTE)
         return value_of(count);
@@ -134,6 +134,7 @@ const struct family family_terms = {
     .metrics = metrics,
     .count = ROWS,
     .kinds = KINDS(RECORD_TERM, RECORD_STARTED),
+    .rows_at_duration = 1U << PER_MINUTE,
     .state_size = sizeof(struct terms),
     .open = open,
     .observe = observe,

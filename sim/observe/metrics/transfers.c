@@ -52,8 +52,7 @@ static struct value value(const void *state, const struct measures *measures, ui
                           const struct period *period)
 {
     const struct transfers *transfers = state;
-    return row == DONE ? count_done(measures, period)
-                       : tally_value(&transfers->tally, measures, row, period);
+    return row == DONE ? count_done(measures, period) : tally_value(&transfers->tally, row, period);
 }
 
 static void close(void *state)

@@ -42,7 +42,8 @@ static void mark(void *state, const struct cluster_state *cluster, uint32_t mark
 static struct value value(const void *state, const struct measures *measures, uint32_t row,
                           const struct period *period)
 {
-    return tally_value(&((const struct work *)state)->tally, measures, row, period);
+    (void)measures;
+    return tally_value(&((const struct work *)state)->tally, row, period);
 }
 
 static void close(void *state)
@@ -57,6 +58,7 @@ const struct family family_work = {
     .count = ROWS,
     .row_needs = row_needs,
     .kinds = KINDS(RECORD_PROPOSED, RECORD_COMMITTED),
+    .rows_at_duration = ALL_ROWS,
     .state_size = sizeof(struct work),
     .open = open,
     .observe = observe,

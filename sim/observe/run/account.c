@@ -7,11 +7,6 @@
 
 /* ---- which harms the scenario expects ---- */
 
-static bool is_upper_bound(const struct bound *bound)
-{
-    return bound->op == BOUND_LE || bound->op == BOUND_LT;
-}
-
 static bool is_expectation_metric_in(const char *list, const struct expectation *expectation)
 {
     return metric_list_contains(list, expectation->metric) ||
@@ -24,59 +19,6 @@ bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectati
     const struct harm *harm = harm_at(id);
     return harm->kind == HARM_STATE && bound->time && is_upper_bound(bound) &&
            is_expectation_metric_in(harm->counts_in, expectation);
-}
-
-/* Returns true if more simulated time could increase the expectation's metric. A metric of one
- * failover phase cannot grow once that phase has ended, even if the failover has not. */
-static bool can_metric_still_grow(const struct run *run, const struct expectation *expectation)
-{
-    struct metric_ref ref;
-    const char *statistic;
-    bool known = expectation_resolve(expectation, &ref, &statistic);
-    must(known);
-    return ref.metric->kind == METRIC_RUN ||
-           measure_samples(run->measures, &ref, expectation->window).unended > 0;
-}
-
-bool objective_counts_stuck_leaders(const struct metric_ref *ref)
-{
-    /* The metric must measure a partition's whole failover time, and must not be limited to one
-     * cause. */
-    if (ref->metric->kind == METRIC_PARTITION)
-        return !ref->one_cause &&
-               metric_list_contains("failover_ms total_ms acked_ms", ref->metric->name);
-    return metric_list_contains("failover_ms", ref->metric->name);
-}
-
-/* Returns true if `bound` of the objective limits how long a partition's leader may be stuck. */
-static bool bound_limits_stuck_time(const struct expectation *objective, const struct bound *bound)
-{
-    struct metric_ref ref;
-    const char *statistic;
-    return bound->time && is_upper_bound(bound) &&
-           expectation_resolve(objective, &ref, &statistic) && objective_counts_stuck_leaders(&ref);
-}
-
-uint64_t longest_allowed_harm_duration_ns(const struct run *run, enum harm_id id)
-{
-    const struct scenario *scenario = run->scenario;
-    const struct expectations *const lists[] = {&scenario->expect, &scenario->sweep_expect,
-                                                &scenario->objectives};
-    double largest_ms = 0;
-    for (size_t list = 0; list < countof(lists); list++)
-        for (uint32_t i = 0; i < lists[list]->count; i++) {
-            const struct expectation *expectation = &lists[list]->items[i];
-            bool counts_stuck = id == HARM_partitions_down && lists[list] == &scenario->objectives;
-            for (uint32_t b = 0; b < expectation->bound_count; b++) {
-                const struct bound *bound = &expectation->bounds[b];
-                if (bound->number > largest_ms &&
-                    ((bound_limits_harm_time(id, expectation, bound) &&
-                      can_metric_still_grow(run, expectation)) ||
-                     (counts_stuck && bound_limits_stuck_time(expectation, bound))))
-                    largest_ms = bound->number;
-            }
-        }
-    return largest_ms * NS_PER_MS < (double)NS_MAX ? (uint64_t)(largest_ms * NS_PER_MS) : NS_MAX;
 }
 
 /* Returns true if the expectation checks the metric that measures this harm directly, such as
@@ -163,14 +105,12 @@ static bool expectation_tolerates_harm(const struct run *run, enum harm_id id,
                                        const struct expectation_result *finding)
 {
     const double rounding_ms = 1e-3;
-    struct harm_sign whole = run->account.signs[id];
-    whole.length_ns += run->account.lasted_on_ns[id];
     if (!finding->bound || !is_upper_bound(finding->bound) || finding->at_least ||
         harms_have(run->account.open, id) ||
         !(is_expectation_metric_in(harm_at(id)->counts_in, finding->expectation) ||
           is_expectation_metric_in(harm_at(id)->expected_through.limit, finding->expectation)))
         return false;
-    double share = harm_size_in_unit_of(&whole, finding->bound),
+    double share = harm_size_in_unit_of(&run->account.signs[id], finding->bound),
            seen = finding->got.number + rounding_ms;
     return (!finding->bound->time && is_on_harm_metric(id, finding->expectation)) ||
            seen >= share || (finding->bound->number >= share && seen >= share / 2);
@@ -187,7 +127,44 @@ static uint32_t harms_expected_by_name(const struct scenario *scenario)
      * outage would count as long. */
     if (harms_have(named, HARM_not_survived))
         named |= HARM_BIT(long_outage) | HARM_BIT(client_outage);
+    /* An outage that may last for ever may also end, for example in the extra time. */
+    if (named & (HARM_BIT(no_leader) | HARM_BIT(partitions_down)))
+        named |= HARM_BIT(long_outage);
+    if (harms_have(named, HARM_clients_unserved))
+        named |= HARM_BIT(client_outage);
     return named | (harms_implied(named) & OUTAGE_DETAILS);
+}
+
+/* Returns true for a check such as "leaders.count": "== 0" or "startup.total_ms": "== null". */
+static bool requires_absence(const struct implicit_expectations *by,
+                             const struct expectation *check)
+{
+    if (check->bounds->op == BOUND_NULL)
+        return is_expectation_metric_in(by->null, check);
+    return is_expectation_metric_in(by->zero, check) && bound_holds(check->bounds, value_of(0)) &&
+           !bound_holds(check->bounds, value_of(1));
+}
+
+bool ends_in_expected_outage(const struct run *run, const struct harm_view *view)
+{
+    if (!run->scenario->expected_harms.count && !run->scenario->expect.count)
+        return false;
+    uint32_t named = harms_expected_by_name(run->scenario);
+    if (harms_have(named, HARM_partitions_down)) {
+        const struct harm_sign down = harm_detect(HARM_partitions_down, view);
+        if (down.length_ns > down.limit_ns && !run->scenario->elector->build)
+            return true;
+    }
+    if (health_of(run->cluster)->serving || run->cluster->now_ns > run->duration_ns)
+        return false;
+    const struct implicit_expectations *by = &harm_at(HARM_no_leader)->expected_through;
+    for (uint32_t i = 0; i < run->scenario->expect.count; i++) {
+        const struct expectation *check = &run->scenario->expect.items[i];
+        if (check->word ? run->liveness.absent && matches_key_and_value_prefix(by->word, check)
+                        : !check->window && requires_absence(by, check))
+            return true;
+    }
+    return harms_have(named, HARM_no_leader);
 }
 
 /* Returns the subset of `harms` that the scenario expects, including those that an expected harm
@@ -209,39 +186,13 @@ static uint32_t expected_harms_among(const struct run *run, uint32_t harms)
 
 /* ---- which harms the run has ---- */
 
-void account_detect_harms(struct run *run)
+/* A condition that outlasts the extra time is a harm. If `until` stopped the run without waiting
+ * for it, it is one only once it exceeds its limit. */
+static bool is_lasting_condition_a_harm(const struct run *run, const struct harm_sign *sign)
 {
-    struct account *account = &run->account;
-    const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    /* A run that was stopped early, for example by a limit, has no final state to judge. */
-    bool has_end =
-        run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
-    account->harms = account->open = account->expected = account->from_sequel = 0;
-    account->ran_on_ns = 0;
-    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
-        bool is_state = harm_at(id)->kind == HARM_STATE;
-        account->signs[id] = is_state && !has_end ? (struct harm_sign){0} : harm_detect(id, &view);
-        account->lasted_on_ns[id] = 0;
-        if (account->signs[id].count)
-            *(is_state ? &account->open : &account->harms) |= 1U << id;
-    }
-    account->open_at_end = account->open;
-    if (account->open)
-        account->expected = expected_harms_among(run, account->harms | account->open);
-}
-
-/* Returns true if a condition that was still going on at the end of the run, such as a missing
- * leader, counts as a harm. It counts in two cases:
- * - It lasted longer than its kind of harm allows (limit_ns).
- * - It was never seen to end, and is not so short as to be normal (ordinary_ns). This case does not
- *   apply if the scenario's "until" stopped the run while the cluster could still recover. */
-static bool is_ongoing_condition_a_harm(const struct run *run, enum harm_id id)
-{
-    const struct account *account = &run->account;
-    const struct harm_sign *result = &account->signs[id];
-    uint64_t length_ns = result->length_ns + account->lasted_on_ns[id];
-    bool in_doubt = harms_have(account->open, id) && (run->end != RUN_UNTIL || result->stuck);
-    return length_ns > result->limit_ns || (in_doubt && length_ns >= result->ordinary_ns);
+    bool awaited = run->end != RUN_UNTIL ||
+                   (cluster_knows(run->cluster, KNOWS_EVENTS) && !run_stops_at_failover(run));
+    return awaited || sign->permanent || sign->length_ns > sign->limit_ns;
 }
 
 /* Returns true if the user's objective, instead of raftsim's built-in time limit, decides whether
@@ -264,7 +215,7 @@ static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id
     const struct samples samples = measure_samples(run->measures, &ref, 0);
     bool seen = samples.unended ||
                 sample_statistic(&samples, NULL).number >= value_ms(length_ns / 2).number;
-    struct value whole = value_ms(length_ns + account->lasted_on_ns[id]);
+    struct value whole = value_ms(length_ns);
     for (const struct bound *limit = objective->bounds;
          limit < objective->bounds + objective->bound_count; limit++)
         if (limit->time && is_upper_bound(limit) &&
@@ -278,12 +229,12 @@ static bool objective_replaces_harm_limit(const struct run *run, enum harm_id id
  * while such an outage is still going on. */
 static void drop_harms_covered_by_objectives(struct run *run)
 {
-    const uint32_t timed = HARM_BIT(no_leader) | HARM_BIT(partitions_down) |
-                           HARM_BIT(clients_unserved) | HARM_BIT(long_outage) |
-                           HARM_BIT(client_outage) | HARM_BIT(backlog);
+    const uint32_t timed = HARM_BIT(long_outage) | HARM_BIT(client_outage) | HARM_BIT(backlog);
+    const uint32_t unended =
+        HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved);
     const struct expectations *objectives = &run->scenario->objectives;
     struct account *account = &run->account;
-    if (!objectives->count || account->harms & account->open & timed)
+    if (!objectives->count || account->harms & unended)
         return;
     for (uint32_t left = account->harms & timed; left; left &= left - 1)
         for (uint32_t i = 0; i < objectives->count; i++)
@@ -292,21 +243,33 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
-void account_finalize_harms(struct run *run)
+void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
-    for (uint32_t left = account->open_at_end; left; left &= left - 1)
-        if (is_ongoing_condition_a_harm(run, harms_first_in_table(left)))
-            account->harms |= 1U << harms_first_in_table(left);
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    /* A run that was stopped early, for example by a limit, has no final state to judge. */
+    bool has_end =
+        run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
+    account->harms = account->open = 0;
+#pragma GCC unroll 32
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        bool is_state = harm_at(id)->kind == HARM_STATE;
+        struct harm_sign *sign = &account->signs[id];
+        *sign = is_state && !has_end ? (struct harm_sign){0} : harm_detect(id, &view);
+        if (!harm_is_present(sign))
+            continue;
+        account->open |= (uint32_t)is_state << id;
+        if (!is_state || is_lasting_condition_a_harm(run, sign))
+            account->harms |= 1U << id;
+    }
     drop_harms_covered_by_objectives(run);
-    /* If clients went on waiting after the end of the run, clients-unserved stays more serious than
-     * long-outage, however long the outage was. A cost_ns of 0 turns off the comparison of their
-     * lengths. */
-    if (account->lasted_on_ns[HARM_clients_unserved])
-        account->signs[HARM_clients_unserved].cost_ns = 0;
     account->outweighed =
         account->harms ? harms_ranked_below_long_outage(account->harms, account->signs) : 0;
-    account->expected = account->harms ? expected_harms_among(run, account->harms) : 0;
+}
+
+void account_find_expected(struct run *run)
+{
+    run->account.expected = run->account.harms ? expected_harms_among(run, run->account.harms) : 0;
 }
 
 uint32_t run_partition_outages(const struct run *run,
@@ -319,43 +282,11 @@ uint32_t run_partition_outages(const struct run *run,
 
 /* ---- text ---- */
 
-/* Describes a client wait that became too long only when the simulation was continued past the end
- * of the run, and returns true. Appends nothing and returns false if there is no such wait. The
- * same goes if the harm found at the end of the run already names that client. */
-static bool describe_wait_after_run_end(const struct run *run, struct text *text)
-{
-    const enum harm_id id = HARM_clients_unserved;
-    const struct account *account = &run->account;
-    if (!account->lasted_on_ns[id] || !harms_have(account->open, id) ||
-        account->signs[id].length_ns > account->signs[id].limit_ns)
-        return false;
-    const struct harm_view view = harm_view_of(run->sequel->cluster, run->sequel->measures);
-    const struct harm_sign later = harm_detect(id, &view);
-    if (later.length_ns < account->lasted_on_ns[id] || later.subject == account->signs[id].subject)
-        return false;
-    harm_at(id)->text(&view, &later, text);
-    text_add(text, ", including %s after the run ended",
-             short_span(account->lasted_on_ns[id]).text);
-    return true;
-}
-
 void account_harm_text(const struct run *run, enum harm_id id, struct text *text)
 {
-    const struct account *account = &run->account;
-    const struct run *seen_in = harms_have(account->from_sequel, id) ? run->sequel : run;
-    const struct harm_view view = harm_view_of(seen_in->cluster, seen_in->measures);
-    must(harms_have(account->harms, id));
-    if (id == HARM_clients_unserved && describe_wait_after_run_end(run, text))
-        return;
-    harm_at(id)->text(&view, &account->signs[id], text);
-    if (seen_in != run)
-        text_add(text, " after the run ended");
-    else if (account->lasted_on_ns[id] && harms_have(account->open, id))
-        text_add(text, " (and for at least %s after the run ended)",
-                 short_span(account->lasted_on_ns[id]).text);
-    else if (account->lasted_on_ns[id])
-        text_add(text, " (and for about %s after the run ended)",
-                 short_span(account->lasted_on_ns[id]).text);
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    must(harms_have(run->account.harms, id));
+    harm_at(id)->text(&view, &run->account.signs[id], text);
 }
 
 /* Returns true if the expectation is an upper bound on a time that the harm increases, measured
@@ -390,15 +321,4 @@ uint32_t account_text(const struct run *run, struct text *text)
         account_harm_text(run, harms_pop_most_serious(&left, run->account.outweighed), text);
     }
     return described;
-}
-
-uint32_t account_ongoing_conditions(const struct account *account)
-{
-    uint32_t states = 0;
-    for (uint32_t left = account->open_at_end; left; left &= left - 1) {
-        const struct harm_sign *result = &account->signs[harms_first_in_table(left)];
-        if (result->length_ns > 0 && result->length_ns >= result->ordinary_ns)
-            states |= 1U << harms_first_in_table(left);
-    }
-    return states;
 }

@@ -8,26 +8,20 @@
 
 #include "sim/observe/measure/partition_outage.h"
 
-/* Detects the harms at the end of the run. If one is still going on, such as a missing leader, the
- * run may later be continued to see how it ends. An expected harm often needs no such continuation,
- * so the function then also works out which harms the scenario expects. */
+/* Decides which harms a finished run had. */
 void account_detect_harms(struct run *run);
-/* Decides finally which harms the run had and which were expected. Call it after any continuation
- * of the run past its end, once the expectations have their final results. */
-void account_finalize_harms(struct run *run);
+/* Decides which of them were expected. Call it once the expectations have been judged. */
+void account_find_expected(struct run *run);
 
 /* Returns true if `bound` is an upper bound on a time metric that grows for as long as harm `id`
  * lasts, such as leaderless_ms for no-leader. */
 bool bound_limits_harm_time(enum harm_id id, const struct expectation *expectation,
                             const struct bound *bound);
-/* Returns true if an objective on this metric also counts the time for which a partition's leader
- * was stuck as a failover time. A stuck leader cannot acknowledge writes but is not replaced, for
- * example because its disk hangs. */
-bool objective_counts_stuck_leaders(const struct metric_ref *ref);
-/* Returns the longest duration that the scenario allows for this harm, in ns. That is the largest
- * upper bound on a time metric that the harm increases. Expectations, sweep expectations and
- * objectives all count. Returns 0 if there is no such bound. */
-uint64_t longest_allowed_harm_duration_ns(const struct run *run, enum harm_id id);
+
+/* Returns true if a leader is missing now, and the scenario says that it ends so: it lists
+ * no-leader or has a check that asks for it, or lists partitions-down for an outage beyond its
+ * limit. */
+bool ends_in_expected_outage(const struct run *run, const struct harm_view *view);
 
 /* Returns the set of the run's harms that the scenario does not expect. With "strict" set, any such
  * harm fails the run. */
@@ -41,11 +35,6 @@ static inline enum harm_id account_most_serious(const struct account *account)
 {
     return harms_most_serious(account->harms, account->outweighed);
 }
-
-/* Returns a bit mask of the HARM_STATE conditions, such as no-leader, that were still going on at
- * the end of the run. They need not have lasted long enough to be harms. A condition of normal
- * length is left out, such as a client that merely has a request in flight. */
-uint32_t account_ongoing_conditions(const struct account *account);
 
 /* Lists the worst partition outages, starting with those that caused the most serious harm, and
  * returns their number. */

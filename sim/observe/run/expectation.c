@@ -77,6 +77,10 @@ struct episodes_metric episodes_metric(const char *metric)
 void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uint64_t elections,
                       bool unended)
 {
+    if (ref->metric->kind == METRIC_REQUEST) {
+        snprintf(text, size, "%s", unended ? "requests failed" : "no client got a reply");
+        return;
+    }
     bool failover = ref->metric->kind != METRIC_RUN && !ref->startup;
     snprintf(text, size, "%s",
              unended                      ? "it did not end"
@@ -87,7 +91,7 @@ void null_reason_text(char *text, size_t size, const struct metric_ref *ref, uin
 bool lacks_only_failover(const struct bound *bound, const struct metric_ref *ref, bool unended)
 {
     return (bound->op == BOUND_LE || bound->op == BOUND_LT) && !unended && !ref->startup &&
-           metric_is_completed(ref);
+           metric_is_of_failovers(ref);
 }
 
 /* ---- what is expected ---- */
@@ -183,8 +187,7 @@ static struct hint hint_for_unknown_metric(const struct expectation *expectation
 {
     struct metric_ref ref;
     if (!suggest_is_spelling(nearest) && is_latency_percentile(expectation))
-        return (struct hint){"; for tail latency, use client.slowest_ms (the slowest request) or, "
-                             "with producers, produce.latency_p99_ms"};
+        return (struct hint){"; for tail latency, use request.latency_ms.p99"};
     if (!suggest_nearest(nearest))
         return (struct hint){"; common ones are failover_ms, leader_changes, terms.begun, "
                              "availability, data.lost and client.wait_ms"};
@@ -225,6 +228,11 @@ static bool validate_metric_expectation(const struct scenario *scenario,
         return refuse_at(error, scenario, &expectation->place,
                          "unknown statistic \"%s\": expected min, max, mean, count, first, last, "
                          "or a percentile such as p50, p99 or p999",
+                         statistic);
+    if (ref.metric->kind == METRIC_REQUEST && statistic &&
+        metric_list_contains("first last", statistic))
+        return refuse_at(error, scenario, &expectation->place,
+                         "requests have no \"%s\": use min, max, mean, count or a percentile",
                          statistic);
     if (is_objective && judges_only_best_runs(expectation, ref.metric, statistic))
         return refuse_at(

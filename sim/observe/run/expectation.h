@@ -23,6 +23,11 @@ bool expectation_resolve(const struct expectation *expectation, struct metric_re
  * its failover is over. */
 bool expectation_is_measured(const struct scenario *scenario, const struct expectation *expectation,
                              const struct metric_ref *ref);
+static inline bool is_upper_bound(const struct bound *bound)
+{
+    return bound->op == BOUND_LE || bound->op == BOUND_LT;
+}
+
 /* Returns true if the value meets the bound. A null value meets only "== null". */
 bool bound_holds(const struct bound *bound, struct value value);
 /* Given a run that was stopped early and missed this bound, returns true if a longer run would miss

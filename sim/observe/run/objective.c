@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/objective_samples.h"
 
@@ -17,7 +18,8 @@ struct extreme {
 
 /* The samples that all runs have contributed to one objective. */
 struct objective_pool {
-    double *least, *most; /* a lower and an upper bound for each sample */
+    double *least, *most;        /* a lower and an upper bound for each sample */
+    struct time_counts requests; /* replaces them for a metric of requests */
     size_t count, least_room, most_room;
     struct extreme lowest, highest;
     bool cut_off, unmeasured, not_stored;
@@ -52,12 +54,17 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
     if (sample.kind != SAMPLE_MEASURED && sample.kind != SAMPLE_AT_LEAST)
         return;
     double value = isnan(sample.value) ? (double)INFINITY : sample.value;
-    if (!pool->count || value < pool->lowest.value ||
+    bool first = !pool->count && !pool->requests.total;
+    if (first || value < pool->lowest.value ||
         (value == pool->lowest.value && seed < pool->lowest.seed))
         pool->lowest = (struct extreme){value, seed};
-    if (!pool->count || value > pool->highest.value ||
+    if (first || value > pool->highest.value ||
         (value == pool->highest.value && seed < pool->highest.seed))
         pool->highest = (struct extreme){value, seed};
+    if (sample.requests) {
+        time_counts_add_ms(&pool->requests, sample.value, sample.requests);
+        return;
+    }
     pool->least = make_room(pool->least, &pool->least_room, pool->count + 1, sizeof value);
     pool->most = make_room(pool->most, &pool->most_room, pool->count + 1, sizeof value);
     pool->least[pool->count] = value;
@@ -67,6 +74,9 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
 void objectives_add_run(struct objective_tally *tally, const struct run *run)
 {
     tally->runs++;
+    tally->partitions_failed |=
+        tally->scenario->objectives.count &&
+        outage_next(run->measures, OUTAGES_OF(PARTITION), &(struct outage){0});
     for (size_t i = 0; i < run->objective_sample_count; i++)
         objectives_add_sample(tally, run->seed, run->objective_samples[i]);
 }
@@ -76,6 +86,7 @@ void objectives_close(struct objective_tally *tally)
     for (uint32_t i = 0; tally->pools && i < OBJECTIVES_MAX; i++) {
         free(tally->pools[i].least);
         free(tally->pools[i].most);
+        free(tally->pools[i].requests.counts);
     }
     free(tally->pools);
     free(tally->unfired);
@@ -128,6 +139,20 @@ struct statistic_range statistic_range(double *least, double *most, size_t count
                                     low.known && (!high.known || high.number > low.number)};
 }
 
+static struct statistic_range pool_statistic(const struct objective_pool *pool,
+                                             const char *statistic, const struct bound *limit)
+{
+    if (!pool->requests.total)
+        return statistic_range(pool->least, pool->most, pool->count, statistic, limit);
+    if (!statistic) {
+        double extremes[] = {pool->lowest.value, pool->highest.value};
+        return statistic_range(extremes, extremes, countof(extremes), NULL, limit);
+    }
+    const struct samples samples = samples_of_requests(&pool->requests);
+    struct value value = sample_statistic(&samples, statistic);
+    return (struct statistic_range){value, value, false};
+}
+
 static void leave_undecided(struct objective_answer *result, const char *reason)
 {
     result->state = OBJECTIVE_UNDECIDED;
@@ -142,7 +167,8 @@ static void format_measured_value(struct objective_answer *result, const struct 
     char text[32];
     double number = result->value.number, limit = result->limit->number;
     if (!result->value.known)
-        snprintf(text, sizeof text, "never ended");
+        snprintf(text, sizeof text, "%s",
+                 metric->kind == METRIC_REQUEST ? "requests failed" : "never ended");
     else if (result->limit->share)
         snprintf(text, sizeof text, "%.20s %%", short_number(100 * number, 4).text);
     else if (result->limit->time && number >= 1000 && fabs(number - limit) > 10)
@@ -167,18 +193,57 @@ static void compare_samples_with_limit(struct objective_answer *result,
                                        const struct metric *metric, const char *statistic)
 {
     const struct bound *limit = result->limit;
-    struct statistic_range range =
-        statistic_range(pool->least, pool->most, pool->count, statistic, limit);
+    struct statistic_range range = pool_statistic(pool, statistic, limit);
     struct value least = range.least;
     result->value = least;
     result->beyond = !bound_holds(limit, least);
     result->state = result->beyond ? OBJECTIVE_MISSED : OBJECTIVE_MET;
     bool low = least.known && (result->beyond ? !is_too_high(result) : is_lower_bound(limit));
-    result->has_seed = pool->count > 0 && !statistic_is(statistic, "count");
+    result->has_seed = result->samples > 0 && !statistic_is(statistic, "count");
     result->seed = low ? pool->lowest.seed : pool->highest.seed;
     format_measured_value(result, metric, statistic, range.can_grow);
     if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
         leave_undecided(result, "it had not ended; set a longer duration");
+}
+
+static const char *sample_unit_of(const struct metric_ref *ref)
+{
+    if (ref->startup || (ref->metric->kind == METRIC_PARTITION && ref->one_cause &&
+                         ref->cause == PARTITION_LOST_START))
+        return "cold start";
+    return ref->metric->kind == METRIC_RUN       ? "run"
+           : ref->metric->kind == METRIC_REQUEST ? "request"
+                                                 : "failover";
+}
+
+/* For a metric of the controller's outages, returns the nearest one that covers partitions.
+ * Otherwise returns NULL. */
+static const char *metric_for_partitions(const struct metric_ref *ref)
+{
+    const char *name = ref->metric->name;
+    if (ref->metric->kind == METRIC_EPISODE && !ref->startup && ref->metric->unit == UNIT_MS)
+        return strcmp(name, "convergence_ms") == 0 ? name : "failover_ms";
+    if (ref->metric->kind != METRIC_RUN)
+        return NULL;
+    if (metric_list_contains("leader_changes leaders.count outage.count", name))
+        return "partition.leader_changes";
+    if (metric_list_contains("availability leaderless_* outage.total_ms", name))
+        return "client.unserved_ms";
+    return metric_list_contains("outage.*", name) ? "failover_ms" : NULL;
+}
+
+static void caution_if_misleading(struct objective_answer *result, const struct metric_ref *ref,
+                                  const char *statistic, bool partitions_failed)
+{
+    if (statistic && metric_list_contains("max p*", statistic) &&
+        metric_list_contains("command.latency_ms read.latency_ms produce.latency_ms",
+                             ref->metric->name)) {
+        result->caution = "counts only each run's mean";
+        result->suggested_metric = "request.latency_ms";
+    } else if (partitions_failed && metric_for_partitions(ref)) {
+        result->caution = "counts only the controller, but partitions failed";
+        result->suggested_metric = metric_for_partitions(ref);
+    }
 }
 
 /* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
@@ -190,12 +255,14 @@ static void judge_objective_limit(struct objective_answer *result,
     const char *statistic;
     if (!tally->runs || !expectation_resolve(result->objective, &ref, &statistic))
         return;
+    caution_if_misleading(result, &ref, statistic, tally->partitions_failed);
     if (pool->not_stored) {
         leave_undecided(result, "the results file cannot tell; run the scenario again");
         return;
     }
-    bool empty = !pool->count && !statistic_is(statistic, "count");
-    if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_completed(&ref))) {
+    uint64_t count = result->samples = pool->count + pool->requests.total;
+    bool empty = !count && !statistic_is(statistic, "count");
+    if (pool->unmeasured || (empty && !pool->cut_off && !metric_is_of_failovers(&ref))) {
         const char *obstacle =
             why_objective_is_unmeasurable(tally->scenario, result->objective, &ref);
         leave_undecided(result, obstacle ? obstacle : "no run has a value for it");
@@ -213,10 +280,11 @@ static void judge_objective_limit(struct objective_answer *result,
                  of_controller ? "controller " : "");
     } else {
         compare_samples_with_limit(result, pool, ref.metric, statistic);
+        result->sample_unit = statistic ? sample_unit_of(&ref) : NULL;
     }
     uint64_t needed = objective_runs_needed(result->objective);
-    if (pool->count && pool->count < tally->runs) /* some runs have no sample, so more are needed */
-        needed = (needed * tally->runs + pool->count - 1) / pool->count;
+    if (count && count < tally->runs) /* some runs have no sample, so more are needed */
+        needed = (needed * tally->runs + count - 1) / count;
     if (pool->cut_off && (!is_too_high(result) || ref.metric->unit == UNIT_FRACTION)) {
         leave_undecided(result, "a run was stopped early");
     } else if (result->state == OBJECTIVE_MET && !empty && tally->runs < needed) {
@@ -287,7 +355,8 @@ struct objective_answers run_objectives(const struct run *run)
         bool too_few = result->runs_needed || result->untested ||
                        objective_is_needless(result->objective) ||
                        (result->state == OBJECTIVE_MISSED && !does_one_run_prove_miss(result));
-        bool hidden = run->sequel_options.driver && result->state == OBJECTIVE_UNDECIDED &&
+        bool hidden = !cluster_knows(run->cluster, KNOWS_EVENTS) &&
+                      result->state == OBJECTIVE_UNDECIDED &&
                       !result->value.known; /* real servers do not report every metric */
         result->needs_sweep |= too_few || hidden;
         if (too_few)
@@ -342,6 +411,14 @@ const struct objective_answer *objectives_find_beyond_limit(const struct objecti
 {
     for (uint32_t i = 0; i < results->count; i++)
         if (results->items[i].beyond)
+            return &results->items[i];
+    return NULL;
+}
+
+const struct objective_answer *objectives_find_caution(const struct objective_answers *results)
+{
+    for (uint32_t i = 0; i < results->count; i++)
+        if (results->items[i].caution)
             return &results->items[i];
     return NULL;
 }

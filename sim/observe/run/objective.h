@@ -26,6 +26,13 @@ struct objective_answer {
     uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */
     char value_text[48];  /* for example "3.39 s", "at least 9 s" or "no failover" */
     char reason[64];      /* why it is undecided, or "" */
+    /* What the statistic was taken over, such as 400 of "run". NULL without a statistic or samples.
+     */
+    const char *sample_unit;
+    uint64_t samples;
+    /* If the metric hides what the user probably wants to limit: why, and the metric that shows it.
+     * Otherwise NULL. This makes a passing verdict amber. */
+    const char *caution, *suggested_metric;
 };
 
 /* The results for all objectives, in the scenario's order; {0} if there are no objectives. There is
@@ -45,6 +52,7 @@ struct objective_tally {
     /* For each random fault, the number of runs in which it never began. Indexed like the
      * scenario's actions. May be NULL. */
     uint64_t *unfired;
+    bool partitions_failed; /* a partition's leader had an outage in some run */
 };
 
 /* The lowest and highest value that a statistic can have. The two differ if some of the measured
@@ -94,6 +102,8 @@ const struct objective_answer *objectives_find(const struct objective_answers *r
  * NULL. The objective may still be undecided, because one bad run need not prove a miss. */
 const struct objective_answer *
 objectives_find_beyond_limit(const struct objective_answers *results);
+/* Returns the first result that has a `caution`, or NULL. */
+const struct objective_answer *objectives_find_caution(const struct objective_answers *results);
 /* Returns the more serious of `verdict` and the objectives' own verdict. A missed objective gives
  * VERDICT_EXPECTATION, like a missed expectation. An undecided one gives VERDICT_UNDECIDED. */
 enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict);

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "sim/base/paths.h"
-#include "sim/observe/measure/stuck_leader.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/requests.h"
 #include "sim/observe/metrics/items.h"
 #include "sim/observe/run/account.h"
-#include "sim/observe/run/complete.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/verdict.h"
 
@@ -36,9 +36,12 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
         return "the scenario has no consumer";
     if (metric_list_contains("read.*", name) && !scenario->any_reads)
         return "no client reads";
-    if (metric_list_contains("client.* clients.* command.* commit_gap_ms", name) &&
+    if (metric_list_contains("client.* clients.* command.* request.* commit_gap_ms", name) &&
         !scenario->client_count)
         return "the scenario has no client";
+    if (ref->metric->kind == METRIC_REQUEST && !any_client_gets_replies(scenario))
+        return any_sends_without_acks(scenario) ? "producers with acks=0 get no replies"
+                                                : "no client waits for replies; give one a timeout";
     return NULL;
 }
 
@@ -51,14 +54,32 @@ bool objective_must_be_decided(const struct scenario *scenario, const struct exp
            starts_with(objective->place.path, "--");
 }
 
-static void add_sample(struct run *run, uint32_t position, enum expectation_sample_kind kind,
-                       double value)
+bool next_request_sample(const struct time_counts *requests, size_t *bucket,
+                         struct expectation_sample *sample)
+{
+    while (requests && *bucket <= requests->size) {
+        size_t at = (*bucket)++;
+        sample->requests = at < requests->size ? requests->counts[at] : requests->unended;
+        if (sample->requests) {
+            sample->value = at < requests->size ? time_counts_bucket_ms(at) : (double)NAN;
+            return true;
+        }
+    }
+    return false;
+}
+
+static void append_sample(struct run *run, struct expectation_sample sample)
 {
     run->objective_samples =
         make_room(run->objective_samples, &run->objective_sample_room,
                   run->objective_sample_count + 1, sizeof *run->objective_samples);
-    run->objective_samples[run->objective_sample_count++] =
-        (struct expectation_sample){position, kind, value};
+    run->objective_samples[run->objective_sample_count++] = sample;
+}
+
+static void add_sample(struct run *run, uint32_t position, enum expectation_sample_kind kind,
+                       double value)
+{
+    append_sample(run, (struct expectation_sample){position, kind, value, 0});
 }
 
 /* Returns true if the run ended normally. If the scenario's `until` condition ended it, the
@@ -67,86 +88,24 @@ static bool is_run_complete_for(const struct run *run, const struct expectation 
 {
     if (run->end == RUN_UNTIL)
         return !objective->window ||
-               run->scenario->windows[objective->window - 1].from_ns < run->simulated_ns;
+               run->scenario->windows[objective->window - 1].from_ns < run->duration_ns;
     return run->end == RUN_DURATION || run->end == RUN_NOTHING_LEFT;
 }
 
-/* Returns true if the scenario's `until` condition ended the run during an outage or wait that the
- * objective's metric measures. The metric's value is then only a lower bound. The outage or wait
- * need not be long enough to be a harm. */
-static bool was_metric_still_growing_at_end(const struct run *run,
-                                            const struct expectation *objective,
-                                            const struct metric_ref *ref)
-{
-    if (run->end != RUN_UNTIL || objective->window || metric_is_completed(ref))
-        return false;
-    return account_ongoing_conditions(&run->account) & run->account.open &
-           harms_that_lengthen(ref->metric);
-}
-
-/* Returns true if the run has the harm partitions-down, and that harm was not seen to end. */
-static bool partitions_stay_down(const struct run *run)
-{
-    return harms_have(run->account.harms & run->account.open, HARM_partitions_down);
-}
-
-/* Returns true if a needed failover never happened: no leader was ever elected, or a partition's
- * stuck leader was never replaced. Such a run has no failover time, but must not pass a limit on
- * it. */
+/* Returns true if a leader that the metric is about never came. Such a run may have no failover
+ * time, but must not pass a limit on it. */
 static bool is_needed_failover_missing(const struct run *run, const struct metric_ref *ref)
 {
-    if (ref->metric->kind != METRIC_EPISODE && partitions_stay_down(run))
-        return true;
-    const struct episode *elections;
-    return measures_completed_episodes(run->measures, &elections) &&
-           elections[0].outcome == OUTCOME_OPEN;
-}
-
-/* Adds a failover time for each partition leader that was stuck: unable to acknowledge writes, but
- * not replaced. The time lasts until the partition has a working leader again, as for a stuck Raft
- * leader. If the simulation was continued past the run's end, the end times come from that
- * continuation. */
-static void add_stuck_leader_samples(struct run *run, uint32_t position)
-{
-    const struct expectation *objective = &run->scenario->objectives.items[position];
-    struct interval within = {0, run->simulated_ns}, *stuck;
-    if (objective->window) {
-        within.from_ns = run->scenario->windows[objective->window - 1].from_ns;
-        within.to_ns = min_u64(within.to_ns, run->scenario->windows[objective->window - 1].to_ns);
-    }
-    const struct measures *measures = (run->account.ran_on_ns ? run->sequel : run)->measures;
-    for (size_t i = 0, count = measures_stuck_leaders(measures, &stuck); i < count; i++) {
-        uint64_t from_ns = stuck[i].from_ns;
-        if (from_ns < within.from_ns || from_ns >= within.to_ns)
-            continue;
-        if (stuck[i].to_ns != NS_MAX)
-            add_sample(run, position, SAMPLE_MEASURED, value_ms(stuck[i].to_ns - from_ns).number);
-        else if (partitions_stay_down(run) && is_run_complete_for(run, objective))
-            add_sample(run, position, SAMPLE_MEASURED, NAN);
-        else
-            add_sample(run, position, SAMPLE_AT_LEAST,
-                       value_ms(measures_end_ns(measures) - from_ns).number);
-    }
-    free(stuck);
-}
-
-/* Replaces the samples from index `first` on by the longest of them. The result is a lower bound if
- * any of the samples was. */
-static void keep_longest_sample(struct run *run, size_t first)
-{
-    while (run->objective_sample_count > first + 1) {
-        struct expectation_sample *kept = &run->objective_samples[first];
-        struct expectation_sample other = run->objective_samples[--run->objective_sample_count];
-        if (isnan(other.value) || other.value > kept->value)
-            kept->value = other.value;
-        if (other.kind == SAMPLE_AT_LEAST)
-            kept->kind = SAMPLE_AT_LEAST;
-    }
+    uint32_t subjects =
+        ref->metric->kind == METRIC_EPISODE ? OUTAGES_OF(LEADER) : OUTAGES_OF_LEADERS;
+    for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
+        if (one.ending == ENDED_NEVER && (one.cold_start || one.subject == OUTAGE_OF_PARTITION))
+            return true;
+    return false;
 }
 
 /* Adds this run's values for the objective at `position` to run->objective_samples, with markers if
- * it was unmeasurable or cut off. A failover metric may first make the simulation continue past the
- * run's end, to finish the failovers in progress. */
+ * it was unmeasurable or cut off. */
 static void collect_objective_samples(struct run *run, uint32_t position,
                                       const struct metric_ref *ref)
 {
@@ -159,25 +118,23 @@ static void collect_objective_samples(struct run *run, uint32_t position,
             add_sample(run, position, SAMPLE_CUT_OFF, 0);
         return;
     }
-    if (metric_is_completed(ref))
-        run_complete(run);
-    bool at_least;
-    struct samples samples = run_samples(run, objective, ref, &at_least);
-    at_least = at_least || run_was_cut_short(run, objective, ref) ||
-               was_metric_still_growing_at_end(run, objective, ref);
-    size_t first = run->objective_sample_count;
+    struct samples samples = measure_samples(run->measures, ref, objective->window);
+    if (!finished)
+        add_sample(run, position, SAMPLE_CUT_OFF, 0);
+    if (samples.requests) {
+        struct expectation_sample sample = {.expectation = position, .kind = SAMPLE_MEASURED};
+        for (size_t bucket = 0; next_request_sample(samples.requests, &bucket, &sample);)
+            if (finished || !isnan(sample.value))
+                append_sample(run, sample);
+        return;
+    }
+    bool at_least = run_has_lower_bound(run, objective, ref);
     for (uint32_t i = 0; i < samples.count; i++)
         add_sample(run, position, at_least ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, samples.items[i]);
-    if (objective_counts_stuck_leaders(ref))
-        add_stuck_leader_samples(run, position);
-    if (run->objective_sample_count == first && !samples.unended && metric_is_completed(ref))
+    if (!samples.count && !samples.unended && metric_is_of_failovers(ref))
         samples.unended = is_needed_failover_missing(run, ref);
     for (uint32_t i = 0; finished && i < samples.unended; i++)
         add_sample(run, position, SAMPLE_MEASURED, NAN);
-    if (ref->metric->kind == METRIC_RUN) /* such a metric has one value per run */
-        keep_longest_sample(run, first);
-    if (!finished)
-        add_sample(run, position, SAMPLE_CUT_OFF, 0);
 }
 
 /* Adds a SAMPLE_NOT_FIRED marker for each random fault that never fired. This is done even without

@@ -6,6 +6,10 @@
 
 /* Fills run->objective_samples. Call it once the run has its verdict. */
 void run_sample_objectives(struct run *run);
+/* Sets the value and the number of requests in `sample` from the next bucket that has any, or
+ * returns false. Failed requests come last. Start with *bucket = 0. `requests` may be NULL. */
+bool next_request_sample(const struct time_counts *requests, size_t *bucket,
+                         struct expectation_sample *sample);
 /* Returns why no run of the scenario can measure the objective, or NULL if one can. */
 const char *why_objective_is_unmeasurable(const struct scenario *scenario,
                                           const struct expectation *objective,

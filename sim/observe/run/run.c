@@ -2,30 +2,14 @@
 
 #include "sim/base/stopwatch.h"
 #include "sim/observe/run/objective_samples.h"
-#include "sim/observe/run/sequel.h"
 
-static bool checks_results(const struct run *run)
-{
-    for (uint32_t i = 0; i < run->scenario->expect.count; i++)
-        if (!run->scenario->expect.items[i].word && metric_is_completed(&run->asked[i].ref))
-            return true;
-    return false;
-}
-
-/* The expectations are judged twice in a run that goes on: first to see which harms they admit. */
 void run_judge(struct run *run)
 {
     run_finish(run);
-    run->account.ran_on_ns = 0;
-    run->account.open = run->account.open_at_end = 0;
     run_check_linearizable(run);
-    verdict_judge_expectations(run);
     account_detect_harms(run);
-    bool ran_on = rerun_with_extra_time(run);
-    bool completed = (checks_results(run) || run->sequel_options.driver) && run_complete(run);
-    if (ran_on || completed)
-        verdict_judge_expectations(run);
-    account_finalize_harms(run);
+    verdict_judge_expectations(run);
+    account_find_expected(run);
     verdict_find(run);
     run_sample_objectives(run);
 }

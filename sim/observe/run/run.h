@@ -3,7 +3,6 @@
 #define SIM_OBSERVE_RUN_RUN_H
 
 #include "sim/observe/run/account.h"
-#include "sim/observe/run/complete.h"
 #include "sim/observe/run/objective.h"
 #include "sim/observe/run/steps.h"
 #include "sim/observe/run/verdict.h"
@@ -16,7 +15,7 @@ void run_execute(struct run *run, const struct scenario *scenario, uint64_t seed
 void run_verify(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
 
-/* Judges a run that was stepped to its end (steps.h); it may run on for that (sequel.h). */
+/* Judges a run that was stepped to its end (steps.h). */
 void run_judge(struct run *run);
 
 /* A metric of the whole run, by a name that must exist; 0 if it has no value. */

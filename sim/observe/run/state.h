@@ -55,8 +55,8 @@ struct asked {
 
 /* The kinds of sample that a run reports for an objective, or for a check in sweep.expect. An
  * objective is judged from these samples alone. A check in sweep.expect uses the metric values in
- * the results file, and needs samples only where those values do not suffice. An example is an
- * outage whose full length became known after the end of the run. */
+ * the results file, and needs samples only where those values do not suffice. An example is a
+ * wait that never ended. */
 enum expectation_sample_kind {
     SAMPLE_MEASURED,
     SAMPLE_AT_LEAST, /* a lower bound, because the measured time has not ended */
@@ -76,8 +76,9 @@ struct expectation_sample {
     /* The index of the objective or sweep.expect check that the sample belongs to. When a run is
      * serialized, both lists are numbered together: first sweep.expect, then the objectives. */
     uint32_t expectation;
-    uint32_t kind; /* enum expectation_sample_kind */
-    double value;  /* NaN for a failover or outage that has not ended */
+    uint32_t kind;     /* enum expectation_sample_kind */
+    double value;      /* NaN for a failover or outage that has not ended */
+    uint64_t requests; /* for a metric of requests, how many have this value; otherwise 0 */
 };
 
 struct liveness_message {
@@ -94,12 +95,8 @@ struct run_options {
     const struct scenario *yardstick;
     /* Runs the cluster on real processes; NULL to simulate it. Used only by run_execute. */
     const struct driver *driver;
-    /* never simulate past the duration; for callers that need only metrics */
+    /* Simulate no extra time. Only for callers that probe a run, and report none of its outages. */
     bool stops_at_duration;
-    uint64_t run_on_ns; /* how long the run may continue past its duration; normally 0 */
-    /* A user's library that runs in raftsim's own process is first tried in a fork, in case it
-     * crashes. That trial stops at this time, or at the end of the run if this is 0. */
-    uint64_t rehearsal_end_ns;
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */
     void (*subscribe)(void *context, const struct cluster_state *cluster);
@@ -115,17 +112,13 @@ struct account {
     uint32_t outweighed;
     /* the result of checking for each harm at the run's end */
     struct harm_sign signs[HARM_COUNT];
-    /* The HARM_STATE conditions, such as no-leader, that were present at the end of the run,
-     * whether or not they count as harms. The simulation may then be continued past the run's end
-     * to see how they end. The remaining fields hold the result of that continuation. */
-    uint32_t open_at_end;
-    uint32_t open; /* the conditions in open_at_end that were never seen to end */
-    uint64_t lasted_on_ns[HARM_COUNT]; /* how long each condition outlasted the run */
-    uint64_t ran_on_ns;                /* the time simulated past the run's end, or 0 */
-    uint32_t from_sequel;              /* harms that appeared only after the run's end */
+    /* The HARM_STATE conditions, such as no-leader, that never ended. */
+    uint32_t open;
 };
 
-/* Everything that a run needs: the world, observers and measures. It is reused from run to run. */
+/* Everything that a run needs: the world, observers and measures. It is reused from run to run.
+ * The order of calls is run_prepare, run_step until it returns false, and run_judge; run_execute
+ * makes all three. Metrics, harms and the verdict are valid from run_judge on, and never change. */
 struct run {
     struct world *world; /* the simulated cluster; unused in a run on real processes */
     const struct cluster_state *cluster; /* the cluster of the latest run */
@@ -150,19 +143,14 @@ struct run {
     bool only_unjudged;
     const struct expectation_result *doubt; /* the first undecided expectation, or NULL */
     struct account account;
-    bool may_run_on;                   /* the run may be continued past its duration */
-    struct run_options sequel_options; /* the options with which to run the seed again */
-    /* A second run of the same seed that continues past this run's end, to see how an outage ends.
-     * NULL until one is needed. It is reused, so it holds this run's data only if account.ran_on_ns
-     * is nonzero. */
-    struct run *sequel;
-    /* A second run of the same seed, in which run_complete finishes the failovers that were in
-     * progress at this run's end. NULL until one is needed. */
-    struct run *replay;
-    bool completed; /* run_complete has been called */
-    uint64_t trace_hash;
-    uint64_t events, simulated_ns;
-    uint64_t edge_ns; /* the next time at which a window begins or ends */
+    /* How the run reached its `duration` or `until`, or RUN_GOES_ON before. What follows is the
+     * extra time (settle.h). `end` becomes the same, unless a violation or a limit ends the extra
+     * time. */
+    enum run_end planned_end;
+    bool ends_with_election; /* check whether it has settled as soon as Raft has converged */
+    uint64_t trace_hash, events, duration_ns; /* without the extra time */
+    uint64_t simulated_ns;                    /* with it */
+    uint64_t edge_ns;                         /* the next time at which a window begins or ends */
     uint32_t finding_count, missed_count;
     struct expectation_result *findings;
     size_t finding_room;
@@ -177,5 +165,16 @@ struct run {
     bool shows_progress; /* show the progress of a long run; set by the run's creator */
     struct progress progress;
 };
+
+static inline uint64_t run_extra_time_ns(const struct run *run)
+{
+    return run->simulated_ns - run->duration_ns;
+}
+
+/* With "until": "failover", only elections are measured, so nothing else is awaited. */
+static inline bool run_stops_at_failover(const struct run *run)
+{
+    return run->planned_end == RUN_UNTIL && run->scenario->until_failover;
+}
 
 #endif

@@ -10,6 +10,7 @@
 #include "sim/observe/judge/quorum.h"
 #include "sim/observe/judge/witness.h"
 #include "sim/observe/measure/silent_node.h"
+#include "sim/observe/run/settle.h"
 
 struct run *run_new(void)
 {
@@ -30,10 +31,6 @@ void run_free(struct run *run)
         free(run->invariant_states[i]);
     }
     free(run->invariant_states);
-    if (run->sequel)
-        run_free(run->sequel);
-    if (run->replay)
-        run_free(run->replay);
     free(run->findings);
     free(run->asked);
     free(run->objective_samples);
@@ -77,9 +74,8 @@ static void subscribe_observers(struct run *run, struct cluster_state *cluster, 
     run->scenario = cluster->scenario;
     run->seed = seed;
     run->why[0] = run->last_output.text[0] = '\0';
-    run->completed = false;
-    run->sequel_options = options ? *options : (struct run_options){0};
-    run->sequel_options.subscribe = NULL;
+    run->planned_end = RUN_GOES_ON;
+    run->ends_with_election = false;
     run->pace = (struct pace){0};
     run->pace_due = PACE_EVERY;
     chains_open(cluster);
@@ -107,9 +103,8 @@ static void set_up_world_and_observers(struct run *run, const struct scenario *s
         world->state.event_limit = min_u64(world->state.event_limit, options->event_limit);
     if (options && options->time_limit_ns)
         world->time_limit_ns = options->time_limit_ns;
-    world->run_on_ns = options ? options->run_on_ns : 0;
+    world->extensible = !options || !options->stops_at_duration;
     subscribe_observers(run, &world->state, seed, options);
-    run->may_run_on = !options || !options->stops_at_duration;
     world_begin(world);
 }
 
@@ -127,9 +122,7 @@ static void rehearse_run(void *context)
     const struct rehearsal *rehearsal = context;
     set_up_world_and_observers(rehearsal->run, rehearsal->scenario, rehearsal->seed,
                                &rehearsal->options);
-    uint64_t until_ns =
-        rehearsal->options.rehearsal_end_ns ? rehearsal->options.rehearsal_end_ns : NS_MAX;
-    while (run_step(rehearsal->run) && rehearsal->run->cluster->now_ns <= until_ns)
+    while (run_step(rehearsal->run))
         ;
     run_free(rehearsal->run);
 }
@@ -191,19 +184,53 @@ static void stop_run_if_stuck(struct run *run)
         cluster->event_limit = cluster->popped;
 }
 
+/* Takes the figures that leave out the extra time. */
+static void reach_duration(struct run *run)
+{
+    run->planned_end = run->end;
+    run->duration_ns = run->cluster->now_ns;
+    run->events = run->cluster->events;
+    run->trace_hash = trace_hash_value(&run->cluster->stream->hash);
+    measures_reach_duration(run->measures);
+}
+
+/* Gives the run more time unless it has settled. Returns false if the run is over. */
+static bool extend_or_end(struct run *run)
+{
+    if (run->planned_end == RUN_GOES_ON)
+        reach_duration(run);
+    uint64_t check_ns = settle_next_check_ns(run);
+    if (check_ns == run->cluster->now_ns) {
+        world_end(run->world);
+        run->end = run->planned_end;
+        return false;
+    }
+    struct cluster_state *cluster = &run->world->state;
+    if (!run->world->extended && cluster->event_limit == run->scenario->max_events)
+        cluster->event_limit += cluster->popped; /* the extra time gets that many events anew */
+    world_extend(run->world, check_ns);
+    run->end = RUN_GOES_ON;
+    run->ends_with_election =
+        run->planned_end == RUN_UNTIL && measures_awaits_leader(run->measures);
+    return true;
+}
+
 /* Simulates until a timed check is due, such as that of liveness, and runs the check. Stops earlier
  * once the run's total number of events exceeds `last`. Returns false if the run is over. */
 static bool run_to_next_deadline(struct run *run, uint64_t last)
 {
-    run->end = world_run(run->world, last);
+    struct world *world = run->world;
+    run->end = world_run(world, run->ends_with_election ? 0 : last);
     if (run->end != RUN_GOES_ON) {
-        if (queue_was_full(&run->world->queue))
+        if (queue_was_full(&world->queue))
             run->pace.kind = PACE_QUEUE_FULL;
-        return false;
+        return !world->ended && extend_or_end(run);
     }
     call_due_observers(run, run->cluster);
     if (run->cluster->popped > run->pace_due)
         stop_run_if_stuck(run);
+    if (run->ends_with_election && !measures_awaits_leader(run->measures) && !world->stream.stopped)
+        return extend_or_end(run);
     return true;
 }
 
@@ -239,10 +266,11 @@ static void run_with_driver(struct run *run, const struct scenario *scenario, ui
 {
     const struct driver *driver = options->driver;
     subscribe_observers(run, driver->open(driver->self, scenario, seed), seed, options);
-    run->may_run_on = false;
     driver->begin(driver->self);
     while ((run->end = driver->step(driver->self)) == RUN_GOES_ON)
         call_due_observers(run, run->cluster);
+    if (run->end == RUN_UNTIL)
+        measures_stop_awaiting_followers(run->measures);
 }
 
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
@@ -256,22 +284,13 @@ void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
     run_events(run, run->cluster->event_limit);
 }
 
-void run_resume(struct run *run, const struct run_options *options)
-{
-    struct cluster_state *cluster = &run->world->state;
-    cluster->event_limit = min_u64(cluster->event_limit, options->event_limit);
-    world_resume(run->world, options->run_on_ns);
-}
-
 void run_finish(struct run *run)
 {
     const struct cluster_state *cluster = run->cluster;
-    if (run->end == RUN_GOES_ON && cluster == &run->world->state && run->world->run_on_ns)
-        run->end = world_stop(run->world);
+    if (run->planned_end == RUN_GOES_ON)
+        reach_duration(run);
     progress_end(&run->progress);
     measures_finish(run->measures, cluster);
-    run->trace_hash = trace_hash_value(&cluster->stream->hash);
-    run->events = cluster->events;
     run->simulated_ns = cluster->now_ns;
     if (cluster->stream->judge.broken && stream_find_violation(cluster->stream, LIBRARY_FAILED))
         library_take_last_output(&run->last_output);

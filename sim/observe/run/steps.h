@@ -22,9 +22,6 @@ bool run_until(struct run *run, uint64_t at_ns);
 /* Prepares the run and runs it to its end. */
 void run_to_end(struct run *run, const struct scenario *scenario, uint64_t seed,
                 const struct run_options *options);
-/* Lets a run go on after the scenario's `until` condition has stopped it, even after run_finish.
- * `options` gives the event limit, and how long the run may continue past its duration. */
-void run_resume(struct run *run, const struct run_options *options);
 /* Finishes the measurements and stores the trace hash. */
 void run_finish(struct run *run);
 

@@ -25,21 +25,11 @@ int verdict_status(enum verdict verdict)
 
 /* ---- liveness ---- */
 
-/* The run in which the wait for a leader ended: this one, or its sequel. */
-static const struct run *liveness_source(const struct run *run)
-{
-    const struct account *account = &run->account;
-    bool ran_on = account->ran_on_ns && (harms_have(account->open_at_end, HARM_no_leader) ||
-                                         run->sequel->liveness.partition);
-    return ran_on && !run->liveness.absent ? run->sequel : run;
-}
-
 struct liveness_message run_liveness_reason(const struct run *run)
 {
     struct liveness_message words = {""};
-    const struct run *source = liveness_source(run);
     if (!run->liveness_holds)
-        liveness_reason(&source->liveness, source->cluster, words.text, sizeof words.text);
+        liveness_reason(&run->liveness, run->cluster, words.text, sizeof words.text);
     return words;
 }
 
@@ -54,19 +44,13 @@ struct liveness_message run_liveness(const struct run *run)
 
 const char *run_stuck_partition(const struct run *run)
 {
-    if (*run->partition_liveness.stuck)
-        return run->partition_liveness.stuck;
-    const char *later = run->account.ran_on_ns ? run->sequel->partition_liveness.stuck : "";
-    return *later ? later : NULL;
+    return *run->partition_liveness.stuck ? run->partition_liveness.stuck : NULL;
 }
 
 static void judge_liveness(struct run *run)
 {
-    const struct run *source = liveness_source(run);
-    bool came = source != run && !harms_have(run->account.open, HARM_no_leader);
-    run->liveness_absent = source->liveness.absent;
-    run->liveness_holds =
-        !run->liveness_absent && (came || liveness_holds(&source->liveness, source->cluster));
+    run->liveness_absent = run->liveness.absent;
+    run->liveness_holds = !run->liveness_absent && liveness_holds(&run->liveness, run->cluster);
     if (run->liveness_absent)
         run->absence = run_liveness(run);
 }
@@ -158,40 +142,11 @@ static void explain_missing(struct run *run, const struct asked *asked, bool une
                      episodes.count + episodes.unended, unended);
 }
 
-/* The states that were open at the run's end and add to a time that the expectation bounds. */
-static uint32_t states_bounded_by(const struct run *run, const struct expectation *expectation)
+bool run_has_lower_bound(const struct run *run, const struct expectation *expectation,
+                         const struct metric_ref *ref)
 {
-    uint32_t states = 0;
-    for (uint32_t left = run->account.open_at_end; left; left &= left - 1)
-        for (uint32_t i = 0; i < expectation->bound_count; i++)
-            if (bound_limits_harm_time(harms_first_in_table(left), expectation,
-                                       &expectation->bounds[i]))
-                states |= 1U << harms_first_in_table(left);
-    return states;
-}
-
-struct samples run_samples(struct run *run, const struct expectation *expectation,
-                           const struct metric_ref *ref, bool *at_least)
-{
-    const struct account *account = &run->account;
-    uint32_t states = states_bounded_by(run, expectation);
-    struct samples own = measure_samples(run->measures, ref, expectation->window);
-    *at_least = false;
-    /* Data that the run's faults lost may show only in the extra time. */
-    if (harms_have(account->from_sequel, HARM_data_lost) &&
-        strcmp(ref->metric->name, harm_at(HARM_data_lost)->metric) == 0)
-        return measure_samples(run->sequel->measures, ref, expectation->window);
-    if (!states || !account->ran_on_ns)
-        return own;
-    struct samples later = measure_samples(run->sequel->measures, ref, expectation->window);
-    /* A partition's completed failover may still lack its first record or acknowledgement. */
-    if (metric_is_completed(ref))
-        return own.unended || (ref->metric->kind == METRIC_PARTITION && later.count > own.count)
-                   ? later
-                   : own;
-    bool grew = later.count && (!own.count || later.items[0] > own.items[0]);
-    *at_least = grew && states & account->open && expectation->window == 0;
-    return grew ? later : own;
+    return run->account.open && !expectation->window && !metric_is_of_failovers(ref) &&
+           run->account.open & harms_that_lengthen(ref->metric);
 }
 
 static void say_got(struct run *run, const struct asked *asked, struct expectation_result *finding)
@@ -211,8 +166,7 @@ static void judge_bounds(struct run *run, const struct expectation *expectation)
 {
     const struct asked *asked = &run->asked[expectation - run->scenario->expect.items];
     const char *statistic = asked->whole ? NULL : expectation->statistic;
-    bool at_least;
-    struct samples samples = run_samples(run, expectation, &asked->ref, &at_least);
+    struct samples samples = measure_samples(run->measures, &asked->ref, expectation->window);
     struct value value = sample_statistic(&samples, statistic);
     for (uint32_t i = 0; i < expectation->bound_count; i++) {
         struct expectation_result *finding = add_finding(run, expectation);
@@ -224,7 +178,7 @@ static void judge_bounds(struct run *run, const struct expectation *expectation)
         finding->got = value;
         finding->held = bound_holds(finding->bound, value);
         finding->unended = samples.unended > 0;
-        finding->at_least = at_least;
+        finding->at_least = value.known && run_has_lower_bound(run, expectation, &asked->ref);
         say_got(run, asked, finding);
     }
 }
@@ -253,36 +207,15 @@ static bool is_liveness(const struct expectation_result *finding)
     return !finding->bound && strcmp(finding->expectation->metric, "liveness") == 0;
 }
 
-bool run_was_cut_short(const struct run *run, const struct expectation *expectation,
-                       const struct metric_ref *ref)
-{
-    const struct account *account = &run->account;
-    if (account->ran_on_ns || expectation->window > 0 || metric_is_completed(ref))
-        return false;
-    for (uint32_t left = account->open & account->harms; left; left &= left - 1) {
-        const struct harm_sign *sign = &account->signs[harms_first_in_table(left)];
-        if (metric_list_contains(harm_at(harms_first_in_table(left))->counts_in,
-                                 ref->metric->name) &&
-            ref->metric->unit == UNIT_MS && sign->length_ns > 0)
-            return true;
-    }
-    return false;
-}
-
 /* An upper bound does not hold of a time that has not ended, nor does liveness of a run that ends
  * without a leader, unless the scenario expects that end. */
 static void review(struct run *run, struct expectation_result *finding)
 {
     const struct account *account = &run->account;
     bool end_is_expected = harms_have(account->expected, HARM_no_leader);
-    const struct asked *asked = &run->asked[finding->expectation - run->scenario->expect.items];
-    if (finding->got.known && run_was_cut_short(run, finding->expectation, &asked->ref)) {
-        finding->at_least = true;
-        say_got(run, asked, finding);
-    }
     if (!finding->held || end_is_expected)
         return;
-    if (finding->at_least && (finding->bound->op == BOUND_LE || finding->bound->op == BOUND_LT))
+    if (finding->at_least && is_upper_bound(finding->bound))
         doubt(run, finding);
     if (is_liveness(finding) && !run->liveness_absent && !run->liveness_holds &&
         harms_have(account->harms, HARM_no_leader)) {
@@ -343,13 +276,6 @@ static bool nobody_led(struct run *run)
             return false;
     if (run->account.expected & (HARM_BIT(safety) | HARM_BIT(no_leader)))
         return false;
-    if (run->liveness_holds && run->account.ran_on_ns) {
-        snprintf(run->why, sizeof run->why,
-                 "no leader was elected in %s; a run of %s would elect one",
-                 short_duration(run->simulated_ns).text,
-                 short_duration((run->sequel->simulated_ns / NS_PER_S + 1) * NS_PER_S).text);
-        return true;
-    }
     const char *why = liveness_needs(&run->liveness, run->cluster, &until_ns);
     struct short_text whole = short_duration(run->simulated_ns);
     if (why)
@@ -391,19 +317,6 @@ static bool nothing_fired(struct run *run)
     return true;
 }
 
-static bool broke_after_the_end(struct run *run)
-{
-    const struct judge *judge =
-        run->account.ran_on_ns ? &run->sequel->cluster->stream->judge : NULL;
-    if (!judge || !judge->broken || run->cluster->stream->judge.broken)
-        return false;
-    snprintf(run->why, sizeof run->why,
-             "the rule %s was violated at %s, when raftsim extended the run; set a longer duration "
-             "to see the violation",
-             judge->rule, short_at(judge->at_ns).text);
-    return true;
-}
-
 static bool is_in_doubt(struct run *run)
 {
     if (!run->doubt)
@@ -430,8 +343,8 @@ static bool is_undecided(struct run *run)
         return true;
     }
     if (run->end != RUN_LIMIT)
-        return has_unchecked(run) || broke_after_the_end(run) ||
-               (run->end == RUN_DURATION && nobody_led(run)) || nothing_fired(run);
+        return has_unchecked(run) || (run->end == RUN_DURATION && nobody_led(run)) ||
+               nothing_fired(run);
     if (run->pace.kind != PACE_GOOD)
         pace_describe_stop_reason(&run->pace, cluster->now_ns, run->why, sizeof run->why);
     else if (cluster->popped >= cluster->event_limit)
@@ -455,7 +368,7 @@ void verdict_find(struct run *run)
         struct expectation_result *finding = &run->findings[i];
         if (expectation_is_strict(finding->expectation))
             judge_strictly(run, finding);
-        else if (run->account.open_at_end)
+        else if (run->account.open)
             review(run, finding);
         if (run->end == RUN_LIMIT)
             review_cut_off(run, finding);

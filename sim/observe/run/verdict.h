@@ -17,14 +17,9 @@ struct liveness_message run_liveness_reason(const struct run *run);
  * the elector is the user's. */
 const char *run_stuck_partition(const struct run *run);
 
-/* The samples by which an expectation is judged: those of the sequel, if the run went on in a time
- * that the expectation bounds. *at_least: the largest of them is of a time that has not ended. */
-struct samples run_samples(struct run *run, const struct expectation *expectation,
-                           const struct metric_ref *ref, bool *at_least);
-/* The same as *at_least for a run that did not go on: a whole run's time has not ended if a harm
- * that adds to it is still open. Call it once the account is closed. */
-bool run_was_cut_short(const struct run *run, const struct expectation *expectation,
-                       const struct metric_ref *ref);
+/* Is the expectation's value only a lower bound, because it includes a time that never ended? */
+bool run_has_lower_bound(const struct run *run, const struct expectation *expectation,
+                         const struct metric_ref *ref);
 
 /* Fills the findings, and what is known of liveness. */
 void verdict_judge_expectations(struct run *run);

@@ -17,6 +17,14 @@ void objectives_add_json(cJSON *object, const struct objective_answers *answers)
         tree_add_text(item, "limit_text", answer->limit->text);
         cJSON_AddBoolToObject(item, "beyond_limit", answer->beyond);
         tree_add_text(item, "reason", *answer->reason ? answer->reason : NULL);
+        if (answer->sample_unit) {
+            tree_add_count(item, "samples", answer->samples);
+            tree_add_text(item, "sample_unit", answer->sample_unit);
+        }
+        if (answer->caution) {
+            tree_add_text(item, "caution", answer->caution);
+            tree_add_text(item, "suggested_metric", answer->suggested_metric);
+        }
         if (answer->has_seed)
             tree_add_count(item, "worst_seed", answer->seed);
         if (answer->runs_needed)

@@ -121,8 +121,8 @@ void tree_add_harms(cJSON *object, const struct run *run)
         cJSON_AddItemToArray(list, item);
         text_close(&words);
     }
-    if (account->ran_on_ns)
-        tree_add_ms(object, "ran_on_ms", account->ran_on_ns);
+    if (run_extra_time_ns(run))
+        tree_add_ms(object, "ran_on_ms", run_extra_time_ns(run));
 }
 
 void tree_expect_harms(cJSON *plan, uint32_t harms)

@@ -51,6 +51,8 @@ void tree_print(const cJSON *tree, FILE *out);
 /* A plan as people write it: what fits a line stands on one, items of the plan on one each. */
 void tree_write_plan(const cJSON *plan, struct text *text);
 
+/* Adds "outages", with the first 1,000 rows, and "outage_count". */
+void tree_add_outages(cJSON *object, const struct run *run);
 /* Adds "partitions", with the first 1,000 episodes; nothing to a plan without topics. */
 void tree_add_partitions(cJSON *object, const struct run *run);
 

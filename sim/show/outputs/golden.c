@@ -45,7 +45,7 @@ static void write_golden(const struct report *report, FILE *out)
     fprintf(out, "seed %" PRIu64 " trace %016" PRIx64 " hash %d\n", run->seed, run->trace_hash,
             TRACE_HASH_VERSION);
     fprintf(out, "%s, %" PRIu64 " events in %s\n", verdict_name(run->verdict), run->events,
-            short_instant(run->simulated_ns).text);
+            short_instant(run->duration_ns).text);
     if (run->cluster->stream->judge.broken)
         fprintf(out, "%s: %s\n", run->cluster->stream->judge.rule,
                 run->cluster->stream->judge.detail);

@@ -168,7 +168,7 @@ static void add_head(cJSON *object, const struct run *run)
     cJSON_AddStringToObject(object, "liveness", run_liveness(run).text);
     if (run_stuck_partition(run))
         cJSON_AddStringToObject(object, "partition_not_live", run_stuck_partition(run));
-    tree_add_ms(object, "simulated_ms", run->simulated_ns);
+    tree_add_ms(object, "simulated_ms", run->duration_ns);
     if (simulated)
         tree_add_count(object, "events", run->events);
     else
@@ -216,6 +216,7 @@ static void write_json(const struct report *report, FILE *out)
     add_expectations(object, run);
     struct metrics_context context = {cJSON_AddObjectToObject(object, "metrics"), run->measures};
     metric_each(run->measures, add_metric, &context);
+    tree_add_outages(object, run);
     add_episodes(object, run);
     tree_add_partitions(object, run);
     report_replay(report, &replay);

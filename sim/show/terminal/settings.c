@@ -237,7 +237,7 @@ void page_title(const struct page *page)
 {
     text_add(scenario_title(page->scenario, page->doc), "%s, seed %" PRIu64 ", %s",
              page->report->live ? ", live" : "", page->report->run->seed,
-             short_span(page->report->run->simulated_ns).text);
+             short_span(page->report->run->duration_ns).text);
 }
 
 /* A pass means little if the library ignored the scenario's settings. */

@@ -4,6 +4,7 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/catch_up.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
 #include "sim/show/default_limit.h"
@@ -284,10 +285,11 @@ void page_verdict(const struct page *page)
     print_default_limit_if_green(run->scenario, run_verdict_colour(run), page->doc);
     doc_print(page->doc, "\n");
     results_print(&results, page->doc);
-    if (run->account.ran_on_ns && !run->account.open &&
-        !(run->account.open_at_end & run->account.harms))
+    bool outlasted = false;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one);)
+        outlasted |= one.to_ns > run->duration_ns;
+    if (outlasted && run->planned_end == RUN_DURATION)
         text_add(doc_paragraph(page->doc, "\n", 0),
-                 "The run ended during an election or another wait. raftsim simulated a further "
-                 "%s, and the cluster recovered.",
-                 short_span(run->account.ran_on_ns).text);
+                 "The run continued for %s after its duration, because of an outage.",
+                 short_span(run_extra_time_ns(run)).text);
 }

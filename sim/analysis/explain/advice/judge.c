@@ -58,13 +58,13 @@ static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
 }
 
 /* Rates a fix by how much it lowers the harm's count, such as the number of lost records. For an
- * outage at the end of the run, a lower count may be luck: the run may have ended between two
- * outages. So the leaderless time or the clients' wait must then improve too, or most runs must
- * become normal failovers. */
+ * outage that never ends, the leaderless time or the clients' wait must improve too, or most runs
+ * must become normal failovers, or the harm must be gone. The last is not enough for no-leader: a
+ * cluster that keeps losing its leader may have one at the end by luck. */
 static enum level rate_fix_by_harm_count(const struct sums *sums, enum harm_id harm)
 {
     bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
-                   harm == HARM_step_unfinished ||
+                   harm == HARM_step_unfinished || (harm != HARM_no_leader && !sums->amount[1]) ||
                    sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
                    (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
                    (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));

@@ -45,12 +45,12 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
     if (!original->scenario->duration_given && !changes.count)
         variant_add_override(
             &changes, "duration=%s",
-            duration_write(round_up(2 * original->simulated_ns + NS_PER_S, 2)).text);
+            duration_write(round_up(2 * original->duration_ns + NS_PER_S, 2)).text);
     bool ok = apply_variant(&changes, original->scenario, &advice->scenario);
     if (ok)
-        run_execute(
-            search->run, &advice->scenario, original->seed,
-            &(struct run_options){.event_limit = search->budget / 4 + 2 * original->events});
+        run_execute(search->run, &advice->scenario, original->seed,
+                    &(struct run_options){.event_limit =
+                                              search->budget / 4 + 2 * original->cluster->events});
     if (ok && (!accepts || accepts(search->run, &goal))) {
         advice->staging = changes;
         return true;
@@ -96,10 +96,9 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
     for (size_t i = 0; i < fixes.count; i++)
         fixable |= fixes.items[i].traits & REMOVES_FAULTS && *fixes.items[i].condition;
     fixes_close(&fixes);
-    uint64_t length_ns =
-        min_u64(original->simulated_ns / (original->events + 1) * (search->budget / SHARE),
-                3600 * NS_PER_S);
-    if (!fixable || length_ns < 2 * original->simulated_ns)
+    uint64_t length_ns = min_u64(
+        original->duration_ns / (original->events + 1) * (search->budget / SHARE), 3600 * NS_PER_S);
+    if (!fixable || length_ns < 2 * original->duration_ns)
         return false;
     for (size_t i = 0; i < countof(keys); i++)
         if (strstr(original->scenario->text, keys[i]))
@@ -132,7 +131,7 @@ static bool make_shortened_variant(const struct search *search, struct trial_var
             end_ns = max_u64(end_ns,
                              fault_end_ns(fault) < NS_MAX ? fault_end_ns(fault) : fault->began_ns);
     end_ns = round_up(end_ns + TIMEOUTS * longest_timeout_ns(original->scenario), 2);
-    if (original->events < search->budget / SHARE || end_ns * 2 > original->simulated_ns)
+    if (original->events < search->budget / SHARE || end_ns * 2 > original->duration_ns)
         return false;
     variant_add_override(shorter, "duration=%s", duration_write(end_ns).text);
     return true;
@@ -161,7 +160,7 @@ static bool choose_run_to_advise_on(struct search *search)
         try_basing_advice_on(search, shorter, reproduces_original_problem))
         *subject = SUBJECT_BEGINNING;
     else if (goal.harm > HARM_data_lost && original->scenario->duration_given &&
-             original->events < search->budget / RUNS_LEAST &&
+             original->cluster->events < search->budget / RUNS_LEAST &&
              add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
         *subject = SUBJECT_CLIENT_ADDED;
@@ -184,12 +183,12 @@ static void plan_reruns_and_run_baseline(struct search *search)
     const struct episode *outages; /* outages[0] is the startup election */
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &outages);
-    *trials =
-        (struct trials){&advice->scenario, choose_quantity_to_reduce(run), run->seed,
-                        .jobs = (uint32_t)search->explain->options->jobs,
-                        .event_limit = max_u64(run->events * EVENTS_TIMES, search->budget / 10)};
+    *trials = (struct trials){
+        &advice->scenario, choose_quantity_to_reduce(run), run->seed,
+        .jobs = (uint32_t)search->explain->options->jobs,
+        .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
-    uint64_t events = score_of(run, &trials->goal).events + 1;
+    uint64_t events = run->cluster->events + 1;
     search->budget = max_u64(search->budget, RUNS_LEAST * events);
     uint64_t wanted = 1 + min_u64(search->explain->options->seeds, TRIALS_MAX) * (broken ? 2 : 1);
     uint64_t affordable = search->budget / (events * 3 * (ADVISED_MAX + 1));
@@ -318,7 +317,7 @@ static void list_fix_combinations(struct search *search, const struct fix *first
     if (apply_variant(&first->variant, &advice->scenario, &changed)) {
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
-        advice->trials.spent += search->run->events;
+        advice->trials.spent += search->run->cluster->events;
         const struct goal left = choose_quantity_to_reduce(search->run);
         list_candidate_fixes(&seconds, search->run, &left);
     }

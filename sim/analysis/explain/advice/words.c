@@ -470,7 +470,7 @@ static bool compare_with_real_cluster(const struct run *run, struct lines *lines
     if (scenario->measured.over_ns)
         text_add(text, " in %s", short_duration(scenario->measured.over_ns).text);
     text_add(text, ", and this run had %s in %s. ", short_count(rates.simulated.changes.hits).text,
-             short_duration(run->simulated_ns).text);
+             short_duration(run->duration_ns).text);
     rates_text(&rates, text);
     return true;
 }

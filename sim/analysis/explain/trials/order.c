@@ -25,7 +25,7 @@ void warn_if_reordering_hides_losses(const struct explain *explain, struct lines
     enum { EVENTS_TIMES = 4, EVENTS_MORE = 100000 };
     const struct run *original = explain->run;
     struct trials trials = {original->scenario, .goal.harm = HARM_COUNT, .seed = original->seed,
-                            .event_limit = original->events * EVENTS_TIMES + EVENTS_MORE};
+                            .event_limit = original->cluster->events * EVENTS_TIMES + EVENTS_MORE};
     const struct score before = score_of(original, &trials.goal);
     struct trial_variant fifo = {0};
     if (original->scenario->tcp || !reorders_long_delays(original->scenario) ||

@@ -7,7 +7,7 @@
 #include "sim/analysis/explain/summary.h"
 #include "sim/analysis/explain/trials/trial.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/outage.h"
 
 /* Returns the run's metric `name`, converted from ms to ns. */
 static uint64_t metric_ns(const struct run *run, const char *name)
@@ -22,14 +22,42 @@ static uint32_t harms_caused_by_cluster(const struct run *run)
     return run->account.harms & ~HARMS_OF_SCENARIO;
 }
 
-/* Returns the longest client wait in a run with Kafka consumers. Also checks the durations of the
- * detected harms, because no metric includes the time in which a group cannot commit offsets. */
+/* Returns the length to score for something that never ended, and had lasted `length_ns` when the
+ * run stopped waiting. */
+static uint64_t unended_length_ns(const struct run *run, const struct goal *goal,
+                                  uint64_t length_ns)
+{
+    length_ns += goal->extra_ns;
+    return length_ns - min_u64(length_ns, run_extra_time_ns(run));
+}
+
+static uint64_t leaderless_ns_of(const struct run *run, const struct goal *goal,
+                                 const struct episode *outage)
+{
+    uint64_t length_ns = outage_duration_ns(run, outage);
+    return outage->outcome == OUTCOME_OPEN ? unended_length_ns(run, goal, length_ns) : length_ns;
+}
+
+/* Returns the longest wait in a run that ends with unserved clients or leaderless partitions. */
+static uint64_t longest_wait_with_unended_ns(const struct run *run, const struct goal *goal)
+{
+    const struct harm_sign *signs = run->account.signs;
+    uint64_t longest_ns = unended_length_ns(
+        run, goal,
+        max_u64(signs[HARM_partitions_down].length_ns, signs[HARM_clients_unserved].length_ns));
+    for (struct outage one = {0};
+         outage_next(run->measures, OUTAGES_OF_ALL & ~OUTAGES_OF_LEADERS, &one);)
+        if (one.ending != ENDED_NEVER && !one.cold_start)
+            longest_ns = max_u64(longest_ns, outage_length_ns(&one));
+    return longest_ns;
+}
+
+/* Returns the longest client wait in a run with Kafka consumers. Also checks the harm
+ * client-outage, because no metric includes the time in which a group cannot commit offsets. */
 static uint64_t consumer_wait_ns(const struct run *run)
 {
-    const struct harm_sign *signs = run->account.signs, *ended = &signs[HARM_client_outage];
-    return max_u64(
-        metric_ns(run, "client.wait_ms"),
-        max_u64(signs[HARM_clients_unserved].length_ns, ended->count == 1 ? ended->length_ns : 0));
+    const struct harm_sign *ended = &run->account.signs[HARM_client_outage];
+    return max_u64(metric_ns(run, "client.wait_ms"), ended->count == 1 ? ended->length_ns : 0);
 }
 
 /* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
@@ -59,6 +87,21 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
     return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
 }
 
+/* Returns how many of the run's first terms are scored: those up to the duration, or to the end of
+ * the last outage that ended. The number of later terms depends on how long the run waited. */
+static uint32_t count_scored_terms(const struct run *run)
+{
+    const struct term_begun *terms;
+    uint32_t count = measures_terms(run->measures, &terms);
+    uint64_t until_ns = run->duration_ns;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.ending != ENDED_NEVER)
+            until_ns = max_u64(until_ns, one.to_ns);
+    while (count && terms[count - 1].at_ns > until_ns)
+        count--;
+    return count;
+}
+
 /* Counts the unnecessary terms. A term is unnecessary in any of these cases:
  * - it began while a leader was working;
  * - no injected fault or operator action caused its election, as when a heartbeat is merely late;
@@ -67,7 +110,8 @@ static uint32_t count_unnecessary_terms(const struct run *run)
 {
     const struct term_begun *terms;
     const struct episode *outages;
-    uint32_t count = measures_terms(run->measures, &terms), unnecessary = 0;
+    uint32_t count = count_scored_terms(run), unnecessary = 0;
+    measures_terms(run->measures, &terms);
     measures_episodes(run->measures, &outages);
     for (uint32_t i = 0; i < count; i++)
         unnecessary += terms[i].episode == UINT32_MAX || is_unplanned(&outages[terms[i].episode]) ||
@@ -113,10 +157,11 @@ static void score_raft_leader_losses(const struct run *run, const struct goal *g
     uint32_t count = measures_episodes(run->measures, &outages), tolerated = 0;
     score->losses = count - 1;
     bool never_led = goal->harm == HARM_no_leader && outages[0].outcome == OUTCOME_OPEN;
-    score->leaderless_ns = goal->with_start || never_led ? outage_duration_ns(run, &outages[0]) : 0;
+    score->leaderless_ns =
+        goal->with_start || never_led ? leaderless_ns_of(run, goal, &outages[0]) : 0;
     for (uint32_t i = 1; i < count; i++) {
         const struct episode *outage = &outages[i];
-        score->leaderless_ns += outage_duration_ns(run, outage);
+        score->leaderless_ns += leaderless_ns_of(run, goal, outage);
         score->changes += outage->outcome == OUTCOME_ELECTED;
         if (outage->cause == CAUSE_TRANSFER && outage->outcome == OUTCOME_ELECTED)
             continue;
@@ -143,6 +188,14 @@ static void score_partition_leader_losses(const struct run *run, struct score *s
     }
 }
 
+static uint64_t longest_catch_up_ns(const struct run *run, const struct goal *goal)
+{
+    uint64_t length_ns = metric_ns(run, "snapshots.catch_up_ms");
+    return length_ns && harms_have(run->account.harms, HARM_followers_behind)
+               ? unended_length_ns(run, goal, length_ns)
+               : length_ns;
+}
+
 /* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
 static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
                                            const struct score *score)
@@ -159,7 +212,7 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
     case GAUGE_TERMS:
         return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
-        return metric_ns(run, "snapshots.catch_up_ms");
+        return longest_catch_up_ns(run, goal);
     case GAUGE_LATENCY:
         return (uint64_t)(run->findings[goal->finding].got.number * (double)NS_PER_MS);
     case GAUGE_NOTHING:
@@ -172,18 +225,19 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
 struct score score_of(const struct run *run, const struct goal *goal)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    const struct term_begun *terms;
     struct score score = {
         .harms = harms_caused_by_cluster(run),
         .outweighed = run->account.outweighed,
-        .wait_ns = longest_wait_ns(run, &view),
+        .wait_ns = run->account.harms & (HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
+                       ? longest_wait_with_unended_ns(run, goal)
+                       : longest_wait_ns(run, &view),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
-        .terms = measures_terms(run->measures, &terms),
+        .terms = count_scored_terms(run),
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
         .missed = run->missed_count > 0,
         .library_failed = judge_library_failed(&run->cluster->stream->judge),
         .hash = run->trace_hash,
-        .events = run->events + (run->account.ran_on_ns ? run->sequel->events : 0),
+        .events = run->cluster->events,
     };
     score.ordinary = !score.harms && score.wait_ns <= score.failover_ns;
     score_raft_leader_losses(run, goal, &score);
@@ -227,7 +281,8 @@ struct goal choose_quantity_to_reduce(const struct run *run)
     uint32_t count = measures_episodes(run->measures, &outages);
     struct goal goal = {
         .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
-        .finding = find_failed_latency_check(run)};
+        .finding = find_failed_latency_check(run),
+        .extra_ns = run_extra_time_ns(run)};
     goal.with_start =
         count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
                          goal.harm == HARM_long_outage

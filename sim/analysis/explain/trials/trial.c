@@ -269,10 +269,9 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
 {
-    run_execute(run, run->scenario, run->seed,
-                &(struct run_options){.event_limit = trials->event_limit,
-                                      .yardstick = trials->scenario,
-                                      .stops_at_duration = true});
+    run_execute(
+        run, run->scenario, run->seed,
+        &(struct run_options){.event_limit = trials->event_limit, .yardstick = trials->scenario});
     const struct score strict = score_of(run, &trials->goal);
     score->ordinary &= strict.losses <= score->losses;
     score->leaderless_ns = strict.leaderless_ns;

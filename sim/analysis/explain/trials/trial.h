@@ -30,6 +30,9 @@ struct goal {
     bool of_partitions; /* the scenario has topics */
     bool with_consumers;
     uint32_t finding; /* GAUGE_LATENCY: position in the run's findings */
+    /* The extra time of the explained run. Every score counts an outage that never ends until this
+     * long after the duration, so that a run which stops waiting sooner does not look better. */
+    uint64_t extra_ns;
 };
 
 /* The result of one run. */

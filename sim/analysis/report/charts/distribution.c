@@ -11,8 +11,8 @@ struct curve {
 };
 enum { OTHERS = 2 };
 
-/* Finds the curves to draw next to the main one: the client wait, and either the controller's
- * failover or the second failover cause. Returns their number. */
+/* Finds the curves to draw next to the main one: the client wait, and either the other kind of
+ * leader's failover or the second failover cause. Returns their number. */
 static uint32_t find_extra_curves(const struct study *study, struct curve *others)
 {
     const struct results *results = &study->sweep.results;
@@ -23,7 +23,10 @@ static uint32_t find_extra_curves(const struct study *study, struct curve *other
     if (results->waits.count && !results->waits.unended)
         others[count++] = (struct curve){results->producers ? "producer wait" : "client wait",
                                          source_samples(&study->own, RESULTS_WAIT)};
-    if (results->partitions.cause_count && raft->cause_count)
+    if (results->partitions.cause_count && results_main_failover(results) == raft->failover)
+        others[count++] = (struct curve){
+            "partitions", failover_samples(study, results->partitions.failover[0].name, true)};
+    else if (results->partitions.cause_count && raft->cause_count)
         others[count++] = (struct curve){results->controller ? "controller" : "Raft leader",
                                          failover_samples(study, raft->failover[0].name, false)};
     else if (raft->cause_count > 1 && !raft->failover[1].planned)

@@ -17,6 +17,7 @@ struct search {
     bool leader_has_many; /* many short leader outages were reported as the harm long-outage */
     struct outage_series (*series)[JUDGED_KINDS]; /* indexed by client or partition */
     struct harm_sign worst;
+    uint64_t longest_ns; /* the longest wait, whether or not it was too long */
 };
 
 static int compare_start_times(const void *a, const void *b)
@@ -25,31 +26,16 @@ static int compare_start_times(const void *a, const void *b)
                            &((const struct interval *)b)->from_ns);
 }
 
-static void add_outage_if_over_limit(struct intervals *all, struct interval outage,
-                                     uint64_t limit_ns)
-{
-    if (outage.to_ns - outage.from_ns <= limit_ns)
-        return;
-    all->items = make_room(all->items, &all->room, all->count + 1, sizeof *all->items);
-    all->items[all->count++] = outage;
-}
-
 /* Returns the long outages of the leader and of all partitions, sorted and with overlaps merged. */
 static struct intervals merged_long_outages(const struct harm_view *view)
 {
-    const struct episode *outages;
-    const struct partition_gap *gaps;
     struct intervals all = {0};
     size_t kept = 0;
-    for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;)
-        add_outage_if_over_limit(&all, leader_outage_interval(view, i),
-                                 ordinary_failover_max_ns(view, false));
-    for (size_t i = measures_partition_gaps(view->measures, &gaps); i-- > 0;)
-        if (!gaps[i].waits)
-            add_outage_if_over_limit(
-                &all,
-                (struct interval){gaps[i].from_ns, min_u64(gaps[i].to_ns, view->cluster->now_ns)},
-                ordinary_failover_max_ns(view, true));
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);)
+        if (long_downtime_ns(view, &one)) {
+            all.items = make_room(all.items, &all.room, all.count + 1, sizeof *all.items);
+            all.items[all.count++] = outage_downtime(view, &one);
+        }
     stable_sort(all.items, all.count, sizeof *all.items, compare_start_times);
     for (size_t i = 0; i < all.count; i++)
         if (kept && all.items[i].from_ns <= all.items[kept - 1].to_ns)
@@ -77,11 +63,15 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
     uint64_t reported_ns = intervals_sum(&search->leaderless, wait.from_ns, wait.to_ns);
     outage.count = 1;
     outage.length_ns = wait.to_ns - wait.from_ns;
+    search->longest_ns = max_u64(search->longest_ns, outage.length_ns);
     if (outage.length_ns - reported_ns > outage.limit_ns) {
         keep_longest_outage(search, outage);
         return;
     }
-    if (reported_ns || search->leader_has_many || !outage_series_add(series, wait, outage.limit_ns))
+    /* A series is judged by its share of the time, so it ends at the duration. */
+    if (reported_ns || search->leader_has_many ||
+        wait.from_ns > measures_duration_ns(search->view->measures) ||
+        !outage_series_add(series, wait, outage.limit_ns))
         return;
     outage.limit_ns = series->limit_ns;
     outage.count = series->count;
@@ -89,43 +79,29 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
     keep_longest_outage(search, outage);
 }
 
-/* Checks whether the recorded waits of clients and partitions are too long or too frequent. A wait
- * that is still going on is included only while it is within its limit. Beyond that limit, it is
- * reported as a different harm, clients-unserved. */
-static void check_request_waits(struct search *search, const struct service *service)
+/* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
+ * count even without a producer. An outage that never ended is the harm clients-unserved instead.
+ */
+static uint64_t limit_for(const struct harm_view *view, const struct outage *outage)
 {
-    const struct harm_view *view = search->view;
-    for (const struct service_wait *wait = service->waits;
-         wait < service->waits + service->wait_count; wait++) {
-        bool lasts = wait->open && (!is_client_commands_or_reads(wait->flow) ||
-                                    client_wait_start_ns(view, wait->flow) != NS_MAX);
-        uint64_t limit_ns = wait_limit_ns(view, wait);
-        if (lasts && wait_length_ns(wait) > limit_ns)
-            limit_ns = failover_wait_limit_ns(view, wait->flow);
-        if (wait_length_ns(wait) < healthy_request_limit_ns(view->cluster) ||
-            (lasts && wait_length_ns(wait) > limit_ns))
-            continue;
-        record_wait_if_too_long(
-            search, &search->series[wait->flow.number][wait->flow.kind],
-            (struct interval){wait->from_ns, wait->to_ns},
-            (struct harm_sign){.subject = encode_client_or_partition(wait->flow),
-                               .limit_ns = limit_ns});
-    }
+    if (outage->ending == ENDED_NEVER && (!is_client_commands_or_reads(outage->who) ||
+                                          client_wait_start_ns(view, outage->who) != NS_MAX))
+        return 0;
+    if (outage->subject == OUTAGE_OF_WRITES)
+        return outage_length_ns(outage) < LONG_WAIT_NS ? 0 : ordinary_failover_max_ns(view, true);
+    return outage_length_ns(outage) < healthy_request_limit_ns(view->cluster)
+               ? 0
+               : wait_limit_ns(view, outage->wait);
 }
 
-/* Checks whether the periods in which a partition could not acknowledge writes are too long or too
- * frequent. Such a period counts even if no producer was writing to the partition. */
-static void check_unwritable_periods(struct search *search, const struct partition_gap *gaps,
-                                     size_t count)
+static void check_outage(struct search *search, const struct outage *outage)
 {
-    for (const struct partition_gap *gap = gaps; gap < gaps + count; gap++)
-        if (gap->to_ns != NS_MAX && !gap->continued && gap->to_ns - gap->since_ns >= LONG_WAIT_NS)
-            record_wait_if_too_long(
-                search, &search->series[gap->partition][FLOW_PARTITION_GAPS],
-                (struct interval){gap->since_ns, gap->to_ns},
-                (struct harm_sign){.subject = encode_client_or_partition(
-                                       (struct flow_id){gap->partition, FLOW_PARTITION}),
-                                   .limit_ns = ordinary_failover_max_ns(search->view, true)});
+    uint32_t kind = outage->subject == OUTAGE_OF_WRITES ? FLOW_PARTITION_GAPS : outage->who.kind;
+    const struct harm_sign sign = {.subject = encode_client_or_partition(outage->who),
+                                   .limit_ns = limit_for(search->view, outage)};
+    if (sign.limit_ns)
+        record_wait_if_too_long(search, &search->series[outage->who.number][kind],
+                                (struct interval){outage->from_ns, outage->to_ns}, sign);
 }
 
 /* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and
@@ -152,17 +128,18 @@ static void check_coordinator_waits(struct search *search, const struct service 
 static struct harm_sign detect_client_outage(const struct harm_view *view)
 {
     const struct service *service = measures_service(view->measures);
-    const struct partition_gap *gaps;
-    size_t gap_count = measures_partition_gaps(view->measures, &gaps);
-    if (!gap_count && !service->wait_count && !service->coordinators)
+    if (!view->cluster->brokers && !service->wait_count)
         return (struct harm_sign){0};
-    struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0}};
+    struct search search = {view, merged_long_outages(view), short_outages_add_up(view), NULL, {0},
+                            0};
     search.series = allocate(flow_array_size(service), sizeof *search.series);
-    check_request_waits(&search, service);
-    check_unwritable_periods(&search, gaps, gap_count);
+    for (struct outage one = {0};
+         outage_next(view->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &one);)
+        check_outage(&search, &one);
     check_coordinator_waits(&search, service);
     free(search.series);
     intervals_close(&search.leaderless);
+    search.worst.size_ns = search.longest_ns;
     return search.worst;
 }
 

@@ -110,10 +110,6 @@ static struct harm_sign detect_unserved_clients(const struct harm_view *view)
         return search.result;
     search.result.count = max_u64(search.result.count, 1);
     search.result.limit_ns = search.due_ns - (cluster->now_ns - search.result.length_ns);
-    /* If no wait is too long yet, a longer leader outage should be reported as the more serious
-     * harm. The two are compared by cost_ns, but only if cost_ns is nonzero. */
-    if (search.result.length_ns <= search.result.limit_ns)
-        search.result.cost_ns = max_u64(search.result.length_ns, 1);
     return search.result;
 }
 

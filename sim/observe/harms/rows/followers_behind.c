@@ -53,7 +53,7 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
         return (struct harm_sign){.count = lag.count,
                                   .length_ns = cluster->now_ns - lag.since_ns,
                                   .subject = lag.node,
-                                  .stuck = true};
+                                  .permanent = true};
     return (struct harm_sign){.count = lag.count,
                               .length_ns = cluster->now_ns - lag.since_ns,
                               .subject = lag.node,
@@ -68,7 +68,7 @@ static struct harm_sign find_lagging_followers(const struct harm_view *view)
 static struct harm_sign detect_followers_behind(const struct harm_view *view)
 {
     struct harm_sign result = find_lagging_followers(view);
-    result.cost_ns = result.count && !result.stuck ? max_u64(result.length_ns, 1) : 0;
+    result.cost_ns = result.count && !result.permanent ? max_u64(result.length_ns, 1) : 0;
     return result;
 }
 
@@ -79,7 +79,7 @@ static void describe_followers_behind(const struct harm_view *view, const struct
         catch_up_text(view->cluster, find_open_catch_up(view), text);
         return;
     }
-    if (result->stuck) {
+    if (result->permanent) {
         text_add(text, "%s skipped committed entries instead of applying them",
                  node_name(view->cluster, result->subject));
         if (result->count > 1)

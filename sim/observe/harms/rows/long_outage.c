@@ -2,46 +2,25 @@
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/partition_episode.h"
 
-/* Counts in `result` the Raft leader's outages that took longer than an ordinary failover. If there
- * are none, but short outages add up to too much time, `result` gets their number and total
- * time. */
-static void count_long_leader_outages(const struct harm_view *view, struct harm_sign *result)
-{
-    const struct episode *outages;
-    uint32_t count = measures_episodes(view->measures, &outages);
-    for (uint32_t i = 0; i < count; i++) {
-        struct interval outage = leader_outage_interval(view, i);
-        uint64_t length_ns = outage.to_ns - outage.from_ns;
-        if (length_ns <= ordinary_failover_max_ns(view, false))
-            continue;
-        result->count++;
-        result->cost_ns += length_ns;
-        result->length_ns = max_u64(result->length_ns, length_ns);
-    }
-    if (result->count || !short_outages_add_up(view))
-        return;
-    uint64_t all_ns = harm_leaderless_ns(view);
-    *result = (struct harm_sign){.count = count, .length_ns = all_ns, .cost_ns = all_ns};
-}
-
 /* Counts the long outages of the Raft leader and of partitions. In the result, `subject` is 1 + the
  * partition's number if a partition had the longest outage, and 0 otherwise. */
 static struct harm_sign detect_long_outage(const struct harm_view *view)
 {
     struct harm_sign result = {0};
-    const struct partition_gap *gaps;
-    count_long_leader_outages(view, &result);
-    size_t count = view->cluster->brokers ? measures_partition_gaps(view->measures, &gaps) : 0;
-    for (size_t i = 0; i < count; i++) {
-        uint64_t length_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns) - gaps[i].from_ns;
-        if (gaps[i].waits || length_ns <= ordinary_failover_max_ns(view, true))
-            continue;
-        result.count++;
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);) {
+        uint64_t length_ns = long_downtime_ns(view, &one);
+        result.size_ns += one.to_ns - outage_downtime(view, &one).from_ns;
+        result.count += length_ns > 0;
+        if (one.subject == OUTAGE_OF_LEADER)
+            result.cost_ns += length_ns;
         if (length_ns > result.length_ns) {
             result.length_ns = length_ns;
-            result.subject = 1 + gaps[i].partition;
+            result.subject = one.subject == OUTAGE_OF_LEADER ? 0 : 1 + one.who.number;
         }
     }
+    if (!result.count && short_outages_add_up(view))
+        result = (struct harm_sign){
+            .count = 1, .length_ns = harm_leaderless_ns(view), .size_ns = result.size_ns};
     result.cost_ns = max_u64(result.cost_ns, result.length_ns);
     result.limit_ns = ordinary_failover_max_ns(view, result.subject != 0);
     return result;

@@ -8,7 +8,7 @@ static bool any_voter_reaches_quorum(const struct cluster_state *cluster)
     return false;
 }
 
-/* Returns the length of the current leader outage, if there is one. The result is `stuck` if no
+/* Returns the length of the current leader outage, if there is one. The result is `permanent` if no
  * running voter can reach a quorum. */
 static struct harm_sign detect_missing_leader(const struct harm_view *view)
 {
@@ -20,7 +20,7 @@ static struct harm_sign detect_missing_leader(const struct harm_view *view)
     return (struct harm_sign){.count = 1,
                               .length_ns = view->cluster->now_ns - outages[count - 1].begin_ns,
                               .limit_ns = ordinary_failover_max_ns(view, false),
-                              .stuck = !any_voter_reaches_quorum(view->cluster)};
+                              .permanent = !any_voter_reaches_quorum(view->cluster)};
 }
 
 static void describe_missing_leader(const struct harm_view *view, const struct harm_sign *result,

@@ -1,26 +1,29 @@
 /* Detects outages in which the cluster waited for a fault to end instead of failing over. The
- * limits are constants, so that a longer timeout cannot hide such an outage. */
+ * limits for a lost quorum and too few replicas are fixed, so longer timeouts cannot hide them. */
 #include "sim/cluster/sets.h"
 #include "sim/observe/harms/outages.h"
 #include "sim/observe/measure/partition_episode.h"
-#include "sim/observe/measure/stuck_leader.h"
 
 /* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
+/* The limit for a quorum that was only impaired, such as by packet loss or a slow write. */
+#define IMPAIRED_MAX_NS (5 * NS_PER_S)
 
 /* Why no failover happened. harm_sign.subject holds reason + REASONS * who. `who` is a node id, or
  * a client or partition as packed by encode_client_or_partition. */
 enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, REQUESTS_STUCK, REASONS };
 
-/* Stores this outage in `result` if it is too long for its reason and is the longest so far. */
+/* Stores this outage in `result` if it exceeds the limit and is the longest so far. */
 static void keep_longest_over_limit(struct harm_sign *result, enum reason reason, uint32_t who,
-                                    uint64_t length_ns)
+                                    uint64_t length_ns, uint64_t limit_ns)
 {
-    uint64_t limit_ns =
-        reason == NO_QUORUM || reason == TOO_FEW_REPLICAS ? NO_FAILOVER_MAX_NS : STALL_MAX_NS;
-    if (length_ns > limit_ns && length_ns > result->length_ns)
+    result->size_ns = max_u64(result->size_ns, length_ns);
+    bool better_reason = reason == TOO_FEW_REPLICAS && result->subject % REASONS == REQUESTS_STUCK;
+    if (length_ns > limit_ns &&
+        (length_ns > result->length_ns || (length_ns == result->length_ns && better_reason)))
         *result = (struct harm_sign){.count = 1,
                                      .length_ns = length_ns,
+                                     .size_ns = result->size_ns,
                                      .subject = who * REASONS + reason,
                                      .limit_ns = limit_ns};
 }
@@ -93,17 +96,18 @@ static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct i
     /* Also consider the other faults: one may have kept the remaining voters from electing a
      * leader. */
     uint64_t any_ns = action_number ? ended_fault_overlap_ns(cluster, outage, 0) : 0;
-    if (any_ns > STALL_MAX_NS)
+    if (any_ns > IMPAIRED_MAX_NS)
         length_ns = any_ns;
-    /* Links that lose only some packets still allow a failover, so tolerate up to STALL_MAX_NS. */
-    if (action_number && length_ns <= STALL_MAX_NS &&
+    /* Links that lose only some packets still allow a failover, so tolerate up to IMPAIRED_MAX_NS.
+     */
+    if (action_number && length_ns <= IMPAIRED_MAX_NS &&
         action_does(cluster->scenario->items[action_number - 1].action, EFFECT(LOSES_PACKETS)))
         return 0;
     if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, interval))
         return 0;
     /* Ignore a short outage if some quorum was still unaffected when the outage began. In that
      * case, faults blocked every quorum for only part of the outage. */
-    return length_ns <= STALL_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
+    return length_ns <= IMPAIRED_MAX_NS && has_unaffected_quorum(cluster, outage) ? 0 : length_ns;
 }
 
 /* Returns how long a hung leader kept its leadership: until it recovered, or until another fault
@@ -124,73 +128,75 @@ static uint64_t leader_stuck_ns(const struct cluster_state *cluster,
     return fault && fault->began_ns > outage.from_ns ? fault->began_ns - outage.from_ns : 0;
 }
 
-/* Checks each outage of the Raft leader for a missing quorum or a hung leader. Keeps the longest
- * case that exceeds its limit in `result`. */
-static void check_leader_outages(const struct harm_view *view, struct harm_sign *result)
+/* Returns the time in which peers notice a leader that has gone silent. One that is stuck for
+ * longer, with nobody trying to replace it, would have stayed so for as long as its fault. */
+static uint64_t time_to_notice_ns(const struct harm_view *view, bool of_partition)
+{
+    return time_to_replace_ns(view, of_partition) -
+           (ORDINARY_FAILOVER_TIMEOUTS - 1) * view->timeout_ns;
+}
+
+/* Checks an outage of the Raft leader for a missing quorum or a hung leader. */
+static void check_leader_outage(const struct harm_view *view, const struct outage *outage,
+                                struct harm_sign *result)
 {
     const struct cluster_state *cluster = view->cluster;
-    const struct episode *outages;
-    for (uint32_t i = measures_episodes(view->measures, &outages); i-- > 0;) {
-        const struct episode *leaderless = &outages[i];
-        struct interval outage = {leaderless->begin_ns,
-                                  min_u64(leaderless->end_ns, cluster->now_ns)};
-        if (outage.to_ns - outage.from_ns <= NO_FAILOVER_MAX_NS)
-            continue;
-        uint64_t without_ns = stopwatch_ns(&leaderless->no_quorum, outage.to_ns);
-        const struct fault_query so_far = {.during = timespan_until(outage.to_ns), .lasting = true};
-        bool has_fault = leaderless->item || fault_find(cluster, so_far);
-        /* Outage 0 is the startup. Subtract the time until a quorum had started, because no fault
-         * caused that wait. Without any fault, subtract all of the time. */
-        if (i == 0)
-            without_ns -=
-                has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
-        /* If the quorum was missing for no longer than the limit, check instead whether its voters
-         * were unable to work, for example because their disks hung. Before the run's first fault,
-         * the limit is STALL_MAX_NS, because a slow disk write can look like a lost node. */
-        if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : STALL_MAX_NS))
-            without_ns = quorum_impaired_ns(cluster, outage, leaderless->item);
-        if (without_ns > NO_FAILOVER_MAX_NS)
-            keep_longest_over_limit(result, NO_QUORUM, 0, without_ns);
-        else
-            keep_longest_over_limit(result, LEADER_STUCK, leaderless->lost,
-                                    leader_stuck_ns(cluster, leaderless, outage));
-    }
+    const struct episode *election = outage->election;
+    const struct interval time = {outage->from_ns, outage->to_ns};
+    uint64_t without_ns = stopwatch_ns(&election->no_quorum, time.to_ns);
+    const struct fault_query so_far = {.during = timespan_until(time.to_ns), .lasting = true};
+    bool has_fault = election->item || fault_find(cluster, so_far);
+    /* No fault caused the wait until a quorum had started. */
+    if (outage->cold_start)
+        without_ns -=
+            has_fault ? min_u64(without_ns, quorum_start_ns(cluster->scenario)) : without_ns;
+    /* If the quorum was missing for no longer than the limit, check instead whether its voters
+     * were unable to work, for example because their disks hung. Before the run's first fault,
+     * the limit is IMPAIRED_MAX_NS, because a slow disk write can look like a lost node. */
+    if (without_ns <= (has_fault ? NO_FAILOVER_MAX_NS : IMPAIRED_MAX_NS))
+        without_ns = quorum_impaired_ns(cluster, time, election->item);
+    bool unchallenged = election->item && (!election->campaigns || outage->ending != ENDED_RESUMED);
+    if (without_ns > NO_FAILOVER_MAX_NS)
+        keep_longest_over_limit(result, NO_QUORUM, 0, without_ns, NO_FAILOVER_MAX_NS);
+    else
+        keep_longest_over_limit(
+            result, LEADER_STUCK, election->lost, leader_stuck_ns(cluster, election, time),
+            unchallenged ? time_to_notice_ns(view, false) : time_to_replace_ns(view, false));
 }
 
-/* Checks each period in which a partition could not acknowledge writes, for too few replicas or for
- * a stall that only the end of a fault resolved. Keeps the longest case that exceeds its limit in
- * `result`. */
-static void check_partition_outages(const struct harm_view *view, const struct family *family,
-                                    struct harm_sign *result)
+static void check_partition_leader(const struct harm_view *view, const struct outage *outage,
+                                   struct harm_sign *result)
 {
-    const struct partition_episodes *all = measures_state(view->measures, family);
-    const struct partition_gap *gaps = all->gaps;
-    for (size_t i = 0; i < all->gap_count; i++) {
-        uint32_t who =
-            encode_client_or_partition((struct flow_id){gaps[i].partition, FLOW_PARTITION});
-        uint64_t to_ns = min_u64(gaps[i].to_ns, view->cluster->now_ns);
-        keep_longest_over_limit(result, TOO_FEW_REPLICAS, who,
-                                stopwatch_ns(&gaps[i].too_few, to_ns));
-        /* Skip stalls of the offsets topic: they are reported as waits of the consumers. */
-        if (gaps[i].ended_with_fault && !all->of_offsets)
-            keep_longest_over_limit(result, REQUESTS_STUCK, who, to_ns - gaps[i].from_ns);
-    }
+    /* If too few replicas are left as well, check_partition_outage gives that better reason. */
+    if (outage->failover->cause == PARTITION_LOST_STUCK && outage->ending == ENDED_RESUMED)
+        keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
+                                outage_length_ns(outage), time_to_notice_ns(view, true));
 }
 
-/* Checks for long client waits that no leader outage explains, such as on a stalled state machine.
- * Keeps the longest in `result`. */
-static void check_client_stalls(const struct harm_view *view, struct harm_sign *result)
+/* Checks a partition's outage for too few replicas, or for a stall that lasted as long as a fault.
+ */
+static void check_partition_outage(const struct harm_view *view, const struct outage *outage,
+                                   struct harm_sign *result)
 {
-    const struct service *service = measures_service(view->measures);
-    for (size_t i = 0; i < service->wait_count; i++) {
-        const struct service_wait *wait = &service->waits[i];
-        struct interval during = {wait->from_ns, wait->to_ns};
-        if (wait_length_ns(wait) > STALL_MAX_NS &&
-            ended_fault_overlap_ns(view->cluster, during, 0) >
-                STALL_MAX_NS + wait_explained_ns(view, wait))
-            keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(wait->flow),
-                                    wait_length_ns(wait));
-    }
+    uint32_t who = encode_client_or_partition(outage->who);
+    keep_longest_over_limit(result, TOO_FEW_REPLICAS, who,
+                            stopwatch_ns(&outage->gap->too_few, outage->to_ns), NO_FAILOVER_MAX_NS);
+    /* Stalls of the offsets topic are reported as waits of the consumers. */
+    if (outage->ending == ENDED_RESUMED && outage->subject == OUTAGE_OF_WRITES)
+        keep_longest_over_limit(result, REQUESTS_STUCK, who, outage->to_ns - outage->gap->from_ns,
+                                time_to_replace_ns(view, true));
+}
+
+/* Checks for a client's wait that no leader outage explains, such as on a stalled state machine. */
+static void check_client_stall(const struct harm_view *view, const struct outage *outage,
+                               struct harm_sign *result)
+{
+    const struct interval time = {outage->from_ns, outage->to_ns};
+    uint64_t limit_ns = time_to_notice_ns(view, view->cluster->brokers);
+    uint64_t faulty_ns = ended_fault_overlap_ns(view->cluster, time, 0);
+    if (faulty_ns > limit_ns && faulty_ns > limit_ns + wait_explained_ns(view, outage->wait))
+        keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
+                                outage_length_ns(outage), limit_ns);
 }
 
 /* Returns the longest outage in which the cluster, a partition or a client waited too long for a
@@ -198,13 +204,18 @@ static void check_client_stalls(const struct harm_view *view, struct harm_sign *
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
     struct harm_sign result = {0};
-    check_leader_outages(view, &result);
-    if (view->cluster->brokers)
-        check_partition_outages(view, &family_partitions, &result);
-    if (view->cluster->scenario->consumer_count)
-        check_partition_outages(view, &family_consume, &result);
-    if (view->cluster->scenario->client_count)
-        check_client_stalls(view, &result);
+    for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);) {
+        if (outage_length_ns(&one) <= NO_FAILOVER_MAX_NS)
+            continue;
+        if (one.subject == OUTAGE_OF_LEADER)
+            check_leader_outage(view, &one, &result);
+        else if (one.subject == OUTAGE_OF_CLIENT)
+            check_client_stall(view, &one, &result);
+        else if (one.subject == OUTAGE_OF_PARTITION)
+            check_partition_leader(view, &one, &result);
+        else
+            check_partition_outage(view, &one, &result);
+    }
     return result;
 }
 
@@ -237,8 +248,8 @@ const struct harm harm_not_survived = {
     .title = "did not survive the fault",
     .predicate = "did not survive the fault",
     .help = "the cluster waited for a fault to end instead of failing over: for more than 2 s "
-            "without a quorum or with too few replicas, or for more than 5 s behind a stuck node "
-            "that was not replaced",
+            "without a quorum or with too few replicas, or behind a stuck node that nobody tried "
+            "to replace although the timeouts had expired",
     .metric = "outage.longest_ms",
     .kind = HARM_EXCESS,
     .counts_in = OUTAGE_TIMES " " CLIENT_WAITS,

@@ -51,14 +51,14 @@ static bool is_action_unfinished(const struct harm_view *view, const struct deed
  * as long as writing the log did. */
 static uint64_t action_time_limit_ns(const struct harm_view *view, const struct deed *operation)
 {
-    uint64_t now_ns = view->cluster->now_ns;
+    uint64_t duration_ns = measures_duration_ns(view->measures);
     uint64_t failover_ns = ordinary_failover_max_ns(view, view->cluster->brokers != NULL);
     if (action_does(operation->action, EFFECT(TRANSFERS) | EFFECT(ELECTS)))
         return failover_ns;
     if (!operation->running || !action_does(operation->action, REPEATED_REQUESTS))
         return 0;
-    return now_ns - operation->began_ns +
-           max_u64(max_u64(now_ns, LEAST_RETRY_TIME_NS), 3 * failover_ns);
+    return duration_ns - operation->began_ns +
+           max_u64(max_u64(duration_ns, LEAST_RETRY_TIME_NS), 3 * failover_ns);
 }
 
 /* Counts the unfinished operator actions. The result's `subject` is the first action that has
@@ -79,10 +79,7 @@ static struct harm_sign detect_unfinished_actions(const struct harm_view *view)
             result = (struct harm_sign){
                 .count = result.count, .length_ns = length_ns, .subject = i, .limit_ns = limit};
     }
-    /* If the run is continued past its end, a later unfinished action must not be mistaken for this
-     * one. sim/observe/run/sequel.c treats a harm that ends and soon returns as the same harm, but
-     * only if ordinary_ns is 0. So set the smallest nonzero value. */
-    result.ordinary_ns = 1;
+    result.permanent = result.length_ns > result.limit_ns;
     return result;
 }
 

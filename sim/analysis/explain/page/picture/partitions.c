@@ -209,7 +209,8 @@ static void add_partition_outages(const struct page_source *source, cJSON *outag
         while (end < count && failovers[end].begin_ns == failovers[first].begin_ns &&
                failovers[end].cause == failovers[first].cause && is_leader_loss(&failovers[end]))
             end++;
-        if (is_leader_loss(&failovers[first]))
+        if (is_leader_loss(&failovers[first]) &&
+            !partition_episode_is_write_stall(source->report->run->measures, &failovers[first]))
             cJSON_AddItemToArray(
                 outages, grouped_outage_json(source, &failovers[first], end - first, explanations));
     }

@@ -6,7 +6,6 @@
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/file.h"
-#include "sim/observe/run/complete.h"
 
 /* The observers that record what the HTML page shows. */
 struct picture_observers {
@@ -57,7 +56,6 @@ bool picture_write(const struct picture_plan *picture, struct text *name, struct
     watch_begin(watch, run, picture->scenario, picture->seed, &options);
     for (bool goes_on = true; goes_on; states_update(observers.states, run->cluster))
         goes_on = watch_step(watch);
-    run_complete(run);
     recording_finish(&recording, evidence,
                      find_violation_evidence(&(struct explained_run){&report, watch}, evidence));
     text_file_name(name, picture->name);

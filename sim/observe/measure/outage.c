@@ -1,0 +1,106 @@
+#include "sim/observe/measure/outage.h"
+
+static void set_times(const struct measures *measures, struct outage *outage, struct interval time,
+                      bool resumed)
+{
+    uint64_t now_ns = measures_cluster(measures)->now_ns;
+    outage->from_ns = time.from_ns;
+    outage->to_ns = min_u64(time.to_ns, now_ns);
+    outage->ending = time.to_ns > now_ns ? ENDED_NEVER : resumed ? ENDED_RESUMED : ENDED_REPLACED;
+}
+
+static bool next_of_leader(const struct measures *measures, struct outage *outage)
+{
+    const struct episode *all;
+    if (outage->next >= measures_episodes(measures, &all))
+        return false;
+    const struct episode *one = outage->election = &all[outage->next++];
+    outage->cold_start = one == all;
+    set_times(measures, outage, (struct interval){one->begin_ns, one->end_ns},
+              one->outcome == OUTCOME_RESUMED);
+    return true;
+}
+
+static bool next_of_partition(const struct measures *measures, struct outage *outage)
+{
+    const struct partition_episode *all;
+    for (uint32_t count = measures_partitions(measures, &all); outage->next < count;) {
+        const struct partition_episode *one = &all[outage->next++];
+        if (!partition_episode_is_outage(one))
+            continue;
+        outage->failover = one;
+        outage->who = (struct flow_id){one->partition, FLOW_PARTITION};
+        outage->cold_start = one->cause == PARTITION_LOST_START;
+        set_times(measures, outage, (struct interval){one->begin_ns, one->end_ns},
+                  one->outcome == PARTITION_RESUMED);
+        return true;
+    }
+    return false;
+}
+
+/* Gaps that continue each other are one outage. */
+static bool next_of_writes(const struct measures *measures, struct outage *outage)
+{
+    const struct family *family =
+        outage->subject == OUTAGE_OF_WRITES ? &family_partitions : &family_consume;
+    if (!family_takes_part(family, measures))
+        return false;
+    const struct partition_episodes *all = measures_state(measures, family);
+    while (outage->next < all->gap_count) {
+        const struct partition_gap *gap = &all->gaps[outage->next++];
+        if (gap->continued)
+            continue;
+        outage->gap = gap;
+        outage->who = (struct flow_id){gap->partition, FLOW_PARTITION};
+        outage->cold_start = false;
+        set_times(measures, outage, (struct interval){gap->since_ns, gap->to_ns},
+                  gap->ended_with_fault);
+        return true;
+    }
+    return false;
+}
+
+static bool next_of_client(const struct measures *measures, struct outage *outage)
+{
+    const struct service *service = measures_service(measures);
+    if (outage->next >= service->wait_count)
+        return false;
+    const struct service_wait *wait = outage->wait = &service->waits[outage->next++];
+    outage->who = wait->flow;
+    outage->cold_start = wait->first;
+    outage->from_ns = wait->from_ns;
+    outage->to_ns = wait->to_ns;
+    outage->ending = wait->open ? ENDED_NEVER : ENDED_RESUMED;
+    return true;
+}
+
+static bool next_of_subject(const struct measures *measures, struct outage *outage)
+{
+    if (outage->subject == OUTAGE_OF_LEADER)
+        return next_of_leader(measures, outage);
+    if (outage->subject == OUTAGE_OF_CLIENT)
+        return next_of_client(measures, outage);
+    return outage->subject == OUTAGE_OF_PARTITION ? next_of_partition(measures, outage)
+                                                  : next_of_writes(measures, outage);
+}
+
+bool outage_next(const struct measures *measures, uint32_t subjects, struct outage *outage)
+{
+    if (!measures_of_topics(measures)) /* the other subjects have no rows */
+        subjects &= OUTAGES_OF(LEADER) | OUTAGES_OF(CLIENT);
+    for (; subjects >> outage->subject; outage->subject++, outage->next = 0)
+        if (subjects >> outage->subject & 1 && next_of_subject(measures, outage))
+            return true;
+    return false;
+}
+
+const char *outage_cause_name(const struct outage *outage)
+{
+    if (outage->subject == OUTAGE_OF_LEADER)
+        return cause_name(outage->election->cause);
+    if (outage->subject == OUTAGE_OF_PARTITION)
+        return partition_cause_name((enum partition_cause)outage->failover->cause);
+    if (outage->subject == OUTAGE_OF_CLIENT)
+        return NULL;
+    return outage->gap->waits ? "followers" : "leader";
+}

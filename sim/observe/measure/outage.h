@@ -1,0 +1,53 @@
+/* The list of a run's outages. The trackers in this folder detect them, each for one subject; this
+ * list decides which of their entries are outages, and when each began and ended. Its rows are made
+ * on demand, so it costs no memory and can be read in the middle of a run. */
+#ifndef SIM_OBSERVE_MEASURE_OUTAGE_H
+#define SIM_OBSERVE_MEASURE_OUTAGE_H
+
+#include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/measure/service.h"
+
+enum outage_subject {
+    OUTAGE_OF_LEADER,      /* there was no working Raft leader */
+    OUTAGE_OF_PARTITION,   /* a partition's leader was lost, stuck or being replaced */
+    OUTAGE_OF_WRITES,      /* a partition lacked the leader or the followers to acknowledge */
+    OUTAGE_OF_COORDINATOR, /* the same for a partition of the offsets topic */
+    OUTAGE_OF_CLIENT,      /* a wait of LONG_WAIT_NS or more; listed when it or the run ends */
+    OUTAGE_SUBJECTS
+};
+
+/* Sets of subjects. */
+#define OUTAGES_OF(subject) (1U << OUTAGE_OF_##subject)
+#define OUTAGES_OF_LEADERS (OUTAGES_OF(LEADER) | OUTAGES_OF(PARTITION))
+#define OUTAGES_OF_ALL ((1U << OUTAGE_SUBJECTS) - 1)
+
+enum outage_ending { ENDED_NEVER, ENDED_REPLACED, ENDED_RESUMED };
+
+struct outage {
+    enum outage_subject subject;
+    enum outage_ending ending;
+    uint64_t from_ns, to_ns; /* to_ns is the present time if it has not ended */
+    struct flow_id who;      /* the partition or client; unused for the Raft leader */
+    /* The subject had never worked. A partition's cold start is listed only if it did not end. */
+    bool cold_start;
+    union {                                       /* the tracker's entry, which has the details */
+        const struct episode *election;           /* LEADER */
+        const struct partition_episode *failover; /* PARTITION */
+        const struct partition_gap *gap;          /* WRITES and COORDINATOR: the last gap */
+        const struct service_wait *wait;          /* CLIENT */
+    };
+    size_t next; /* where outage_next continues among the subject's entries */
+};
+
+/* Advances `outage` to the next row of one of these subjects, or returns false. Start with {0}.
+ * Rows come subject by subject, and in the order of time for each leader, partition or client. */
+bool outage_next(const struct measures *measures, uint32_t subjects, struct outage *outage);
+/* Returns the name of the cause. Returns NULL for a client, whose requests do not reveal it. */
+const char *outage_cause_name(const struct outage *outage);
+
+static inline uint64_t outage_length_ns(const struct outage *outage)
+{
+    return outage->to_ns - outage->from_ns;
+}
+
+#endif

@@ -1,0 +1,143 @@
+#include "sim/observe/measure/requests.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/brokers/state.h"
+#include "sim/observe/judge/witness.h"
+
+bool any_client_gets_replies(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++) {
+        const struct client_plan *plan = &scenario->clients[i];
+        if (client_uses_topic(plan) ? plan->kind == CLIENT_PRODUCES && !sends_without_acks(plan)
+                                    : scenario->any_calls)
+            return true;
+    }
+    return false;
+}
+
+/* For a request sent before its client's first success: returns true if the cold start explains its
+ * latency or failure. A client that began during the cold start has one retry to find the leader.
+ */
+static bool is_of_cold_start(struct requests *requests, struct flow_id id, uint64_t sent_ns,
+                             uint64_t took_ns)
+{
+    const struct client_flow *client = client_flow_at(requests->service, id);
+    const struct client_plan *plan = &requests->service->cluster->scenario->clients[id.number - 1];
+    if (!requests->started_ns)
+        requests->started_ns = cold_start_end_ns(requests->measures);
+    uint64_t began_ns = client->flow.served ? client->first.from_ns : client->flow.since_ns;
+    uint64_t at_ns = took_ns == NS_MAX ? sent_ns : sent_ns + took_ns;
+    return !requests->started_ns ||
+           (began_ns < requests->started_ns &&
+            at_ns <= requests->started_ns + client_retry_ns(plan, id.kind));
+}
+
+/* `took_ns` is NS_MAX for a failure. */
+static inline void add_request(struct requests *requests, struct flow_id id, uint64_t sent_ns,
+                               uint64_t took_ns)
+{
+    const struct cluster_state *cluster = requests->service->cluster;
+    const struct client_flow *client = client_flow_at(requests->service, id);
+    /* A percentile must not depend on how long the run took to settle. So the extra time adds only
+     * each client's next request, and only if that shows a late fault. */
+    uint64_t duration_ns = measures_duration_ns(requests->measures);
+    if (sent_ns > duration_ns &&
+        (took_ns <= healthy_request_limit_ns(cluster) ||
+         sent_ns - duration_ns >
+             longest_request_interval_ns(&cluster->scenario->clients[id.number - 1], id.kind)))
+        return;
+    for (uint32_t i = 1; i < requests->periods; i++) {
+        const struct window *window = &cluster->scenario->windows[i - 1];
+        if (sent_ns >= window->from_ns && sent_ns < window->to_ns)
+            time_counts_add(&requests->latencies[i], took_ns, 1);
+    }
+    if ((!client->flow.served || sent_ns < client->first.to_ns) &&
+        is_of_cold_start(requests, id, sent_ns, took_ns)) {
+        requests->cold_failures += took_ns == NS_MAX;
+        return;
+    }
+    time_counts_add(requests->latencies, took_ns, 1);
+    if (took_ns > requests->slowest_ns && took_ns != NS_MAX)
+        requests->slowest_ns = took_ns;
+}
+
+static void observe_outcome(void *requests, const struct cluster_state *cluster,
+                            const struct record *record)
+{
+    if (record->kind != RECORD_ANSWERED) {
+        const struct produced *one = produced_at(cluster->brokers, record->value);
+        if (one->acks != ACKS_NONE)
+            add_request(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns,
+                        record->kind == RECORD_ACKED ? cluster->now_ns - one->first_ns : NS_MAX);
+        return;
+    }
+    const struct call *call = witness_call(cluster, record);
+    if (call->client)
+        add_request(
+            requests, (struct flow_id){call->client, call->kind}, call_sent_ns(cluster, call),
+            record->detail == CALL_OK ? cluster->now_ns - call_sent_ns(cluster, call) : NS_MAX);
+}
+
+void requests_open(struct requests *requests, const struct measures *measures)
+{
+    const struct cluster_state *cluster = measures_cluster(measures);
+    requests->measures = measures;
+    requests->service = measures_service(measures);
+    requests->periods = cluster->scenario->window_count + 1u;
+    requests->latencies = allocate(requests->periods, sizeof *requests->latencies);
+    cluster_subscribe(cluster, KINDS(RECORD_ANSWERED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP),
+                      (struct subscription){.observe = observe_outcome, .state = requests});
+}
+
+/* A request older than `lost_ns` was never answered. A younger one is in flight, and counts with
+ * its age if it is already slow. */
+static void add_pending(struct requests *requests, struct flow_id id, uint64_t sent_ns,
+                        uint64_t lost_ns)
+{
+    uint64_t age_ns = requests->service->cluster->now_ns - sent_ns;
+    if (age_ns >
+        min_u64(requests->slowest_ns, healthy_request_limit_ns(requests->service->cluster)))
+        add_request(requests, id, sent_ns, age_ns > lost_ns ? NS_MAX : age_ns);
+}
+
+void requests_finish(struct requests *requests)
+{
+    const struct cluster_state *cluster = requests->service->cluster;
+    /* In a growing queue, the oldest request is a little older than the slowest success. */
+    uint64_t lost_ns = max_u64(healthy_request_limit_ns(cluster), 2 * requests->slowest_ns);
+    uint64_t pending = 0;
+    bool served = false;
+    for (uint32_t client = 1; client <= cluster->scenario->client_count; client++) {
+        served |= client_was_served(requests->service, client);
+        if (!cluster->calls)
+            continue;
+        const struct client_calls *caller = &cluster->calls->callers[client];
+        for (size_t i = caller->first; i < caller->count; i++) {
+            const struct call *call = call_at(cluster, caller->open[i]);
+            if (call->outcome == CALL_OPEN)
+                add_pending(requests, (struct flow_id){client, call->kind},
+                            call_sent_ns(cluster, call), lost_ns);
+        }
+    }
+    for (uint32_t i = 0; i < cluster->scenario->layout.partition_count; i++)
+        pending += requests->service->partitions[i].flow.pending;
+    for (uint64_t number = pending ? cluster->brokers->records.count : 0; number && pending;
+         number--) {
+        const struct produced *one = produced_at(cluster->brokers, number);
+        if (one->acks == ACKS_NONE || one->outcome != PRODUCE_PENDING)
+            continue;
+        pending--;
+        add_pending(requests, (struct flow_id){one->client, FLOW_COMMANDS}, one->first_ns, lost_ns);
+    }
+    if (!served) /* a cold start that never ends meets no limit */
+        time_counts_add(requests->latencies, NS_MAX, requests->cold_failures);
+}
+
+void requests_close(struct requests *requests)
+{
+    for (uint32_t i = 0; i < requests->periods; i++)
+        free(requests->latencies[i].counts);
+    free(requests->latencies);
+    *requests = (struct requests){0};
+}

@@ -1,0 +1,26 @@
+/* Decides which requests count in request.latency_ms, and with what latency. */
+#ifndef SIM_OBSERVE_MEASURE_REQUESTS_H
+#define SIM_OBSERVE_MEASURE_REQUESTS_H
+
+#include "sim/observe/measure/service.h"
+
+/* {0} is closed. */
+struct requests {
+    const struct measures *measures;
+    const struct service *service;
+    struct time_counts *latencies; /* [0]: the whole run; [1 + i]: those sent in window i */
+    uint32_t periods;              /* the length of `latencies` */
+    uint64_t started_ns;           /* the end of the cold start, or 0 if not yet known */
+    uint64_t cold_failures;
+    uint64_t slowest_ns; /* the slowest success */
+};
+
+/* Returns true if any client gets replies to its commands, reads or records. */
+bool any_client_gets_replies(const struct scenario *scenario);
+/* Subscribes a closed `requests`. Call it after the run's `service` has subscribed. */
+void requests_open(struct requests *requests, const struct measures *measures);
+/* Adds the requests that have no outcome at the end of the run. */
+void requests_finish(struct requests *requests);
+void requests_close(struct requests *requests);
+
+#endif

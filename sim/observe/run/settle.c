@@ -1,0 +1,197 @@
+#include "sim/observe/run/settle.h"
+
+#include <math.h>
+
+#include "sim/cluster/faults.h"
+#include "sim/observe/measure/outage.h"
+#include "sim/observe/run/account.h"
+#include "sim/observe/run/expectation.h"
+
+/* The extra time ends after this long, or after this many events, whatever is still going on. */
+#define EXTRA_TIME_MAX_NS (3600 * NS_PER_S)
+enum { EXTRA_EVENTS_MAX = 5000000 };
+/* A fault that would end later than this after the duration is meant to be permanent. */
+#define REPAIR_MAX_NS (600 * NS_PER_S)
+/* An outage is awaited for this many ordinary failovers, so that a slow one gets its true length.
+ */
+enum { AWAITED_FAILOVERS = 4 };
+
+/* The times that the faults of a run determine. Planned repairs count as if they had happened. */
+struct horizon {
+    bool any;                /* a fault has begun */
+    uint64_t changed_ns;     /* the last start or end of a fault, or 0 */
+    uint64_t reconnected_ns; /* the same, plus the time that connections need after a repair */
+};
+
+static struct horizon horizon_of(const struct run *run)
+{
+    const struct cluster_state *cluster = run->cluster;
+    uint64_t began_ns = 0, repaired_ns = 0;
+    bool any = false;
+    for (uint32_t i = 0; i < cluster->deed_count; i++) {
+        const struct deed *fault = &cluster->deeds[i];
+        if (action_does(fault->action, EFFECT(PROPOSES) | EFFECT(FORCES_CAMPAIGN)))
+            continue; /* their effects show at once */
+        any = true;
+        began_ns = fault->began_ns;
+        if (fault_end_ns(fault) <= run->duration_ns + REPAIR_MAX_NS)
+            repaired_ns = max_u64(repaired_ns, fault_end_ns(fault));
+        if (fault->running && cluster->last_heal_ns <= run->duration_ns + REPAIR_MAX_NS)
+            repaired_ns = max_u64(repaired_ns, cluster->last_heal_ns);
+    }
+    uint64_t recovery_ns = repaired_ns ? run->scenario->connections.recovery_ns : 0;
+    return (struct horizon){any, max_u64(began_ns, repaired_ns),
+                            max_u64(began_ns, repaired_ns + recovery_ns)};
+}
+
+/* Returns the largest upper bound that the scenario puts on a time which `harm` makes longer. A
+ * missing leader, given as HARM_COUNT, can make any time longer. */
+static uint64_t largest_limit_ns(const struct scenario *scenario, enum harm_id harm)
+{
+    const struct expectations *const lists[] = {&scenario->objectives, &scenario->expect,
+                                                &scenario->sweep_expect};
+    double largest_ms = 0;
+    for (size_t list = 0; list < countof(lists); list++)
+        for (uint32_t i = 0; i < lists[list]->count; i++) {
+            const struct expectation *one = &lists[list]->items[i];
+            for (uint32_t b = 0; b < one->bound_count; b++)
+                if (one->bounds[b].time && is_upper_bound(&one->bounds[b]) &&
+                    (harm == HARM_COUNT || bound_limits_harm_time(harm, one, &one->bounds[b])))
+                    largest_ms = fmax(largest_ms, one->bounds[b].number);
+        }
+    return (uint64_t)fmin(largest_ms * NS_PER_MS, (double)EXTRA_TIME_MAX_NS);
+}
+
+/* Returns true if faults keep so many voters down or apart that only a repair can help. */
+static bool needs_repair(const struct cluster_state *cluster)
+{
+    struct fault_query faulty = {.running = true, .effects = EFFECT(FLAPS_LINKS)};
+    if (health_of(cluster)->serving || fault_find(cluster, faulty))
+        return false;
+    struct raft_set up = {{0}};
+    faulty.effects = EFFECT(KEEPS_DOWN) | EFFECT(PAUSES);
+    for (faulty.node = 1; faulty.node <= cluster->node_count; faulty.node++)
+        if (node_runs(cluster, faulty.node) || !fault_find(cluster, faulty))
+            raft_set_add(&up, faulty.node);
+    for (uint32_t id = raft_set_next(&up, 0); id; id = raft_set_next(&up, id)) {
+        struct raft_set reached = {{0}};
+        for (uint32_t peer = raft_set_next(&up, 0); peer; peer = raft_set_next(&up, peer))
+            if (peer == id || (link_up(cluster, id, peer) && link_up(cluster, peer, id)))
+                raft_set_add(&reached, peer);
+        if (members_quorum(&cluster->members, &reached))
+            return false;
+    }
+    return true;
+}
+
+/* Returns how long a cluster that can recover may need to do so. */
+static uint64_t patience_ns(const struct harm_view *view)
+{
+    const struct scenario *scenario = view->cluster->scenario;
+    uint64_t ns = 0;
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        ns = max_u64(ns, scenario->clients[i].timeout_ns);
+    ns += AWAITED_FAILOVERS * time_to_replace_ns(view, view->cluster->brokers);
+    return view->cluster->brokers ? max_u64(ns, 2 * partition_election_limit_ns(scenario)) : ns;
+}
+
+/* Something that has not ended. */
+struct unfinished {
+    uint64_t since_ns, limit_ns;
+    enum harm_id harm; /* HARM_COUNT for a leader's outage or an election */
+};
+
+/* It is awaited beyond its own limit and every limit of the user's, so that an outage which counts
+ * as never ending has really missed them all. */
+static bool is_awaited(const struct run *run, const struct harm_view *view, struct unfinished what)
+{
+    if (run->cluster->now_ns <= min_u64(what.since_ns, run->duration_ns) + what.limit_ns)
+        return true; /* the usual case, which needs none of the work below */
+    const struct horizon horizon = horizon_of(run);
+    uint64_t now_ns = run->cluster->now_ns, wait_ns = patience_ns(view);
+    /* Outages that keep following each other must not prolong the run for ever. */
+    uint64_t since_ns =
+        min_u64(what.since_ns, max_u64(horizon.reconnected_ns, run->duration_ns) + wait_ns);
+    if (now_ns <= max_u64(since_ns + what.limit_ns, horizon.changed_ns))
+        return true;
+    if (now_ns <= max_u64(since_ns, horizon.reconnected_ns) + wait_ns &&
+        !needs_repair(run->cluster))
+        return true;
+    return now_ns <= since_ns + largest_limit_ns(run->scenario, what.harm);
+}
+
+static bool awaits_raft_leader(const struct run *run, const struct harm_view *view)
+{
+    if (!measures_awaits_leader(run->measures))
+        return false;
+    const struct episode *all;
+    uint32_t last = measures_episodes(run->measures, &all) - 1;
+    bool open = all[last].outcome == OUTCOME_OPEN;
+    uint64_t since_ns = open ? all[last].begin_ns : all[last].end_ns;
+    if (is_awaited(
+            run, view,
+            (struct unfinished){since_ns, ordinary_failover_max_ns(view, false), HARM_COUNT}))
+        return true;
+    /* While a leader is required, wait until liveness can be judged. */
+    uint64_t judged_ns;
+    return open && !run->liveness.absent &&
+           !liveness_needs(&run->liveness, run->cluster, &judged_ns) &&
+           run->cluster->now_ns <= judged_ns;
+}
+
+static bool awaits_partition_leader(const struct run *run, const struct harm_view *view)
+{
+    bool any = false;
+    uint64_t latest_ns = 0;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(PARTITION), &one);)
+        if (partition_is_unconverged(one.failover)) {
+            any = true;
+            latest_ns = max_u64(latest_ns, one.from_ns);
+        }
+    return any && is_awaited(run, view, (struct unfinished){latest_ns, 0, HARM_COUNT});
+}
+
+/* Covers waiting clients, lagging replicas and an operator's unfinished steps. */
+static bool awaits_end_of_harm(const struct run *run, const struct harm_view *view)
+{
+#pragma GCC unroll 32
+    for (enum harm_id id = 0; id < HARM_COUNT; id++) {
+        if (harm_at(id)->kind != HARM_STATE)
+            continue;
+        const struct harm_sign sign = harm_detect(id, view);
+        if (harm_is_present(&sign) && !sign.permanent &&
+            is_awaited(
+                run, view,
+                (struct unfinished){run->cluster->now_ns - sign.length_ns, sign.limit_ns, id}))
+            return true;
+    }
+    return false;
+}
+
+/* A fault such as a hung disk shows only when a timeout expires, and so may a repair. A scenario
+ * with `until` says itself how much of its faults it wants to see. */
+static bool awaits_effect_of_fault(const struct run *run, const struct harm_view *view)
+{
+    if (run->planned_end != RUN_DURATION)
+        return false;
+    const struct horizon horizon = horizon_of(run);
+    return horizon.any &&
+           run->cluster->now_ns <
+               horizon.changed_ns + ordinary_failover_max_ns(view, view->cluster->brokers);
+}
+
+uint64_t settle_next_check_ns(const struct run *run)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    uint64_t now_ns = run->cluster->now_ns, extra_ns = now_ns - run->duration_ns;
+    if (extra_ns >= EXTRA_TIME_MAX_NS || run->cluster->events - run->events >= EXTRA_EVENTS_MAX)
+        return now_ns;
+    if (ends_in_expected_outage(run, &view))
+        return now_ns;
+    bool unsettled = awaits_effect_of_fault(run, &view) || awaits_raft_leader(run, &view) ||
+                     (run->cluster->brokers && awaits_partition_leader(run, &view)) ||
+                     (!run_stops_at_failover(run) && awaits_end_of_harm(run, &view));
+    /* The checks become rarer, so that a long extra time needs only a few hundred. */
+    uint64_t step_ns = min_u64(view.timeout_ns / 20 + 1, NS_PER_S);
+    return unsettled ? now_ns + max_u64(step_ns, extra_ns / 50) : now_ns;
+}

@@ -1,0 +1,12 @@
+/* Decides when a run ends. After its `duration` no new fault begins, and the same run continues
+ * until it has settled or reached its limit. See "The end of a run" in docs/measures.md. */
+#ifndef SIM_OBSERVE_RUN_SETTLE_H
+#define SIM_OBSERVE_RUN_SETTLE_H
+
+#include "sim/observe/run/state.h"
+
+/* For a run that has reached its `duration` or `until`: returns the time at which to ask again, or
+ * the present time if the run is over. */
+uint64_t settle_next_check_ns(const struct run *run);
+
+#endif

@@ -1,0 +1,62 @@
+# Tests that a run continues until it has settled, and that all results come from its one list of outages.
+. tests/cli/lib/claims.sh
+
+plan etcd '{"duration": "30400ms", "cluster": {"nodes": 3, "raft": {"preset": "etcd-3.6"}},
+    "network": {"transport": "tcp", "latency": "1ms"}, "clients": [{"propose": {"every": "100ms"}, "timeout": "8s"}],
+    "timeline": [{"at": "30s", "do": "pause", "node": "leader"}]}'
+plan kafka '{"duration": "80s", "network": {"transport": "tcp", "latency": "1ms"},
+    "cluster": {"nodes": ["b1", "b2", "b3", "c1", "c2", "c3"], "controllers": ["c1", "c2", "c3"], "raft": {"preset": "kraft-4.3"}},
+    "topics": [{"name": "t", "partitions": 1, "replication_factor": 3, "min_insync_replicas": 2}],
+    "timeline": [{"at": "15s", "do": "pause", "node": "leader", "for": "10s"}, {"at": "50s", "do": "stop", "node": "b1"}]}'
+etcd=$folder/etcd.json kafka=$folder/kafka.json
+# Prints a part of a command's JSON, and fails if that is false or null. Arguments: jq filter, command and flags.
+query() { "$program" "${@:2}" --format json | jq -ce "$1"; }
+
+# ---- one end ----
+
+figures='[.outages, .metrics["failover_ms", "convergence_ms", "terms.begun", "client.wait_ms"]]'
+for fault in crash pause disk-stall isolate; do
+    late=(run "$etcd" --set "timeline[0].do=$fault")
+    holds "a late $fault gives the results of a longer run" \
+        diff <(query "$figures" "${late[@]}") <(query "$figures" "${late[@]}" --set duration=100s)
+    expect "  and misses a limit of 1 s" 1 "$program" "${late[@]}" --objective 'failover_ms<=1s'
+done
+holds "shares of time are taken at the duration" query '.metrics.leaderless_share * 30400 | round == 400' run "$etcd"
+holds "the trace goes on to the end" jq -e '.record == "end" and .at_ns > 38e9' \
+    <("$program" run "$etcd" --format trace | tail -n 1)
+holds "no fault begins in the extra time" query '.metrics | .["outage.count"] == 1 and .["timeline.not_fired"] == 1' \
+    run "$etcd" --set 'timeline=[{"at": "30s", "do": "pause", "node": "leader"},
+        {"when": {"record": "became_leader", "count": 2}, "after": "1s", "do": "crash", "node": "leader"}]'
+holds "but a planned repair happens" query '.metrics.failover_ms > 90000' run "$etcd" \
+    --set 'timeline=[]' --set 'chaos=[{"every": "30s", "do": "crash", "node": "all", "for": "90s"}]'
+expect "both runs of --verify have the same end" 0 "$program" run "$etcd" --verify
+
+# ---- gates ----
+
+expect "a gate sees a wait that grows after the duration" 1 \
+    "$program" compare "$etcd" --set 'clients[0].timeout=14s' --strict --runs 20
+"$program" compare "$etcd" --runs 20 --both 'timeline[0].node=all' --set election-timeout=1500 >"$folder/out"
+tells "two outages that never end are equally long" "BOTH SIDES HAVE HARM"
+expect "a long planned outage does not hide slower elections" 1 "$program" compare "$etcd" --runs 30 --strict \
+    --set election-timeout=1500 --both duration=120s --both 'expected_harms=["not-survived"]' \
+    --both 'timeline=[{"at": "40s", "do": "crash", "node": "all", "for": "60s"},
+        {"at": "10s", "do": "pause", "node": "leader", "for": "5s"}, {"at": "20s", "do": "pause", "node": "leader", "for": "5s"}]'
+expect "an outage that never ends does not hide a longer wait before it" 1 "$program" compare "$etcd" --runs 20 --strict \
+    --set 'clients[0].timeout=12s' --both 'timeline=[{"at": "10s", "do": "pause", "node": "leader", "for": "15s"},
+        {"at": "30s", "do": "crash", "node": "all"}]'
+lost=(run "$etcd" --set 'timeline[0].node=all')
+shares='[.metrics["client.failed_share", "availability", "messages.sent"]]'
+holds "a larger limit changes no share" \
+    diff <(query "$shares" "${lost[@]}") <(query "$shares" "${lost[@]}" --objective 'client.wait_ms<=5m')
+
+# ---- one meaning ----
+
+holds "a quick partition failover does not hide the controller's" query \
+    '.metrics | .failover_ms == .["failover.outage_ms"].max and .["partition.failover_ms"].max < 1000' run "$kafka"
+expect "the cold start misses no limit on convergence" 0 "$program" run "$etcd" --set 'timeline=[]' --objective 'convergence_ms<=1ms'
+holds "a leader that commits but cannot apply has an outage" query '.metrics.failover_ms > 39000' run "$etcd" \
+    --set cluster.raft.preset=tikv --set duration=80s --set 'timeline=[{"at": "30s", "do": "disk-stall", "node": "leader", "for": "40s"}]'
+pauses=("$etcd" --runs 30 --both 'timeline[0].do=crash' --both 'chaos=[{"do": "pause", "node": "leader", "every": "4s", "for": "20ms"}]')
+expect "short pauses do not hide a slower failover from a gate" 1 "$program" compare "${pauses[@]}" --strict --set election-timeout=1500
+holds "nor from a study" query '[.study.rows[].failover.p50_ms] | .[0] > 1000 and .[1] > 2000' \
+    compare "${pauses[@]}" --matrix election-timeout=1000,2000
