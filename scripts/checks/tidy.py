@@ -19,7 +19,7 @@ LAYERS = """
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
     sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver
     sim/observe/history sim/observe/judge sim/observe/invariants sim/observe/measure sim/observe/metrics
-    sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/timeline
+    sim/observe/harms sim/observe/harms/rows sim/observe/run sim/observe/pool sim/observe/timeline
     sim/show sim/show/folder sim/show/json sim/show/gnuplot sim/show/terminal sim/show/outputs sim/show/plot sim/show/browser
     sim/analysis/store sim/analysis/batch sim/analysis/change sim/analysis/remedy
     sim/analysis/explain sim/analysis/explain/trials

@@ -10,7 +10,7 @@
 struct time_counts {
     uint64_t *counts; /* by bucket, shortest first */
     size_t size, room;
-    uint64_t total, unended; /* all times, and those of them that are above every bucket */
+    uint64_t total, unended; /* the number of all times, and of times above every bucket */
 };
 
 /* Adds a time `count` times. NS_MAX is a time that never ended. */

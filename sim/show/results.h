@@ -4,6 +4,7 @@
 #define SIM_SHOW_RESULTS_H
 
 #include "sim/observe/measure/partition_episode.h"
+#include "sim/observe/pool/pool.h"
 #include "sim/show/document.h"
 #include "sim/show/measured.h"
 
@@ -45,11 +46,6 @@ struct result_cause {
     struct short_text words;
 };
 
-enum {
-    RESULT_CAUSES_MAX = (int)CAUSE_COUNT > (int)PARTITION_CAUSE_COUNT ? (int)CAUSE_COUNT
-                                                                      : (int)PARTITION_CAUSE_COUNT
-};
-
 /* Statistics of a per-run count: its sum, sum of squares, minimum and maximum over all runs. */
 struct result_count {
     uint64_t total, squares, least, most;
@@ -60,9 +56,9 @@ struct result_count {
 struct leader_results {
     struct result_times convergence; /* times of the elections that converged */
     uint64_t unconverged;
-    struct result_count elections; /* elections won, except each partition's first */
-    struct result_count changes;   /* elections that changed the leader */
-    struct result_cause failover[RESULT_CAUSES_MAX]; /* the slowest first */
+    struct result_count elections;            /* elections won, except each partition's first */
+    struct result_count changes;              /* elections that changed the leader */
+    struct result_cause failover[CAUSES_MAX]; /* the slowest first */
     uint32_t cause_count;
 };
 
@@ -115,7 +111,7 @@ const struct result_cause *results_main_failover(const struct results *results);
  * partitions never got their first leaders. */
 const struct leader_results *results_leaders_of(const struct results *results,
                                                 const struct result_cause *cause);
-/* Returns the convergence times to show beside that cause; for NULL, those of the cold start. */
+/* Returns the convergence times to show beside that cause; for NULL, the cold start's. */
 const struct result_times *results_convergence_of(const struct results *results,
                                                   const struct result_cause *cause);
 /* Returns the 95 % interval of a count's mean per run. */

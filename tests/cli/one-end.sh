@@ -60,3 +60,25 @@ pauses=("$etcd" --runs 30 --both 'timeline[0].do=crash' --both 'chaos=[{"do": "p
 expect "short pauses do not hide a slower failover from a gate" 1 "$program" compare "${pauses[@]}" --strict --set election-timeout=1500
 holds "nor from a study" query '[.study.rows[].failover.p50_ms] | .[0] > 1000 and .[1] > 2000' \
     compare "${pauses[@]}" --matrix election-timeout=1000,2000
+
+holds "each row of a study shows its own slowest cause" query '[.study.rows[].failover.p50_ms] | .[0] == 8000 and .[1] > 15000' \
+    compare "$kafka" --runs 3 --both elector.timeout=6s --matrix elector.timeout=6s,18s --both 'timeline=[
+        {"at": "15s", "do": "disk-stall", "node": "b1", "for": "8s"}, {"at": "40s", "do": "crash", "node": "b1"}]'
+expect "an outage that never ends does not hide a new one" 1 "$program" compare "$kafka" --runs 20 --strict \
+    --set 'topics[0].min_insync_replicas=3' --both 'timeline=[{"at": "15s", "do": "stop", "node": "b2", "for": "30s"},
+        {"at": "75s", "do": "crash", "node": ["b1", "b3"]}]'
+holds "listing no-leader does not cut an ordinary failover short" query '.metrics.failover_ms > 1000' \
+    run "$etcd" --set 'expected_harms=["no-leader"]'
+holds "a limit on successful requests is amber after a failover" query '.light == "amber"' \
+    run "$etcd" --objective 'client.slowest_ms<=1s'
+
+# ---- a stuck partition leader that is killed ----
+
+killed=(run "$kafka" --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "b1"}, {"at": "15100ms", "do": "crash", "node": "b1"}]')
+holds "it was stuck only until the crash" query '.metrics["partition.longest_stuck_ms"] == 100 and .harms == []' "${killed[@]}"
+holds "a limit on another cause is not green" query '.light == "amber"' "${killed[@]}" --objective 'partition[crash].total_ms<=1s'
+holds "after 40 s, the cluster did not survive the fault" query '[.harms[].name] == ["not-survived"]' \
+    "${killed[@]}" --set 'timeline[1].at=55s' --objective 'client.wait_ms<=60s'
+"$program" explain "$kafka" --seeds 1 --set 'timeline=[{"at": "17s", "do": "cut", "from": "b1", "to": "b2", "for": "21s"},
+    {"at": "55s", "do": "disk-stall", "node": "b1", "for": "3s"}]' >"$folder/out"
+tells "explain describes the longest outage even without a producer" "Writes to t/0 stalled"

@@ -52,9 +52,10 @@ TEST(who_knows_no_leader_refuses)
     static const char *const known[] = {
         "read.count", "0", "read.refused", "4", "command.acked", "0", "command.refused", "4", NULL};
     struct stage stage;
-    stage_open(&stage, "'duration': '900ms', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
-                       "['1s', '2s'], 'heartbeat': '50ms'}}, 'clients': [{'propose': {'every': "
-                       "'200ms'}, 'read': {'every': '200ms'}}], 'expected_harms': 'no-leader'");
+    stage_open(&stage,
+               "'duration': '900ms', 'cluster': {'nodes': 3, 'raft': {'election_timeout': "
+               "['1s', '2s'], 'heartbeat': '50ms'}}, 'clients': [{'propose': {'every': "
+               "'200ms'}, 'read': {'every': '200ms'}}], 'expect': {'leaders.count': '== 0'}");
     expect_of(&stage, known);
 }
 
@@ -124,8 +125,9 @@ TEST(a_machine_without_its_node_refuses_at_once)
 TEST(a_client_notices_that_its_node_has_stopped)
 {
     static const char *const known[] = {"command.acked", "0", "command.unknown", "1", NULL};
-    expect_values("'clients': [{'propose': {'every': '1s', 'from': '2s', 'one_at_a_time': true}, "
-                  "'timeout': '60s'}], 'expected_harms': 'no-leader',",
+    expect_values("'clients': [{'propose': {'every': '1s', 'from': '2s', 'until': '3500ms', "
+                  "'one_at_a_time': true}, "
+                  "'timeout': '60s'}],",
                   "{'at': '3002ms', 'do': 'crash', 'node': 'n1'}", known);
 }
 

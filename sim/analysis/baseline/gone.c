@@ -62,11 +62,6 @@ void baseline_excuse_run(const struct baseline_check *check, struct run *run, ui
     verdict_find(run);
 }
 
-static void add_run_to_totals(void *totals, const struct bytes *packed)
-{
-    totals_add(totals, packed);
-}
-
 /* A check may expect a symptom, such as a slow failover, and fail once the symptom is fixed. Marks
  * such checks of a sweep as passed, if a rerun of the saved scenario on the same seeds passes
  * them. */
@@ -79,7 +74,7 @@ void baseline_excuse_sweep(const struct baseline_check *check, const struct seed
     runs_open(runs, range->first, range->last);
     runs_add_side(runs, &check->saved);
     struct totals *totals = totals_new(&runs->sides[0].columns, range);
-    runs->sides[0].listener = (struct run_listener){add_run_to_totals, totals};
+    runs->sides[0].listener = (struct run_listener){totals_add, totals};
     runs->with_results = true;
     runs_execute(runs, check->jobs, "seeds of the saved scenario");
 

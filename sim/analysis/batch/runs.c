@@ -13,6 +13,7 @@
 #include "sim/observe/judge/stall.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/service.h"
+#include "sim/observe/pool/objectives.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/show/notes.h"
 
@@ -25,11 +26,10 @@ bool runs_can_hold(uint64_t first, uint64_t last, struct error *error)
 void runs_open(struct runs *runs, uint64_t first, uint64_t last)
 {
     *runs = (struct runs){.first = first, .last = last, .jobs = 1};
-    bool known = metric_resolve("terms.failed", &runs->failed_terms, NULL) &&
-                 metric_resolve("elections.unplanned", &runs->unplanned, NULL);
+    runs->failed_terms = metric_named("terms.failed");
+    runs->unplanned = metric_named("elections.unplanned");
     for (enum harm_id id = 0; id < HARM_COUNT; id++)
-        known = known && metric_resolve(harm_at(id)->metric, &runs->harm_metrics[id], NULL);
-    must(known);
+        runs->harm_metrics[id] = metric_named(harm_at(id)->metric);
 }
 
 void runs_add_side(struct runs *runs, const struct scenario *plan)
@@ -40,7 +40,8 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     if (!plan)
         return;
     columns_open(&side->columns, plan);
-    side->objectives.scenario = plan;
+    side->pool = pool_new(&side->columns);
+    side->pool->omits_starts = true;
     side->largest = allocate(side->columns.run_count, sizeof *side->largest);
     if (runs->side_count == 1)
         runs->yardstick = plan;
@@ -134,6 +135,7 @@ static void measure_harms(const struct runs *runs, const struct run *run,
         struct harm_amount *amount = &account->amounts[id];
         amount->metric = amount_of(run, own);
         amount->size = (float)value_ms(run->account.signs[id].size_ns).number;
+        amount->limit = (float)value_ms(run->account.signs[id].limit_ns).number;
     }
 }
 
@@ -336,80 +338,44 @@ double *runs_add_row(struct runs *runs, uint32_t side, uint32_t table, uint64_t 
     return rows->items + rows->count++ * width;
 }
 
-static double *add_row(struct side *side, struct runs *runs, uint32_t table, uint64_t job)
+/* A scenario without topics has none of their metrics. */
+static double value_in(const struct side *side, const double *values, const struct metric_ref *ref)
 {
-    return runs_add_row(runs, (uint32_t)(side - runs->sides), table, runs->first + job);
+    uint32_t column = columns_find(&side->columns, ref);
+    return column == NO_COLUMN ? (double)NAN : values[column];
 }
 
-/* A row of all columns of one kind. */
-struct source {
-    const struct column *columns;
-    uint32_t count;
-    const double *values;
-};
-
-static double value_in(const struct source *source, uint32_t index)
+/* Adds an outage, or the run itself if that is NULL, to each table that covers it. */
+static void add_to_tables(struct runs *runs, const struct side *side, uint64_t job,
+                          const struct episode_result *outage, const double *values)
 {
-    for (uint32_t i = 0; i < source->count; i++)
-        if (source->columns[i].ref.index == index)
-            return source->values[i];
-    return NAN; /* a plan without topics has none of their metrics */
-}
-
-static void fill(double *row, const struct runs *runs, uint32_t table, const struct source *source)
-{
-    for (uint32_t i = 0; i < runs->metric_count; i++)
-        if (runs->metrics[i].table == table)
-            row[runs->metrics[i].column] = value_in(source, runs->metrics[i].ref.index);
-}
-
-static void take_run_metrics(struct runs *runs, struct side *side, uint64_t job,
-                             const double *values)
-{
-    struct source source = {side->columns.run, side->columns.run_count, values};
-    side->facts[job].failed_terms = (uint32_t)value_in(&source, runs->failed_terms.index);
-    side->facts[job].unplanned = (uint32_t)value_in(&source, runs->unplanned.index);
-    for (uint32_t i = 0; i < source.count; i++)
-        side->largest[i] = fmax(side->largest[i], values[i]);
-    for (uint32_t table = 0; table < runs->table_count; table++)
-        if (runs->tables[table].group.metric->kind == METRIC_RUN)
-            fill(add_row(side, runs, table, job), runs, table, &source);
-}
-
-static void take_episode(struct runs *runs, struct side *side, uint64_t job, uint32_t position)
-{
-    struct episode_result one = unpack_episode(&runs->unpacking);
-    struct source source = {side->columns.episode, side->columns.episode_count, one.values};
-    struct episode episode = {.cause = one.cause};
-    side->facts[job].deposed += position > 0 && is_deposed(one.cause, one.outcome);
-    side->facts[job].leaderless |= one.outcome == OUTCOME_OPEN;
     for (uint32_t table = 0; table < runs->table_count; table++) {
         const struct metric_ref *group = &runs->tables[table].group;
-        if (group->metric->kind != METRIC_EPISODE || !episode_counts(group, &episode, position))
+        if (group->metric->kind != (outage ? outage->kind : METRIC_RUN) ||
+            (outage && !metric_covers_cause(group, outage->cause)))
             continue;
-        double *row = add_row(side, runs, table, job);
-        fill(row, runs, table, &source);
-        for (uint32_t i = 0; one.outcome == OUTCOME_OPEN && i < runs->tables[table].width; i++)
-            row[i] = INFINITY;
+        double *row = runs_add_row(runs, (uint32_t)(side - runs->sides), table, runs->first + job);
+        for (uint32_t i = 0; i < runs->metric_count; i++)
+            if (runs->metrics[i].table == table)
+                row[runs->metrics[i].column] = value_in(side, values, &runs->metrics[i].ref);
     }
 }
 
-static void take_partition(struct runs *runs, struct side *side, uint64_t job)
+static void take_values(struct runs *runs, struct side *side, uint64_t job,
+                        const struct result *run)
 {
-    struct episode_result one = unpack_partition(&runs->unpacking);
-    struct source source = {side->columns.partition, side->columns.partition_count, one.values};
-    struct partition_episode episode = {.cause = (uint8_t)one.cause};
-    side->facts[job].deposed += is_deposed_in_partition(one.cause);
-    side->facts[job].leaderless |= one.outcome == PARTITION_OPEN;
-    for (uint32_t table = 0; table < runs->table_count; table++) {
-        const struct metric_ref *group = &runs->tables[table].group;
-        if (group->metric->kind != METRIC_PARTITION || !partition_counts(group, &episode))
-            continue;
-        double *row = add_row(side, runs, table, job);
-        fill(row, runs, table, &source);
-        for (uint32_t i = 0; one.outcome == PARTITION_OPEN && i < runs->tables[table].width; i++)
-            if (isnan(row[i]))
-                row[i] = INFINITY;
+    struct run_facts *facts = &side->facts[job];
+    facts->failed_terms = (uint32_t)value_in(side, run->values, &runs->failed_terms);
+    facts->unplanned = (uint32_t)value_in(side, run->values, &runs->unplanned);
+    for (uint32_t i = 0; i < side->columns.run_count; i++)
+        side->largest[i] = fmax(side->largest[i], run->values[i]);
+    add_to_tables(runs, side, job, NULL, run->values);
+    for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
+        facts->deposed += one->kind == METRIC_PARTITION
+                              ? is_deposed_in_partition(one->cause)
+                              : one->cause != CAUSE_START && is_deposed(one->cause, one->outcome);
+        facts->leaderless |= one->open;
+        add_to_tables(runs, side, job, one, one->values);
     }
 }
 
@@ -423,39 +389,34 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
     must(judged.again_size < size);
     const struct bytes columns = {.data = packed->data, .size = size - (size_t)judged.again_size};
     const struct bytes again = {.data = packed->data + columns.size, .size = size - columns.size};
-    const struct bytes *own = again.size ? &again : &columns;
+    const struct result *run =
+        unpack_run(&runs->unpacking, &side->columns, again.size ? &again : &columns);
     if (runs->with_results)
-        packed_results_add(&side->tally, own);
+        pool_add(side->pool, run);
+    else
+        objectives_add_result(&side->pool->objectives, &side->columns, run);
     if (side->listener.add)
-        side->listener.add(side->listener.context, own);
-    packed_objectives_add(&side->objectives, &side->columns, own);
-    unpack_begin(&runs->unpacking, &side->columns, &columns);
-    struct result head = unpack_head(&runs->unpacking);
+        side->listener.add(side->listener.context, run);
+    if (again.size)
+        run = unpack_run(&runs->unpacking, &side->columns, &columns);
     side->facts[job] = (struct run_facts){.done = true,
-                                          .broken = head.broken,
+                                          .broken = run->broken,
                                           .absent = judged.absent,
                                           .verdict = judged.verdict,
-                                          .hash = head.trace_hash,
-                                          .simulated_ns = head.simulated_ns,
+                                          .hash = run->trace_hash,
+                                          .simulated_ns = run->simulated_ns,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
     side->library_failures += judged.library_failed;
-    side->hash += chance_mix(head.trace_hash ^ chance_mix(head.seed));
-    if (head.rule[0] && (!side->rule[0] || head.seed < side->broken_seed)) {
-        side->broken_seed = head.seed;
-        snprintf(side->rule, sizeof side->rule, "%s", head.rule);
-        size_t length = result_split_detail(&head, &side->last_output);
+    side->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
+    if (run->rule[0] && (!side->rule[0] || run->seed < side->broken_seed)) {
+        side->broken_seed = run->seed;
+        snprintf(side->rule, sizeof side->rule, "%s", run->rule);
+        size_t length = result_split_detail(run, &side->last_output);
         snprintf(side->failure, sizeof side->failure, "%.*s",
-                 judged.library_failed ? (int)length : 0, head.detail);
+                 judged.library_failed ? (int)length : 0, run->detail);
     }
-    take_run_metrics(runs, side, job, head.values);
-    for (uint32_t i = 0; i < head.episode_count; i++)
-        take_episode(runs, side, job, i);
-    for (uint32_t i = 0; i < head.partition_count; i++)
-        take_partition(runs, side, job);
-    for (uint32_t i = 0; i < head.asked_count; i++)
-        unpack_asked(&runs->unpacking);
-    unpack_end(&runs->unpacking);
+    take_values(runs, side, job, run);
 }
 
 struct bytes runs_reused_columns(const struct bytes *result)
@@ -519,16 +480,13 @@ void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
     runs_prepare(runs);
     runs->jobs = jobs;
+    batch_run(&(struct job_batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
+                                  .take = take, .lost = lose});
     for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++) {
         struct side *side = &runs->sides[i];
         side->curves = allocate(1, sizeof *side->curves);
-        packed_results_open(&side->tally, &side->columns);
-        results_keep_curves(side->tally.tally, side->curves);
+        side->results = results_of_pool(side->pool, side->curves);
     }
-    batch_run(&(struct job_batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
-                                  .take = take, .lost = lose});
-    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++)
-        runs->sides[i].results = packed_results_finish(&runs->sides[i].tally);
 }
 
 void runs_close(struct runs *runs)
@@ -543,7 +501,7 @@ void runs_close(struct runs *runs)
         free(side->facts);
         free(side->curves);
         free(side->largest);
-        objectives_close(&side->objectives);
+        pool_free(side->pool);
         if (side->plan)
             columns_close(&side->columns);
     }
@@ -598,7 +556,7 @@ double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint6
 
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
 {
-    struct objective_answers answers = objectives_judge(&runs->sides[side].objectives);
+    struct objective_answers answers = objectives_judge(&runs->sides[side].pool->objectives);
     needless_evaluate_objective(&answers, runs->sides[side].plan, runs->jobs);
     return answers;
 }

@@ -6,9 +6,9 @@
 #define SIM_ANALYSIS_BATCH_RUNS_H
 
 #include "sim/analysis/batch/batch.h"
-#include "sim/analysis/store/results.h"
 #include "sim/base/paths.h"
 #include "sim/show/document.h"
+#include "sim/show/tally.h"
 
 enum { METRICS_MAX = 128 };
 
@@ -42,6 +42,7 @@ struct table {
 struct harm_amount {
     float metric; /* the harm's own */
     float size;   /* size_ns of struct harm_sign, in ms */
+    float limit;  /* its limit_ns, in ms */
 };
 
 /* Later expectations share the last bit. */
@@ -57,8 +58,8 @@ enum { RISK_SLOTS = 32 };
 struct run_account {
     uint32_t harms, expected, outweighed; /* as in struct account */
     uint32_t open;                        /* the same */
-    /* The run used extra time, and an outage still did not end. Whatever grows during that outage
-     * then depends on how long the run waited, which differs from side to side. */
+    /* The run used extra time, and an outage still did not end. The times that grow during that
+     * outage then depend on how long the run waited, which differs from side to side. */
     bool gave_up;
     uint64_t missed;               /* expectations by their position, without "strict" */
     uint64_t gone;                 /* failed checks whose symptom is gone: see checks.h */
@@ -87,9 +88,9 @@ struct run_facts {
     struct run_account account;
 };
 
-/* Receives each run of a side, packed as a sweep would get it. */
+/* Receives each run of a side, as a sweep would get it. */
 struct run_listener {
-    void (*add)(void *context, const struct bytes *packed);
+    void (*add)(void *context, const struct result *run);
     void *context;
 };
 
@@ -107,11 +108,10 @@ struct side {
     char failure[240];    /* what the user's code did in that run; "" if it did not fail */
     struct last_output last_output; /* of that failure */
     uint64_t library_failures;      /* runs that are `broken` only because the user's code failed */
-    struct packed_results tally;    /* while runs_execute runs */
-    struct results results;         /* after it, `with_results` */
+    struct pool *pool;              /* has only the objectives, unless `with_results` */
+    struct results results;         /* after runs_execute, `with_results` */
     struct result_curves *curves;   /* the same */
-    struct objective_tally objectives;
-    struct run_listener listener; /* optional; needs `with_results` */
+    struct run_listener listener;   /* optional; needs `with_results` */
 };
 
 struct runs {

@@ -44,14 +44,18 @@ struct typical_failover_metrics typical_failover_metrics_find(const struct scena
                                                               uint64_t seed)
 {
     enum { TRIES = 8 };
-    struct results_tally *tally = results_tally_new(scenario);
+    struct columns columns;
+    columns_open(&columns, scenario);
+    struct pool *pool = pool_new(&columns);
     struct run *run = run_new();
     for (uint64_t i = 0; i < TRIES; i++) {
         run_execute(run, scenario, seed + i, NULL);
-        results_add_run(tally, run);
+        pool_add_run(pool, run);
     }
     run_free(run);
-    const struct results results = results_tally_finish(tally);
+    const struct results results = results_of_pool(pool, NULL);
+    pool_free(pool);
+    columns_close(&columns);
     struct typical_failover_metrics usual = {0};
     if (results.raft.cause_count)
         text_add(&usual.raft, "failover[%s].total_ms", cause_to_compare(&results.raft, false));

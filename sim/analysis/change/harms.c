@@ -94,6 +94,20 @@ static bool grows_while_waiting(enum harm_id id, uint32_t unended)
            (id == HARM_no_leader && harms_have(unended, id));
 }
 
+/* Returns which run has more of a harm in the outages that did end, if these alone exceed the
+ * limit. */
+static int worse_run_in_ended_outages(const struct pair *pair, enum harm_id id)
+{
+    for (int side = 0; side < 2; side++) {
+        const struct harm_amount *own = &pair->accounts[side]->amounts[id];
+        if (harms_have(pair->accounts[side]->harms, id) && own->size > own->limit &&
+            exceeds_by_fraction(own->size, pair->accounts[!side]->amounts[id].size,
+                                pair->tolerance))
+            return side;
+    }
+    return NEITHER;
+}
+
 /* Returns which run did worse on the checks that both scenarios have: 0 for the original scenario,
  * 1 for the changed one, or NEITHER. A check counts against a run only if its value is worse than
  * allowed in that run and not in the other. */
@@ -180,7 +194,7 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
         int worse = has[0] && has[1] ? worse_run_if_both_have_harm(pair, id)
                                      : worse_run_if_only_one_has_harm(pair, id, has[1]);
         if (grows_while_waiting(id, unended_in_both(first, second)))
-            worse = NEITHER;
+            worse = worse_run_in_ended_outages(pair, id);
         if (worse == 0 && pair->stops_waiting &&
             (id == HARM_client_outage || id == HARM_clients_unserved))
             worse = NEITHER;

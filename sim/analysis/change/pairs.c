@@ -1,4 +1,5 @@
 #include "sim/analysis/change/comparison.h"
+#include "sim/observe/measure/service.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -67,10 +68,10 @@ static double value_at(const struct comparison *c, int which, uint32_t metric, u
     unended &= unended ? harms_that_lengthen(ref->metric) : 0;
     if (!unended || isnan(value))
         return value;
-    float ended = own->amounts[HARM_client_outage].size,
-          other_ended = other->amounts[HARM_client_outage].size;
-    if (harms_have(unended, HARM_clients_unserved) && ended > 0 && other_ended > 0 &&
-        ended != other_ended)
+    float least = (float)value_ms(LONG_WAIT_NS).number; /* shorter waits are not listed */
+    float ended = fmaxf(own->amounts[HARM_client_outage].size, least);
+    if (harms_have(unended, HARM_clients_unserved) &&
+        ended != fmaxf(other->amounts[HARM_client_outage].size, least))
         return ended;
     return fmin(value, runs_value(runs, c->sides[!which], metric, seed, row));
 }

@@ -69,8 +69,9 @@ static const char *leader_kind_label(const struct side_by_side *table, bool part
     return partitions ? "partitions" : table->sides[0]->controller ? "controller" : "Raft";
 }
 
-/* Adds the convergence times of the partition leaders or of the Raft leader. Further rows count how
- * often the same leader resumed and how often there was no convergence, if either happened. */
+/* Adds the convergence times of the partition leaders or of the Raft leader, for their slowest
+ * cause. Further rows count how often the same leader resumed and how often there was no
+ * convergence, if either happened. */
 static void add_convergence_rows(struct side_by_side *table, bool partitions)
 {
     const struct leader_results *sides[2] = {leader_results_of(table, 0, partitions),
@@ -81,7 +82,11 @@ static void add_convergence_rows(struct side_by_side *table, bool partitions)
                                        : "after leader loss");
     for (int side = 0; side < 2; side++) {
         bool unlike = !partitions && !both_cold && table->sides[side]->only_cold_starts;
-        add_times_cell(unlike ? &(struct result_times){0} : &sides[side]->convergence, table->doc);
+        bool by_cause = sides[side]->cause_count && (partitions || !both_cold);
+        add_times_cell(unlike     ? &(struct result_times){0}
+                       : by_cause ? &sides[side]->failover->convergence
+                                  : &sides[side]->convergence,
+                       table->doc);
     }
     if (!partitions && table->sides[0]->resumed + table->sides[1]->resumed) {
         begin_row(table, "same leader resumed");

@@ -43,11 +43,6 @@ static struct missed_limit first_failed_check(struct totals *totals)
     return missed;
 }
 
-static void add_run_to_totals(void *totals, const struct bytes *packed)
-{
-    totals_add(totals, packed);
-}
-
 void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit *missed)
 {
     const struct seed_range range = {runs->first, runs->last, .shards = 1};
@@ -55,8 +50,7 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
     for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
         if (!sweep_checks_exist(side->plan))
             continue;
-        side->listener =
-            (struct run_listener){add_run_to_totals, totals_new(&side->columns, &range)};
+        side->listener = (struct run_listener){totals_add, totals_new(&side->columns, &range)};
         totals_omit_startup_elections(side->listener.context);
     }
     runs_execute(runs, jobs, "seeds");

@@ -17,7 +17,7 @@ struct troubled {
     uint32_t partitions[UNHEALTHY_NAMED_MAX];
 };
 
-/* Returns the number of partitions for which the running node acts as leader, except those of the
+/* Returns the number of partitions for which the running node acts as leader, not counting the
  * offsets topic. */
 uint32_t count_partitions_led(const struct cluster_state *cluster, uint32_t id);
 /* Counts the leaderless and under-replicated data partitions in the newest metadata that any node

@@ -273,7 +273,7 @@ static void add_sample_per_outage(const struct sample_source *source, const stru
         bool unended;
         struct value value = episode_value(ref, &outages[i], &unended);
         value = infinite_if_unfinished(source, value, unended);
-        if (value.known && episode_counts(ref, &outages[i], i))
+        if (value.known && metric_covers_cause(ref, outages[i].cause))
             add_sample(source, value.number, machine_stall_in_outage_ns(source, &outages[i]));
     }
 }
@@ -293,7 +293,7 @@ static void add_sample_per_lost_broker(const struct sample_source *source,
         bool unended;
         struct value value = partition_value(ref, outage, &unended);
         value = infinite_if_unfinished(source, value, unended);
-        if (!value.known || !partition_counts(ref, outage))
+        if (!value.known || !metric_covers_cause(ref, outage->cause))
             continue;
         if (!first || outage->lost != first->lost ||
             outage->begin_ns > first->begin_ns + NS_PER_S) {

@@ -14,11 +14,11 @@
 #include "sim/analysis/change/criteria.h"
 #include "sim/analysis/live/concurrency_limit.h"
 #include "sim/analysis/live/study.h"
-#include "sim/analysis/store/results.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/stopwatch.h"
 #include "sim/base/system.h"
 #include "sim/base/terminal.h"
+#include "sim/show/tally.h"
 
 /* The machine's load is measured for this long before another run may start. */
 #define LOAD_INTERVAL_NS (400 * NS_PER_MS)
@@ -54,10 +54,10 @@ struct child {
     struct bytes sent;
 };
 
-struct pool {
+struct real_runs {
     struct live_study *study;
     struct totals *totals;
-    struct packed_results results; /* excludes runs with too long scheduling delays */
+    struct pool *counted; /* excludes runs with too long scheduling delays */
     struct child *children;
     struct pollfd *polled;
     uint32_t count;
@@ -68,7 +68,7 @@ struct pool {
      * cluster was last allowed to begin its scenario, or was last seen still starting up. */
     uint64_t gathers_until_ns, released_ns;
     struct system_load load;
-    struct objective_tally objectives; /* excludes runs with too long scheduling delays */
+    struct unpacking unpacking;
     enum live_end end;
 };
 
@@ -153,78 +153,78 @@ static _Noreturn void run_child(const struct live_study *study, uint64_t seed, u
 
 /* Records `end` as the reason for stopping, and sends SIGTERM to each child. Does nothing if the
  * runs are already being stopped. */
-static void stop_all_runs(struct pool *pool, enum live_end end)
+static void stop_all_runs(struct real_runs *real, enum live_end end)
 {
-    if (pool->end != LIVE_RAN)
+    if (real->end != LIVE_RAN)
         return;
-    pool->end = end;
-    for (uint32_t i = 0; i < pool->count; i++)
-        kill(pool->children[i].pid, SIGTERM);
+    real->end = end;
+    for (uint32_t i = 0; i < real->count; i++)
+        kill(real->children[i].pid, SIGTERM);
 }
 
 /* Forks a child that runs the next seed. If that fails, stores an error and stops all runs. */
-static void fork_next_run(struct pool *pool)
+static void fork_next_run(struct real_runs *real)
 {
-    struct live_study *study = pool->study;
-    uint64_t seed = pool->seeds[pool->pace.begun];
+    struct live_study *study = real->study;
+    uint64_t seed = real->seeds[real->pace.begun];
     int ends[2] = {-1, -1};
     fflush(NULL);
     pid_t pid = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
     if (pid == 0)
-        run_child(study, seed, pool->pace.begun, ends[1]);
+        run_child(study, seed, real->pace.begun, ends[1]);
     if (pid < 0) {
         text_add(&study->trouble, "cannot start another run: %s; try a lower --jobs\n",
                  strerror(errno));
-        stop_all_runs(pool, LIVE_FAILED);
+        stop_all_runs(real, LIVE_FAILED);
         close(ends[0]);
     } else {
-        pool->children[pool->count++] = (struct child){
-            .pid = pid, .socket = ends[0], .seed = seed, .number = pool->pace.begun++};
+        real->children[real->count++] = (struct child){
+            .pid = pid, .socket = ends[0], .seed = seed, .number = real->pace.begun++};
     }
     close(ends[1]);
-    if (pool->count > study->most_at_once)
-        study->most_at_once = pool->count;
+    if (real->count > study->most_at_once)
+        study->most_at_once = real->count;
 }
 
 /* Returns true if another run may start now. That is always so if no run is active. Otherwise the
  * answer depends on the machine's load, which is read at most once per LOAD_INTERVAL_NS; between
  * two readings, the answer is false. */
-static bool can_start_run(struct pool *pool)
+static bool can_start_run(struct real_runs *real)
 {
-    if (pool->count > 0 && wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
+    if (real->count > 0 && wall_ns() < real->load_read_ns + LOAD_INTERVAL_NS)
         return false;
-    struct system_load before = pool->load;
-    pool->load = system_load();
-    pool->load_read_ns = wall_ns();
-    return pool->count == 0 ||
-           concurrency_limit_allows_run(&pool->pace, pool->count, before, pool->load);
+    struct system_load before = real->load;
+    real->load = system_load();
+    real->load_read_ns = wall_ns();
+    return real->count == 0 ||
+           concurrency_limit_allows_run(&real->pace, real->count, before, real->load);
 }
 
 /* For servers that start slowly, runs are grouped into batches. This starts the batch's next
  * cluster, or lets a waiting cluster begin its scenario. No scenario begins until all clusters of
  * the batch have started up. */
-static void advance_batch(struct pool *pool)
+static void advance_batch(struct real_runs *real)
 {
     struct child *next = NULL;
     uint32_t cold = 0;
-    for (uint32_t i = pool->count; i-- > 0;) {
-        cold += !pool->children[i].warm;
-        next = pool->children[i].released ? next : &pool->children[i];
+    for (uint32_t i = real->count; i-- > 0;) {
+        cold += !real->children[i].warm;
+        next = real->children[i].released ? next : &real->children[i];
     }
-    if (pool->count == 0)
-        pool->gathers_until_ns = wall_ns() + GATHER_NS;
-    else if (wall_ns() < pool->load_read_ns + LOAD_INTERVAL_NS)
+    if (real->count == 0)
+        real->gathers_until_ns = wall_ns() + GATHER_NS;
+    else if (wall_ns() < real->load_read_ns + LOAD_INTERVAL_NS)
         return;
-    if (wall_ns() < pool->gathers_until_ns && pool->pace.begun < pool->seed_count &&
-        can_start_run(pool)) {
-        fork_next_run(pool);
+    if (wall_ns() < real->gathers_until_ns && real->pace.begun < real->seed_count &&
+        can_start_run(real)) {
+        fork_next_run(real);
     } else if (cold > 0) {
-        pool->released_ns = wall_ns(); /* wait until all clusters have started up */
-    } else if (next && wall_ns() >= pool->released_ns + STAGGER_NS) {
+        real->released_ns = wall_ns(); /* wait until all clusters have started up */
+    } else if (next && wall_ns() >= real->released_ns + STAGGER_NS) {
         send(next->socket, "", 1, MSG_NOSIGNAL);
         next->released = true;
-        pool->released_ns = wall_ns();
-        pool->gathers_until_ns = 0;
+        real->released_ns = wall_ns();
+        real->gathers_until_ns = 0;
     }
 }
 
@@ -249,10 +249,10 @@ static bool was_run_disturbed_by_load(const struct live_study *study,
 /* Adds a real run's results to the study. If the machine's scheduling delays were too long,
  * discards the run's samples and queues its seed again, up to the repeat limit. Also adjusts the
  * limit on concurrent runs. */
-static void add_finished_run(struct pool *pool, const struct child *child,
+static void add_finished_run(struct real_runs *real, const struct child *child,
                              const struct run_summary *outcome)
 {
-    struct live_study *study = pool->study;
+    struct live_study *study = real->study;
     struct lateness *worst = &study->lateness;
     bool none_counts = study->spoiled == study->done;
     size_t calm_before = study->real[live_metric_index_by_name("calm_wait_ms")].count;
@@ -260,7 +260,8 @@ static void add_finished_run(struct pool *pool, const struct child *child,
     const struct bytes packed = {.data = child->sent.data + row_at, .size = outcome->row_size};
     const struct bytes samples = {.data = child->sent.data + samples_at,
                                   .size = child->sent.size - samples_at};
-    totals_add(pool->totals, &packed);
+    const struct result *run = unpack_run(&real->unpacking, &study->columns, &packed);
+    totals_add(real->totals, run);
     study->unchecked_harms |= outcome->unchecked_harms;
     study->done++;
     study->verdicts[outcome->verdict]++;
@@ -272,26 +273,25 @@ static void add_finished_run(struct pool *pool, const struct child *child,
     }
     if (outcome->spoiled) {
         if (study->spoiled++ < live_study_max_repeats(study))
-            pool->seeds[pool->seed_count++] = child->seed;
+            real->seeds[real->seed_count++] = child->seed;
     } else {
-        packed_results_add(&pool->results, &packed);
-        packed_objectives_add(&pool->objectives, &study->columns, &packed);
+        pool_add(real->counted, run);
         times_merge(&study->times, &outcome->times);
         live_metrics_deserialise_samples(&samples, study->real);
     }
-    concurrency_limit_update(&pool->pace, child->number, pool->count + 1,
+    concurrency_limit_update(&real->pace, child->number, real->count + 1,
                              was_run_disturbed_by_load(study, outcome, calm_before));
 }
 
 /* Adds an exited child's result to the study. Stops all runs if the child failed. */
-static void collect_child_result(struct pool *pool, const struct child *child, int status)
+static void collect_child_result(struct real_runs *real, const struct child *child, int status)
 {
-    struct live_study *study = pool->study;
+    struct live_study *study = real->study;
     struct run_summary outcome;
     if (status != 0) {
-        if (pool->end == LIVE_RAN && !interrupt_signal())
+        if (real->end == LIVE_RAN && !interrupt_signal())
             text_add(&study->trouble, "raftsim crashed on seed %" PRIu64 "\n", child->seed);
-        stop_all_runs(pool, interrupt_signal() ? LIVE_INTERRUPTED : LIVE_CRASHED);
+        stop_all_runs(real, interrupt_signal() ? LIVE_INTERRUPTED : LIVE_CRASHED);
         return;
     }
     memcpy(&outcome, child->sent.data, sizeof outcome);
@@ -304,42 +304,42 @@ static void collect_child_result(struct pool *pool, const struct child *child, i
         (study->unexpected_runs++ == 0 || child->seed < study->unexpected_seed))
         study->unexpected_seed = child->seed;
     if (outcome.end == LIVE_RAN)
-        add_finished_run(pool, child, &outcome);
+        add_finished_run(real, child, &outcome);
     else
-        stop_all_runs(pool, outcome.end);
+        stop_all_runs(real, outcome.end);
 }
 
 /* Reads from the child at index `at`, whose first byte announces that its cluster is up. At the end
  * of its output, reaps the child, removes it from the pool and collects its result. */
-static void read_from_child_or_reap_it(struct pool *pool, uint32_t at)
+static void read_from_child_or_reap_it(struct real_runs *real, uint32_t at)
 {
     unsigned char bytes[4096];
-    struct child child = pool->children[at];
+    struct child child = real->children[at];
     ssize_t count = read(child.socket, bytes, child.warm ? sizeof bytes : 1);
     int status = 0;
-    pool->children[at].warm |= count > 0;
+    real->children[at].warm |= count > 0;
     if (count > 0 && child.warm)
-        bytes_add(&pool->children[at].sent, bytes, (size_t)count);
+        bytes_add(&real->children[at].sent, bytes, (size_t)count);
     if (count > 0 || (count < 0 && errno == EINTR))
         return;
     close(child.socket);
     while (waitpid(child.pid, &status, 0) < 0 && errno == EINTR)
         ;
-    pool->children[at] = pool->children[--pool->count];
-    collect_child_result(pool, &child, status);
+    real->children[at] = real->children[--real->count];
+    collect_child_result(real, &child, status);
     free(child.sent.data);
 }
 
 /* Waits up to 100 ms for output, and reads from each child that has some or has exited. */
-static void poll_and_read_children(struct pool *pool)
+static void poll_and_read_children(struct real_runs *real)
 {
-    for (uint32_t i = 0; i < pool->count; i++)
-        pool->polled[i] = (struct pollfd){.fd = pool->children[i].socket, .events = POLLIN};
-    if (poll(pool->polled, pool->count, 100) <= 0)
+    for (uint32_t i = 0; i < real->count; i++)
+        real->polled[i] = (struct pollfd){.fd = real->children[i].socket, .events = POLLIN};
+    if (poll(real->polled, real->count, 100) <= 0)
         return;
-    for (uint32_t i = pool->count; i-- > 0;)
-        if (pool->polled[i].revents)
-            read_from_child_or_reap_it(pool, i);
+    for (uint32_t i = real->count; i-- > 0;)
+        if (real->polled[i].revents)
+            read_from_child_or_reap_it(real, i);
 }
 
 /* Runs all seeds on real servers, as many at once as the machine can handle. Stores their samples,
@@ -349,42 +349,43 @@ enum live_end live_study_run_real(struct live_study *study)
     struct progress progress = progress_begin("real runs");
     struct seed_range range = {study->first_seed, study->first_seed + study->runs - 1, 0, 1};
     columns_open(&study->columns, study->scenario);
-    struct pool pool = {.study = study,
-                        .objectives = {.scenario = study->scenario},
-                        .totals = totals_new(&study->columns, &range),
-                        .children = allocate(study->jobs, sizeof *pool.children),
-                        .polled = allocate(study->jobs, sizeof *pool.polled),
-                        .pace = concurrency_limit_initial(study->jobs, system_processors()),
-                        .seeds = allocate((size_t)(study->runs + live_study_max_repeats(study)),
-                                          sizeof *pool.seeds)};
-    for (; pool.seed_count < study->runs; pool.seed_count++)
-        pool.seeds[pool.seed_count] = study->first_seed + pool.seed_count;
+    struct real_runs real = {
+        .study = study,
+        .counted = pool_new(&study->columns),
+        .totals = totals_new(&study->columns, &range),
+        .children = allocate(study->jobs, sizeof *real.children),
+        .polled = allocate(study->jobs, sizeof *real.polled),
+        .pace = concurrency_limit_initial(study->jobs, system_processors()),
+        .seeds =
+            allocate((size_t)(study->runs + live_study_max_repeats(study)), sizeof *real.seeds)};
+    for (; real.seed_count < study->runs; real.seed_count++)
+        real.seeds[real.seed_count] = study->first_seed + real.seed_count;
     struct system_load first = system_load();
-    packed_results_open(&pool.results, &study->columns);
-    pool.results.of_servers = !server_reports_steps(study->plan.server);
-    while (pool.count > 0 || (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count)) {
+    real.counted->of_servers = !server_reports_steps(study->plan.server);
+    while (real.count > 0 || (real.end == LIVE_RAN && real.pace.begun < real.seed_count)) {
         if (interrupt_signal())
-            stop_all_runs(&pool, LIVE_INTERRUPTED);
-        if (pool.end == LIVE_RAN && study->plan.server->system->starts_slowly)
-            advance_batch(&pool);
-        else if (pool.end == LIVE_RAN && pool.pace.begun < pool.seed_count && can_start_run(&pool))
-            fork_next_run(&pool);
-        progress_show(&progress, study->done, pool.seed_count);
-        poll_and_read_children(&pool);
+            stop_all_runs(&real, LIVE_INTERRUPTED);
+        if (real.end == LIVE_RAN && study->plan.server->system->starts_slowly)
+            advance_batch(&real);
+        else if (real.end == LIVE_RAN && real.pace.begun < real.seed_count && can_start_run(&real))
+            fork_next_run(&real);
+        progress_show(&progress, study->done, real.seed_count);
+        poll_and_read_children(&real);
     }
     progress_end(&progress);
     struct system_load last = system_load();
     study->steal_share = (double)(last.steal_ticks - first.steal_ticks) /
                          (double)max_u64(last.ticks - first.ticks, 1);
-    totals_finish(pool.totals, &study->all);
-    study->all.objectives = objectives_judge(&pool.objectives);
-    objectives_close(&pool.objectives);
-    study->results = packed_results_finish(&pool.results);
+    totals_finish(real.totals, &study->all);
+    study->all.objectives = objectives_judge(&real.counted->objectives);
+    study->results = results_of_pool(real.counted, NULL);
+    pool_free(real.counted);
+    unpack_close(&real.unpacking);
     /* Omit the comparison with the rate of leader changes that the scenario gives under "measured".
      * That comparison is only for simulated runs. */
     study->results.rates.given = false;
-    free(pool.children);
-    free(pool.polled);
-    free(pool.seeds);
-    return pool.end;
+    free(real.children);
+    free(real.polled);
+    free(real.seeds);
+    return real.end;
 }

@@ -127,54 +127,29 @@ static const char *comparison_label_of(const struct change_verdict *change)
 
 /* ---- rows ---- */
 
-/* The cause of failover, such as a crash, whose times the table shows. All rows use the same
- * cause, even if another is more common in some of them. */
-struct chosen_cause {
-    const struct result_cause *cause; /* main cause in the first row that has a failover, or NULL */
-    bool of_partitions;
-};
-
-static struct chosen_cause choose_failover_cause(const struct runs *runs)
+/* Each row shows its own slowest cause. The first row that has one names the columns. */
+static void name_columns(struct matrix *matrix, const struct runs *runs)
 {
-    for (uint32_t side = 0; side < runs->side_count; side++) {
+    matrix->of_cold_starts = true;
+    for (uint32_t side = 0; side < runs->side_count && matrix->of_cold_starts; side++) {
         const struct results *results = &runs->sides[side].results;
-        const struct result_cause *cause = results_main_failover(results);
-        if (cause)
-            return (struct chosen_cause){cause, cause == results->partitions.failover};
+        matrix->of_cold_starts = !results_main_failover(results);
+        matrix->of_partitions = results_main_failover(results) == results->partitions.failover;
     }
-    return (struct chosen_cause){NULL, false};
-}
-
-/* Returns the entry for the `wanted` failover cause, such as a crash, in one parameter
- * combination's results. `of_files` means that the combinations are different scenario files. Their
- * faults differ, so the combination's own main cause is returned instead. */
-static struct chosen_cause failover_cause_for_row(const struct results *results,
-                                                  struct chosen_cause wanted, bool of_files)
-{
-    const struct leader_results *leaders =
-        wanted.of_partitions ? &results->partitions : &results->raft;
-    const struct result_cause *own = results_main_failover(results);
-    if (of_files)
-        return (struct chosen_cause){own, own == results->partitions.failover};
-    for (uint32_t i = 0; wanted.cause && i < leaders->cause_count; i++)
-        if (leaders->failover[i].id == wanted.cause->id)
-            return (struct chosen_cause){&leaders->failover[i], wanted.of_partitions};
-    return (struct chosen_cause){NULL, false};
 }
 
 /* Adds the table row of the parameter combination `side`, and stores its outcome and percentile
  * curve in `matrix`. Also marks it as vetoed if its timeouts are too short. */
 static void add_combination_to_table(struct matrix *matrix, uint32_t side,
-                                     struct chosen_cause wanted, const struct scenario *base)
+                                     const struct scenario *base)
 {
     const struct compare_report *report = matrix->report;
     const struct variant *variant = &report->variants[side];
     const struct side *runs = &report->runs->sides[side];
-    struct chosen_cause own =
-        failover_cause_for_row(&runs->results, wanted, report->axes[0].of_files);
+    const struct result_cause *cause = results_main_failover(&runs->results);
     size_t at = matrix->table.count;
     struct row_outcome *outcome = &matrix->outcomes[at];
-    struct table_row *row = table_add(&matrix->table, &runs->results, own.cause);
+    struct table_row *row = table_add(&matrix->table, &runs->results, cause);
     for (uint32_t i = 0; i < report->axis_count; i++)
         text_add(&row->keys[i], "%s", variant->values[i]);
     *outcome = summarise_run_outcomes(report->runs, side);
@@ -193,11 +168,12 @@ static void add_combination_to_table(struct matrix *matrix, uint32_t side,
         text_add(&row->change, "vetoed");
     if (!base && outcome->timeout_too_short && !matrix->timeout_warning.count)
         text_add(&matrix->timeout_warning, "%s", text_of(&variant->change.veto));
-    if (wanted.cause && !report->axes[0].of_files && runs->results.only_cold_starts &&
+    if (!matrix->of_cold_starts && !report->axes[0].of_files && runs->results.only_cold_starts &&
         !runs->results.topics)
         memset(row->figures[QUANTITY_CONVERGENCE], 0, sizeof row->figures[QUANTITY_CONVERGENCE]);
-    if (own.cause)
-        matrix->curves[at] = runs->curves->failover[own.of_partitions][own.cause->id];
+    if (cause)
+        matrix->curves[at] =
+            runs->curves->failover[cause == runs->results.partitions.failover][cause->id];
     else if (matrix->of_cold_starts && runs->results.cold_starts.count)
         matrix->curves[at] = runs->curves->cold_start;
 }
@@ -304,12 +280,10 @@ static void compare_all_combinations(struct matrix *matrix)
 struct matrix *matrix_new(const struct compare_report *report, const struct scenario *base)
 {
     struct matrix *matrix = allocate(1, sizeof *matrix);
-    struct chosen_cause cause = choose_failover_cause(report->runs);
     must(report->axis_count > 0 && report->judged == !base);
     matrix->report = report;
     matrix->has_placeholders = delays_are_placeholders(base ? base : &report->variants[0].scenario);
-    matrix->of_cold_starts = !cause.cause;
-    matrix->of_partitions = cause.of_partitions;
+    name_columns(matrix, report->runs);
     matrix->table.key_count = report->axis_count;
     matrix->table.change_title = base ? "advice" : "against A";
     for (uint32_t i = 0; i < report->axis_count; i++) {
@@ -319,7 +293,7 @@ struct matrix *matrix_new(const struct compare_report *report, const struct scen
         matrix->scales[i] = parameter_scale(&report->axes[i]);
     }
     for (uint32_t side = report->first_row; side < report->side_count; side++)
-        add_combination_to_table(matrix, side, cause, base);
+        add_combination_to_table(matrix, side, base);
     if (report->runs->done)
         compare_all_combinations(matrix);
     return matrix;

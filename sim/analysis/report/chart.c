@@ -70,11 +70,22 @@ void chart_faults(const struct study *study, struct diagram *diagram)
 
 /* ---- latency ---- */
 
+struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric)
+{
+    const struct metric_ref ref = metric_named(metric);
+    struct pooled samples = pool_samples(sweep->pool, &ref);
+    if (samples.ended)
+        return (struct drawn_samples){samples.items, samples.ended, samples.all,
+                                      (size_t)pool_independent(sweep->pool, &ref, samples)};
+    free(samples.items);
+    return (struct drawn_samples){.all = samples.all};
+}
+
 struct drawn_samples failover_samples(const struct study *study, const char *cause, bool partitions)
 {
     struct text metric = {0};
-    text_add(&metric, partitions ? "partition[%s].total_ms" : "failover[%s].outage_ms", cause);
-    struct drawn_samples samples = source_samples(&study->own, text_of(&metric));
+    text_add(&metric, partitions ? "partition[%s].failover_ms" : "failover[%s].outage_ms", cause);
+    struct drawn_samples samples = chart_samples(&study->sweep, text_of(&metric));
     text_close(&metric);
     return samples;
 }
@@ -99,7 +110,7 @@ struct latency chart_latency(const struct study *study)
                  partitions ? "partitions" : "cause", cause->name);
     }
     latency.samples = cause ? failover_samples(study, cause->name, partitions)
-                            : source_samples(&study->own, "startup.total_ms");
+                            : chart_samples(&study->sweep, "startup.total_ms");
     const double *items = latency.samples.items;
     size_t count = latency.samples.count;
     if (count)
@@ -126,12 +137,10 @@ void curves_open(struct curves *curves, const struct study *study)
     *curves = (struct curves){.count = 0};
     for (uint32_t i = 0; study->compared.text[0] && i <= study->other_count; i++) {
         const struct source *source = i ? &study->others[i - 1] : &study->own;
-        struct drawn_samples samples = source_samples(source, study->compared.text);
+        struct drawn_samples samples =
+            chart_samples(i ? &source->sweep : &study->sweep, study->compared.text);
         if (!samples.count)
             continue;
-        const struct summary *summary =
-            sweep_find(i ? &source->sweep : &study->sweep, study->compared.text);
-        samples.independent = summary ? min_u64(summary->independent, samples.all) : 0;
         add_name(study, source, &curves->names[curves->count]);
         curves->samples[curves->count++] = samples;
     }

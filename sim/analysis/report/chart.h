@@ -49,6 +49,9 @@ struct latency {
     struct axis axis;
 };
 struct latency chart_latency(const struct study *study);
+/* Returns the samples of a metric, by its full name. The caller frees `items`. */
+struct drawn_samples chart_samples(const struct sweep *sweep, const char *metric);
+
 /* All failovers of one cause, as sim/show/results.h counts them. */
 struct drawn_samples failover_samples(const struct study *study, const char *cause,
                                       bool partitions);

@@ -29,7 +29,7 @@ static const struct {
 
 static bool comes_before(const struct group *group, const struct group *other)
 {
-    return group->partitions == other->partitions && group->count > other->count;
+    return group->partitions == other->partitions && group->slowness_us > other->slowness_us;
 }
 
 static void add_group(struct study *study, const char *kind, const char *cause, struct group group)
@@ -47,6 +47,11 @@ static void add_group(struct study *study, const char *kind, const char *cause, 
     uint32_t at = study->group_count;
     if (group.count == 0)
         return;
+    const struct results *results = &study->sweep.results;
+    const struct leader_results *leaders = group.partitions ? &results->partitions : &results->raft;
+    for (uint32_t i = 0; i < leaders->cause_count; i++)
+        if (strcmp(leaders->failover[i].name, cause) == 0)
+            group.slowness_us = leaders->failover[i].slowness_us;
     for (; at > 0 && comes_before(&group, &study->groups[at - 1]); at--)
         study->groups[at] = study->groups[at - 1];
     study->groups[at] = group;
@@ -97,8 +102,9 @@ const struct group *study_group(const struct study *study, bool partitions)
 
 const struct group *study_main_group(const struct study *study)
 {
-    const struct group *group = study_group(study, true);
-    return group ? group : study_group(study, false);
+    const struct group *partitions = study_group(study, true), *raft = study_group(study, false);
+    return partitions && (!raft || partitions->slowness_us >= raft->slowness_us) ? partitions
+                                                                                 : raft;
 }
 
 /* The first of the others that the metric says nothing about; NULL: all have it. */
@@ -130,12 +136,6 @@ bool study_compare(struct study *study, struct error *error)
     study->compared_words = "all outages";
     const struct source *none = without(study);
     return !none || refuse(error, "%s has no %s to compare with", none->path, metric);
-}
-
-void group_question(const struct study *study, const struct group *group, const char *columns,
-                    struct text *sql)
-{
-    source_question(&study->own, &group->total->ref, columns, sql);
 }
 
 /* ---- the whole ---- */

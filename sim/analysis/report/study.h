@@ -31,17 +31,6 @@ bool source_close(struct source *source, struct error *error);
 /* A path as a page may show it: an absolute one says more of a machine than its last name. */
 const char *shown_path(const char *path);
 
-/* All samples of a metric, by its full name, ascending; the caller frees `items`. None: it has
- * nothing to say, or the store failed (store_error). */
-struct drawn_samples source_samples(const struct source *source, const char *metric);
-/* The same for the samples that one of its scenario's objectives is judged by. */
-struct drawn_samples source_objective_samples(const struct source *source,
-                                              const struct expectation *objective);
-
-/* Adds "SELECT columns FROM table WHERE .." for the rows that the metric is about. */
-void source_question(const struct source *source, const struct metric_ref *ref, const char *columns,
-                     struct text *sql);
-
 /* Times without a leader that are told of together: "failover[crash]", "partition[crash]". */
 struct group {
     char name[40];
@@ -49,6 +38,7 @@ struct group {
     bool partitions;          /* of partitions, not of the cluster */
     bool loss;                /* else a leader that served was replaced */
     uint64_t count;           /* of episodes, those that have not ended too */
+    uint64_t slowness_us;     /* as in struct result_cause */
     const struct summary *total;
 };
 enum { GROUPS_MAX = (int)CAUSE_COUNT + PARTITION_CAUSE_COUNT };
@@ -62,7 +52,7 @@ struct study {
     struct sweep sweep;
     struct sweep_report report;
     struct expectation_result *findings; /* of the report */
-    struct group groups[GROUPS_MAX]; /* of partitions, then of the cluster; the usual ones first */
+    struct group groups[GROUPS_MAX];     /* of partitions, then of the cluster; the slowest first */
     uint32_t group_count;
     struct short_text compared; /* the metric that `others` are compared by; "": none */
     struct text ended[2];       /* words of the groups "crash", [group.partitions] */
@@ -80,12 +70,9 @@ struct study {
 bool study_read(struct study *study);
 void study_close(struct study *study);
 
-/* The rows of that group: see source_question. */
-void group_question(const struct study *study, const struct group *group, const char *columns,
-                    struct text *sql);
-/* Where leaders were lost most often, of the cluster or of partitions; NULL: there none was. */
+/* Returns the slowest group of lost leaders, of Raft or of partitions, or NULL. */
 const struct group *study_group(const struct study *study, bool partitions);
-/* What the study is about: that of partitions, or else the cluster's. */
+/* Returns the slower of these two groups. */
 const struct group *study_main_group(const struct study *study);
 /* Chooses what the others are compared by: outages of the main group, or all if some store has none
  * of that cause. False: a store has no outages at all. */

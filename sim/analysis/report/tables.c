@@ -115,28 +115,38 @@ static void add_rate(struct doc *doc, const struct run_hits *sums)
 
 static void add_terms(const struct study *study, const struct group *group, struct doc *doc)
 {
-    struct text sql = {0};
+    const struct pool *pool = study->sweep.pool;
+    const struct metric_ref ref = metric_beside(&group->total->ref, "terms"),
+                            split = metric_beside(&ref, "split_votes");
+    double *terms = pool_values(pool, &ref), *splits = pool_values(pool, &split);
+    double *runs = pool_field(pool, &ref, POOL_RUN),
+           *outcomes = pool_field(pool, &ref, POOL_OUTCOME);
     struct run_hits rates[2] = {{0}};
-    uint64_t most = 0;
-    group_question(study, group, "count(*), sum(terms > 1), sum(split_votes > 0), max(terms)",
-                   &sql);
-    text_add(&sql, " AND outcome = 'elected' GROUP BY seed");
-    sqlite3_stmt *row = store_prepare(study->own.store, "%s", text_of(&sql));
-    while (store_step(study->own.store, row)) {
-        for (int i = 0; i < 2; i++)
-            run_hits_add(&rates[i], (uint64_t)sqlite3_column_int64(row, 1 + i),
-                         (uint64_t)sqlite3_column_int64(row, 0));
-        most = max_u64(most, (uint64_t)sqlite3_column_int64(row, 3));
+    double most = 0;
+    for (size_t first = 0, i = 0, rows = pool_rows(pool, &ref); first < rows; first = i) {
+        uint64_t elections = 0, retried = 0, with_split = 0;
+        for (; i < rows && runs[i] == runs[first]; i++) {
+            if (outcomes[i] != OUTCOME_ELECTED)
+                continue;
+            elections++;
+            retried += terms[i] > 1;
+            with_split += splits[i] > 0;
+            most = fmax(most, terms[i]);
+        }
+        run_hits_add(&rates[0], retried, elections);
+        run_hits_add(&rates[1], with_split, elections);
     }
     if (rates[0].count > 0) {
         doc_row(doc, group->words);
         doc_cell(doc, short_count(rates[0].count).text);
         add_rate(doc, &rates[0]);
         add_rate(doc, &rates[1]);
-        doc_cell(doc, short_count(most).text);
+        doc_cell(doc, short_number(most, 0).text);
     }
-    sqlite3_finalize(row);
-    text_close(&sql);
+    free(terms);
+    free(splits);
+    free(runs);
+    free(outcomes);
 }
 
 void part_terms(const struct report_page *report_page, struct doc *doc)

@@ -17,7 +17,7 @@ static void bind_text(sqlite3_stmt *statement, int at, const char *text)
 
 static void bind_number(sqlite3_stmt *statement, int at, double number)
 {
-    if (isnan(number))
+    if (!isfinite(number))
         sqlite3_bind_null(statement, at);
     else
         sqlite3_bind_double(statement, at, number);
@@ -93,11 +93,11 @@ const char *store_outcome(uint32_t outcome)
     return names[outcome];
 }
 
-static bool add_episode(struct store *store, uint64_t seed, uint32_t number)
+static bool add_episode(struct store *store, const struct result *run, uint32_t number)
 {
     sqlite3_stmt *episode = store->episode;
-    struct episode_result result = unpack_episode(&store->unpacking);
-    sqlite3_bind_int64(episode, 1, (sqlite3_int64)seed);
+    struct episode_result result = run->outages[number];
+    sqlite3_bind_int64(episode, 1, (sqlite3_int64)run->seed);
     sqlite3_bind_int64(episode, 2, number);
     bind_text(episode, 3, cause_name((enum cause)result.cause));
     bind_text(episode, 4, store_outcome(result.outcome));
@@ -153,23 +153,21 @@ static bool begin(struct store *store)
 
 bool store_add(struct store *store, const struct bytes *packed)
 {
-    unpack_begin(&store->unpacking, store->columns, packed);
-    struct result result = unpack_head(&store->unpacking);
+    const struct result result = *unpack_run(&store->unpacking, store->columns, packed);
     bool ok = begin(store) && add_run(store, &result);
     for (uint32_t i = 0; i < result.episode_count; i++)
-        ok = add_episode(store, result.seed, i) && ok;
+        ok = add_episode(store, &result, i) && ok;
     uint32_t omitted = store_partition_outages(store, &result);
     if (omitted)
         ok = add_asked(store, result.seed, -1, (struct expectation_sample){.value = omitted},
                        STARTS_OMITTED) &&
              ok;
     for (uint32_t i = 0; i < result.asked_count; i++) {
-        struct expectation_sample asked = unpack_asked(&store->unpacking);
+        struct expectation_sample asked = result.asked[i];
         ok =
             add_asked(store, result.seed, asked.expectation, asked, store_asked_kind(asked.kind)) &&
             ok;
     }
-    unpack_end(&store->unpacking);
     return ok && !store->failed;
 }
 

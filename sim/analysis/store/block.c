@@ -156,7 +156,7 @@ struct block {
  * beyond 2^51 ns, where the rounded product may be off. */
 static uint64_t ms_to_exact_ns(double ms)
 {
-    if (isnan(ms))
+    if (!isfinite(ms))
         return UNKNOWN;
     double ns = rint(ms * (double)NS_PER_MS);
     while (ns / (double)NS_PER_MS < ms)
@@ -246,7 +246,7 @@ uint32_t store_partition_outages(struct store *store, const struct result *run)
                           .numbers = allocate((size_t)fields * (BLOCK_MAX + 1), sizeof(uint64_t)),
                           .digits = allocate((size_t)fields * BLOCK_MAX, DIGITS_MAX)};
     for (uint32_t number = 0; number < run->partition_count; number++) {
-        struct episode_result outage = unpack_partition(&store->unpacking);
+        struct episode_result outage = run->outages[run->episode_count + number];
         if (store->omits_starts && outage.cause == PARTITION_LOST_START &&
             outage.outcome == PARTITION_ELECTED) {
             flush_block(store, &block, run->seed, number);

@@ -4,8 +4,8 @@
 
 #include <sqlite3.h>
 
-#include "sim/analysis/store/columns.h"
 #include "sim/base/text.h"
+#include "sim/observe/pool/columns.h"
 
 /* Columns of a table before those of metrics. */
 enum { STORE_RUN_FIXED = 14, STORE_EPISODE_FIXED = 8, STORE_ASKED = 5 };
@@ -73,7 +73,7 @@ bool store_import_older(struct store *store, const char *path);
  * several outages, and the view partition_episode decodes the blocks. */
 void block_schema(struct text *sql, const struct columns *columns);
 uint32_t block_columns(const struct columns *columns);
-/* Saves the run's partition outages, which are next in store->unpacking. Returns how many startup
+/* Saves the run's partition outages. Returns how many startup
  * elections it left out. */
 uint32_t store_partition_outages(struct store *store, const struct result *run);
 /* Decodes one row of partition_block. Appends the serialised outages to `out`, and returns their

@@ -160,7 +160,7 @@ static void pack_stored_run(struct scan *scan, sqlite3_stmt *row)
 }
 
 bool store_each_run(struct store *store, const char *where,
-                    void (*each)(void *context, const struct bytes *packed), void *context)
+                    void (*each)(void *context, const struct result *run), void *context)
 {
     struct scan scan = {.store = store, .values = allocate(metric_count(), sizeof(double))};
     open_cursor(&scan, &scan.run, "run", where, "seed");
@@ -169,7 +169,7 @@ bool store_each_run(struct store *store, const char *where,
     open_cursor(&scan, &scan.asked, "asked", where, "seed");
     for (; scan.run.has_row && !store->failed; advance_cursor(&scan, &scan.run)) {
         pack_stored_run(&scan, scan.run.row);
-        each(context, &scan.packed);
+        each(context, unpack_run(&store->unpacking, store->columns, &scan.packed));
     }
     sqlite3_finalize(scan.run.row);
     sqlite3_finalize(scan.episode.row);

@@ -6,9 +6,9 @@
 #ifndef SIM_ANALYSIS_STORE_STORE_H
 #define SIM_ANALYSIS_STORE_STORE_H
 
-#include "sim/analysis/store/columns.h"
 #include "sim/analysis/store/sql.h"
 #include "sim/base/text.h"
+#include "sim/observe/pool/columns.h"
 
 /* How an attempt ended: a file that is none of ours is the user's mistake (exit 2), a disk that
  * does not take it is not (exit 74). */
@@ -33,10 +33,10 @@ bool store_ask(struct store *store, uint64_t first, uint64_t last);
 /* Calls `each` with every seed of first..last that has a result, ascending. */
 bool store_each_seed(struct store *store, uint64_t first, uint64_t last,
                      void (*each)(void *context, uint64_t seed), void *context);
-/* Calls `each` with the runs that `where` (SQL about `seed`) selects, in the order of seeds and
- * packed as they were added. Only their `events` are not stored. */
+/* Calls `each` with the runs that `where` (SQL about `seed`) selects, in the order of seeds. Only
+ * their `events` are not stored. */
 bool store_each_run(struct store *store, const char *where,
-                    void (*each)(void *context, const struct bytes *packed), void *context);
+                    void (*each)(void *context, const struct result *run), void *context);
 /* Runs that are added from now on lack the successful first elections of partitions, unless
  * columns_need_starts. In a large cluster these are nearly all episodes. */
 void store_omit_starts(struct store *store);

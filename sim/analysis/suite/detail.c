@@ -75,7 +75,7 @@ static const struct episode *slowest(const struct run *run, const struct metric_
     const struct episode *episodes, *found = NULL;
     uint32_t count = measures_episodes(run->measures, &episodes);
     for (uint32_t i = 0; i < count; i++)
-        if (episode_counts(ref, &episodes[i], i) &&
+        if (metric_covers_cause(ref, episodes[i].cause) &&
             (!found || episode_length(&episodes[i]) > episode_length(found)))
             found = &episodes[i];
     return found;

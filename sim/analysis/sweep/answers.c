@@ -1,6 +1,5 @@
-/* Computes the values for the checks in sweep.expect. They can differ from the sweep's
- * summaries: a summary stops at the scenario's duration, while a check also counts how long an
- * unfinished outage or wait lasted after that. */
+/* Computes the values for the checks in sweep.expect. They can differ from the sweep's summaries,
+ * which know no windows and no requests. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,7 +9,7 @@
 /* Appends the sample values collected in `pool` to `items`, which must have room for them. Returns
  * the new count. */
 static size_t append_pool_values(double *items, size_t count, const struct totals *totals,
-                                 const struct pool *pool)
+                                 const struct reported *pool)
 {
     spool_read(&pool->values, &totals->file, items + count);
     return count + spool_count(&pool->values);
@@ -19,7 +18,7 @@ static size_t append_pool_values(double *items, size_t count, const struct total
 /* Copies the samples to `items`, leaving out the values in `replaced`. Returns the number
  * copied. */
 static size_t copy_unreplaced_samples(double *items, const struct samples *samples,
-                                      const struct totals *totals, const struct pool *replaced)
+                                      const struct totals *totals, const struct reported *replaced)
 {
     double *gone = allocate(spool_count(&replaced->values) + 1, sizeof *gone);
     size_t gone_count = append_pool_values(gone, 0, totals, replaced), next = 0, count = 0;
@@ -48,9 +47,8 @@ static bool has_added_or_replaced_samples(const struct asked_pools *corrections)
 }
 
 /* Computes the statistic, such as p99, for one check in sweep.expect. `samples` are the metric's
- * values as measured up to the scenario's duration. `corrections` lists values to leave out and
- * values to add. For example, if a run was continued past its duration to see how an outage ends,
- * the outage's full length replaces its partial length. */
+ * pooled values. `corrections` lists values to leave out and values to add, such as a lower bound
+ * in place of an exact value. */
 static struct answer compute_checked_statistic(const struct totals *totals,
                                                const struct asked_pools *corrections,
                                                const struct samples *samples, const char *statistic)
@@ -65,9 +63,9 @@ static struct answer compute_checked_statistic(const struct totals *totals,
     if (!has_added_or_replaced_samples(corrections))
         return (struct answer){.got = sample_statistic(samples, statistic),
                                .samples = (uint64_t)samples->count + samples->unended};
-    const struct pool *added = &corrections->kinds[SAMPLE_MEASURED],
-                      *open = &corrections->kinds[SAMPLE_AT_LEAST];
-    const struct pool *replaced = &corrections->kinds[SAMPLE_REPLACED];
+    const struct reported *added = &corrections->kinds[SAMPLE_MEASURED],
+                          *open = &corrections->kinds[SAMPLE_AT_LEAST];
+    const struct reported *replaced = &corrections->kinds[SAMPLE_REPLACED];
     uint64_t unended =
         samples->unended - min_u64(samples->unended, replaced->unended) + added->unended;
     size_t room =

@@ -9,10 +9,6 @@
 struct writing {
     struct csv csv;
     const struct columns *columns;
-    struct unpacking unpacking;
-    /* The current run's maximum of each outage metric: NaN if there is no value, or infinity if
-     * an outage did not end. */
-    double *largest;
 };
 
 static void write_column_titles(struct csv *csv, const char *prefix, const struct column *columns,
@@ -53,65 +49,49 @@ static void write_harms_cell(struct csv *csv, uint32_t harms, uint32_t outweighe
     text_close(&names);
 }
 
-/* Reads the run's next `outage_count` outages, and writes each metric's maximum to the CSV row. */
-static void write_outage_maxima(struct writing *writing, enum metric_kind kind,
-                                uint32_t outage_count)
+/* Writes each metric's maximum over the run's cold starts of one kind, or over its other outages.
+ */
+static void write_outage_maxima(struct writing *writing, const struct result *run,
+                                enum metric_kind kind, bool startup)
 {
-    bool raft = kind == METRIC_EPISODE;
-    uint32_t count = raft ? writing->columns->episode_count : writing->columns->partition_count;
-    for (uint32_t i = 0; i < count; i++)
-        writing->largest[i] = NAN;
-    for (uint32_t number = 0; number < outage_count; number++) {
-        struct episode_result outage =
-            raft ? unpack_episode(&writing->unpacking) : unpack_partition(&writing->unpacking);
-        bool open = outage.outcome == (raft ? (uint32_t)OUTCOME_OPEN : (uint32_t)PARTITION_OPEN);
-        if (!raft && outage.cause == PARTITION_LOST_START)
-            continue;
-        for (uint32_t i = 0; i < count; i++) {
-            bool unended = open && isnan(outage.values[i]);
-            writing->largest[i] =
-                fmax(writing->largest[i], unended ? (double)INFINITY : outage.values[i]);
-        }
+    const struct metric_ref scope = {.startup = startup};
+    for (uint32_t i = 0; i < columns_count(writing->columns, kind); i++) {
+        double largest = NAN;
+        for (const struct episode_result *one = run->outages; one < run->outages_end; one++)
+            if (one->kind == kind && metric_covers_cause(&scope, one->cause))
+                largest = fmax(largest, one->values[i]);
+        csv_write_number(&writing->csv, largest);
     }
-    for (uint32_t i = 0; i < count; i++)
-        csv_write_number(&writing->csv, writing->largest[i]);
 }
 
-static void write_run_row(void *context, const struct bytes *packed)
+static void write_run_row(void *context, const struct result *run)
 {
     struct writing *writing = context;
     struct csv *csv = &writing->csv;
-    unpack_begin(&writing->unpacking, writing->columns, packed);
-    struct result run = unpack_head(&writing->unpacking);
-    bool died = run.verdict == VERDICT_DIED;
-    uint32_t startups = run.episode_count > 0;
-    csv_write_count(csv, run.seed);
-    csv_write_text(csv, store_verdict(run.verdict));
-    write_harms_cell(csv, run.harms, run.outweighed, run.harms_known && !died);
-    write_harms_cell(csv, run.harms & ~run.expected, run.outweighed, run.harms_known && !died);
-    write_harms_cell(csv, run.open, 0, true);
-    csv_write_text(csv, run.rule);
-    csv_write_text(csv, run.detail);
+    bool died = run->verdict == VERDICT_DIED;
+    csv_write_count(csv, run->seed);
+    csv_write_text(csv, store_verdict(run->verdict));
+    write_harms_cell(csv, run->harms, run->outweighed, run->harms_known && !died);
+    write_harms_cell(csv, run->harms & ~run->expected, run->outweighed, run->harms_known && !died);
+    write_harms_cell(csv, run->open, 0, true);
+    csv_write_text(csv, run->rule);
+    csv_write_text(csv, run->detail);
     csv_write_text(csv, writing->columns->scenario->given_name);
-    csv_write_number(csv, died ? (double)NAN : value_ms(run.simulated_ns).number);
+    csv_write_number(csv, died ? (double)NAN : value_ms(run->simulated_ns).number);
     for (uint32_t i = 0; i < writing->columns->run_count; i++)
-        csv_write_number(csv, died ? (double)NAN : run.values[i]);
-    write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : startups);
-    write_outage_maxima(writing, METRIC_EPISODE, died ? 0 : run.episode_count - startups);
-    write_outage_maxima(writing, METRIC_PARTITION, died ? 0 : run.partition_count);
+        csv_write_number(csv, died ? (double)NAN : run->values[i]);
+    write_outage_maxima(writing, run, METRIC_EPISODE, true);
+    write_outage_maxima(writing, run, METRIC_EPISODE, false);
+    write_outage_maxima(writing, run, METRIC_PARTITION, false);
     csv_end_row(csv);
 }
 
 void sweep_write_csv(const struct columns *columns, struct store *store,
                      const struct seed_range *range, FILE *out)
 {
-    struct writing writing = {.csv = {.out = out},
-                              .columns = columns,
-                              .largest = allocate(metric_count(), sizeof(double))};
+    struct writing writing = {.csv = {.out = out}, .columns = columns};
     struct text where = {0};
     write_header_row(&writing.csv, columns);
     store_each_run(store, range_where(range, &where), write_run_row, &writing);
     text_close(&where);
-    unpack_close(&writing.unpacking);
-    free(writing.largest);
 }

@@ -21,8 +21,7 @@ static void add_curve(cJSON *list, const char *name, const struct result_times *
 
 /* Adds one curve of percentiles for each cause of failover, named "GROUP[CAUSE]". */
 static void add_failover_curves(cJSON *list, const char *group,
-                                const struct leader_results *leaders,
-                                const double curves[][CURVE_POINTS])
+                                const struct leader_results *leaders, double curves[][CURVE_POINTS])
 {
     for (uint32_t i = 0; i < leaders->cause_count; i++) {
         const struct result_cause *cause = &leaders->failover[i];
@@ -71,17 +70,18 @@ static void add_worst_seeds(cJSON *list, const struct sweep *sweep)
     text_close(&why);
 }
 
-cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves)
+cJSON *sweep_curves_json(const struct sweep *sweep)
 {
-    const struct results *results = &sweep->results;
+    struct result_curves curves;
+    const struct results results = results_of_pool(sweep->pool, &curves);
     cJSON *tree = cJSON_CreateObject();
     cJSON_AddStringToObject(tree, "schema", "raftsim-curves/1");
     tree_add_count(tree, "runs", sweep->runs);
     cJSON *list = cJSON_AddArrayToObject(tree, "curves");
-    add_failover_curves(list, "partition", &results->partitions, curves->failover[1]);
-    add_failover_curves(list, "failover", &results->raft, curves->failover[0]);
-    if (results->cold_starts.count)
-        add_curve(list, "startup", &results->cold_starts, curves->cold_start);
+    add_failover_curves(list, "partition", &results.partitions, curves.failover[1]);
+    add_failover_curves(list, "failover", &results.raft, curves.failover[0]);
+    if (results.cold_starts.count)
+        add_curve(list, "startup", &results.cold_starts, curves.cold_start);
     add_worst_seeds(cJSON_AddArrayToObject(tree, "worst"), sweep);
     return tree;
 }

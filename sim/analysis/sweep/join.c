@@ -12,7 +12,6 @@ enum { BLOCK_SEEDS = 512 };
 
 struct joining {
     struct totals *totals;
-    struct unpacking unpacking;
     const struct columns *columns;
     /* Seeds may lie far apart, so their states are kept in blocks of BLOCK_SEEDS seeds. */
     struct map blocks; /* maps seed / BLOCK_SEEDS to the block's index in `seen` */
@@ -38,19 +37,17 @@ static uint64_t *find_or_add_slot_for_seed(struct joining *joining, uint64_t see
 
 /* Adds a run to the totals. A seed that is in several shards counts once, and its runs must
  * agree. */
-static void add_run_once(void *context, const struct bytes *packed)
+static void add_run_once(void *context, const struct result *run)
 {
     struct joining *joining = context;
-    unpack_begin(&joining->unpacking, joining->columns, packed);
-    struct result run = unpack_head(&joining->unpacking);
-    uint64_t *seen = find_or_add_slot_for_seed(joining, run.seed);
-    uint64_t now = run.verdict == VERDICT_DIED ? SEED_DIED : run.trace_hash | 1;
+    uint64_t *seen = find_or_add_slot_for_seed(joining, run->seed);
+    uint64_t now = run->verdict == VERDICT_DIED ? SEED_DIED : run->trace_hash | 1;
     if (*seen == SEED_UNSEEN) {
         *seen = now;
-        totals_add(joining->totals, packed);
+        totals_add(joining->totals, run);
     } else if (*seen != now && *seen != SEED_DIED && now != SEED_DIED && !joining->two_runs) {
         joining->two_runs = true;
-        joining->seed = run.seed;
+        joining->seed = run->seed;
     }
 }
 
@@ -83,7 +80,6 @@ enum join_end sweep_join(struct sweep *sweep, const struct columns *columns,
         free(joining.seen[i]);
     free(joining.seen);
     map_close(&joining.blocks);
-    unpack_close(&joining.unpacking);
     text_close(&where);
     totals_finish(joining.totals, sweep);
     return end;

@@ -27,7 +27,7 @@ struct sweep_report {
 /* "raftsim-sweep/1". The caller owns it. */
 cJSON *sweep_tree(const struct sweep_report *report);
 /* Returns "raftsim-curves/1": the sweep's percentiles and worst seeds. The caller owns it. */
-cJSON *sweep_curves_json(const struct sweep *sweep, const struct result_curves *curves);
+cJSON *sweep_curves_json(const struct sweep *sweep);
 /* "PROGRAM COMMAND FILE --set ..": a seed or more may follow. */
 void sweep_command(const struct sweep_report *report, const char *command, struct text *text);
 void sweep_seed_command(const struct sweep_report *report, const char *command, uint64_t seed,

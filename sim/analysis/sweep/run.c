@@ -16,6 +16,7 @@ struct sweeping {
     uint64_t done; /* runs made now */
     double since_s, saved_s;
     bool failed;
+    struct unpacking unpacking;
 };
 
 /* ---- which seeds ---- */
@@ -69,7 +70,7 @@ static bool take(void *context, uint64_t job, const struct bytes *result)
     (void)job;
     sweeping->done++;
     if (plan->totals)
-        totals_add(plan->totals, result);
+        totals_add(plan->totals, unpack_run(&sweeping->unpacking, plan->columns, result));
     if (plan->store && !store_add(plan->store, result))
         sweeping->failed = true;
     return !sweeping->failed;
@@ -142,5 +143,6 @@ bool sweep_run(struct sweep_plan *plan)
     }
     plan->made = sweeping.done;
     free(sweeping.seeds);
+    unpack_close(&sweeping.unpacking);
     return ok;
 }

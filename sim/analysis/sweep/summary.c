@@ -71,11 +71,11 @@ struct summary *summary_add(struct sweep *sweep, const char *name, const struct 
 }
 
 /* A quantile is marked once more runs were cut short than lie above it. */
-void summary_cut_short(struct summary *summary, const struct cut_short *cut)
+void summary_cut_short(struct summary *summary, uint64_t unended, double longest)
 {
-    summary->max_at_least = cut->runs > 0 && cut->longest >= summary->max.number;
+    summary->max_at_least = unended > 0 && longest >= summary->max.number;
     for (size_t i = 0; i < QUANTILES; i++)
         summary->quantiles[i].at_least =
-            cut->runs >
+            unended >
             summary->count - quantile_rank(summary->count, quantiles[i].share, quantiles[i].of);
 }

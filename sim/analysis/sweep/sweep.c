@@ -44,6 +44,7 @@ void sweep_close(struct sweep *sweep)
     free(sweep->summaries);
     free(sweep->groups);
     free(sweep->answers);
+    pool_free(sweep->pool);
 }
 
 const struct summary *sweep_find(const struct sweep *sweep, const char *name)

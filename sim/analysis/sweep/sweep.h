@@ -120,6 +120,7 @@ struct sweep {
     bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */
     double simulated_ms;
+    struct pool *pool; /* all samples */
     struct results results;
     struct run_hits unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */
@@ -199,10 +200,8 @@ struct totals *totals_new(const struct columns *columns, const struct seed_range
  * objective or a check in sweep.expect refers to those elections. In a large cluster they are
  * nearly all samples. Call it before runs are added. */
 void totals_omit_startup_elections(struct totals *totals);
-/* totals_finish will fill these curves. Call it before runs are added. */
-void totals_keep_curves(struct totals *totals, struct result_curves *curves);
-/* Adds a run, as columns_pack packed it. */
-void totals_add(struct totals *totals, const struct bytes *packed);
+/* Adds a run to a struct totals. It can be used as a callback. */
+void totals_add(void *context, const struct result *run);
 /* Adds the stored runs in the sweep's range of seeds. Returns false on failure; store_error then
  * has the reason. */
 bool totals_read(struct totals *totals, struct store *store);

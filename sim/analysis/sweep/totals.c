@@ -4,60 +4,38 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/analysis/store/objectives.h"
 #include "sim/analysis/sweep/parts.h"
 #include "sim/observe/measure/service.h"
+#include "sim/observe/pool/objectives.h"
 
-uint32_t pools_find(const struct pools *pools, const char *name)
+static uint32_t find_column(const struct columns *columns, const char *name)
 {
-    uint32_t column = 0;
-    while (column < pools->count && strcmp(pools->columns[column].name, name) != 0)
-        column++;
-    return column;
-}
-
-/* Allocates an empty list of samples for each metric in `columns` and each scope, such as the
- * startup election or one cause of outage. */
-static struct pools new_pools(const struct column *columns, uint32_t count)
-{
-    return (struct pools){columns, count,
-                          .items = allocate((size_t)SCOPES * count, sizeof(struct pool))};
+    const struct metric_ref ref = metric_named(name);
+    return columns_find(columns, &ref);
 }
 
 struct totals *totals_new(const struct columns *columns, const struct seed_range *range)
 {
     struct totals *totals = allocate(1, sizeof *totals);
-    struct pools *pools = totals->pools;
     totals->columns = columns;
-    totals->objectives.scenario = columns->scenario;
-    totals->sweep = (struct sweep){.scenario = columns->scenario, .range = *range};
-    pools[METRIC_RUN] = new_pools(columns->run, columns->run_count);
-    pools[METRIC_EPISODE] = new_pools(columns->episode, columns->episode_count);
-    pools[METRIC_PARTITION] = new_pools(columns->partition, columns->partition_count);
-    totals->cut_short = allocate(columns->run_count, sizeof *totals->cut_short);
+    totals->sweep =
+        (struct sweep){.scenario = columns->scenario, .range = *range, .pool = pool_new(columns)};
     totals->asked = allocate(columns->scenario->sweep_expect.count, sizeof *totals->asked);
-    totals->at.longest = pools_find(&pools[METRIC_RUN], "outage.longest_ms");
-    totals->at.partition_longest = pools_find(&pools[METRIC_RUN], "partition.longest_outage_ms");
-    totals->at.unplanned = pools_find(&pools[METRIC_RUN], "elections.unplanned");
-    totals->at.steps = pools_find(&pools[METRIC_RUN], "steps.unfinished");
-    totals->at.wrong_model = pools_find(&pools[METRIC_RUN], "topics.wrong_model");
-    totals->at.stall =
-        pools_find(&pools[METRIC_RUN],
-                   columns->scenario->consumer_count ? "client.wait_ms" : "produce.stall_ms");
-    totals->at.outage = pools_find(&pools[METRIC_EPISODE], "outage_ms");
-    totals->at.terms = pools_find(&pools[METRIC_EPISODE], "terms");
-    packed_results_open(&totals->results, columns);
+    totals->at.longest = find_column(columns, "outage.longest_ms");
+    totals->at.partition_longest = find_column(columns, "partition.longest_outage_ms");
+    totals->at.unplanned = find_column(columns, "elections.unplanned");
+    totals->at.steps = find_column(columns, "steps.unfinished");
+    totals->at.wrong_model = find_column(columns, "topics.wrong_model");
+    totals->at.stall = find_column(columns, columns->scenario->consumer_count ? "client.wait_ms"
+                                                                              : "produce.stall_ms");
+    totals->at.outage = find_column(columns, "failover.outage_ms");
+    totals->at.terms = find_column(columns, "failover.terms");
     return totals;
-}
-
-void totals_keep_curves(struct totals *totals, struct result_curves *curves)
-{
-    results_keep_curves(totals->results.tally, curves);
 }
 
 void totals_omit_startup_elections(struct totals *totals)
 {
-    totals->without_starts = !columns_need_starts(totals->columns);
+    totals->sweep.pool->omits_starts = !columns_need_starts(totals->columns);
 }
 
 /* ---- one run ---- */
@@ -145,41 +123,22 @@ static void insert_into_ranking(struct ranking *ranking, double by, struct worst
     }
 }
 
-/* Counts the run's durations, such as its longest outage, that were still growing when it ended. */
-static void count_durations_cut_short(struct totals *totals, const struct result *run)
-{
-    const struct columns *columns = totals->columns;
-    for (uint32_t i = 0; i < columns->run_count; i++) {
-        struct cut_short *cut = &totals->cut_short[i];
-        if (columns->run[i].grows_in & run->open && run->values[i] > 0) {
-            cut->runs++;
-            cut->longest = fmax(cut->longest, run->values[i]);
-        }
-    }
-}
-
-/* Adds the run's per-run metrics, simulated time, trace hash and safety or liveness failure to the
+/* Adds the run's simulated time, trace hash and safety or liveness failure to the
  * totals. If a partition had an outage, also ranks the run among the worst. */
 static void add_run_metrics(struct totals *totals, const struct result *run)
 {
     struct sweep *sweep = &totals->sweep;
-    const struct pools *pools = &totals->pools[METRIC_RUN];
     sweep->unsafe += run->broken;
     sweep->absent += run->absent;
     sweep->hash += chance_mix(run->trace_hash ^ chance_mix(run->seed));
     totals->whole_ms += run->simulated_ns / NS_PER_MS;
     totals->rest_ns += run->simulated_ns % NS_PER_MS;
-    const double *value = run->values;
-    for (struct pool *pool = pools->items, *end = pool + pools->count; pool < end; pool++)
-        spool_add(&pool->values, &totals->file, *value++);
     double unplanned = run->values[totals->at.unplanned];
     run_hits_add(&sweep->unplanned, unplanned > 0 ? (uint32_t)fmin(unplanned, UINT32_MAX) : 0, 1);
-    if (run->open)
-        count_durations_cut_short(totals, run);
-    if (totals->at.partition_longest < pools->count &&
+    if (totals->at.partition_longest != NO_COLUMN &&
         run->values[totals->at.partition_longest] > 0) {
         double ms = fmax(run->values[totals->at.partition_longest], run->values[totals->at.stall]);
-        bool open = pools->columns[totals->at.partition_longest].grows_in & run->open;
+        bool open = totals->columns->run[totals->at.partition_longest].grows_in & run->open;
         sweep->partition_outages++;
         insert_into_ranking(&totals->worst_partitions, ms,
                             (struct worst){run->seed, ms, .open = open, .of_partition = true,
@@ -187,51 +146,21 @@ static void add_run_metrics(struct totals *totals, const struct result *run)
     }
 }
 
-/* Records that the next outage belongs to the current run, and returns the lists of samples (one
- * per metric) for that outage's values. `scope` selects the lists: startup elections and each cause
- * of outage have their own. `is_startup` marks the run's first election, which is ignored when
- * detecting runs with several outages. */
-static struct pool *begin_outage_samples(struct totals *totals, struct pools *pools, size_t scope,
-                                         bool is_startup)
+/* Ranks the run by its longest outage of the Raft leader, if it has one. */
+static void rank_by_raft_outage(struct totals *totals, const struct result *run)
 {
-    spool_add(&pools->runs[scope], &totals->file, (double)(totals->sweep.runs - 1));
-    if (!is_startup) {
-        pools->shared |= pools->last_run == totals->sweep.runs;
-        pools->last_run = totals->sweep.runs;
+    struct worst worst = {.ms = -1};
+    for (const struct episode_result *one = run->outages; one < run->outages + run->episode_count;
+         one++) {
+        double ms = one->open ? value_between(one->begin_ns, run->end_ns).number
+                              : one->values[totals->at.outage];
+        double terms = one->open ? 0 : one->values[totals->at.terms];
+        if (ms > worst.ms && (one->open || one->cause != CAUSE_START))
+            worst = (struct worst){run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
+                                   .open = one->open};
     }
-    return &pools->items[scope * pools->count];
-}
-
-static void add_sample_to_pool(struct totals *totals, struct pool *pool, double value, bool unended)
-{
-    pool->unended += unended;
-    spool_add(&pool->values, &totals->file, unended ? (double)INFINITY : value);
-}
-
-/* Unpacks the run's next outage and adds it to the totals. Stores it in `worst` if it is the
- * longest so far. */
-static void add_raft_outage(struct totals *totals, const struct result *run, uint32_t number,
-                            struct worst *worst)
-{
-    struct pools *pools = &totals->pools[METRIC_EPISODE];
-    struct episode_result election = unpack_episode(&totals->unpacking);
-    size_t scope = number == 0 ? SCOPE_FIRST : SCOPE_OF_CAUSE + election.cause;
-    struct pool *metric_pools = begin_outage_samples(totals, pools, scope, number == 0);
-    bool open = election.outcome == OUTCOME_OPEN;
-    packed_results_add_outage(&totals->results, &election);
-    for (uint32_t i = 0; i < pools->count; i++)
-        add_sample_to_pool(totals, &metric_pools[i], election.values[i], open);
-    if (number == 0 && !open)
-        return;
-    double ms = election.values[totals->at.outage], terms = election.values[totals->at.terms];
-    struct worst outage = {run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
-                           .open = isnan(ms)};
-    if (outage.open)
-        outage.ms = value_ms(run->end_ns).number - value_ms(election.begin_ns).number;
-    if (outage.ms > worst->ms)
-        *worst = outage;
-    if (election.outcome == OUTCOME_ELECTED)
-        spool_add(&totals->terms.values, &totals->file, outage.terms);
+    if (run->values[totals->at.longest] > 0 && worst.ms >= 0)
+        insert_into_ranking(&totals->worst, run->values[totals->at.longest], worst);
 }
 
 /* Counts the run under each of `harms`. Also keeps an example seed for each harm: the lowest,
@@ -276,30 +205,13 @@ static void count_liveness_and_harms(struct sweep *sweep, const struct result *r
         !run->judged && harms_have(run->harms & ~run->expected, HARM_no_leader);
 }
 
-/* Unpacks the next partition outage and adds it to the totals. If the outage is unfinished, its
- * completed phases still count. */
-static void add_partition_outage(struct totals *totals)
-{
-    struct pools *pools = &totals->pools[METRIC_PARTITION];
-    struct episode_result outage = unpack_partition(&totals->unpacking);
-    bool open = outage.outcome == PARTITION_OPEN;
-    packed_results_add_partition(&totals->results, &outage);
-    if (totals->without_starts && outage.cause == PARTITION_LOST_START)
-        return;
-    struct pool *metric_pools =
-        begin_outage_samples(totals, pools, SCOPE_OF_CAUSE + outage.cause, false);
-    for (uint32_t i = 0; i < pools->count; i++)
-        add_sample_to_pool(totals, &metric_pools[i], outage.values[i],
-                           open && isnan(outage.values[i]));
-}
-
-/* Unpacks the run's next sample, and adds it to its check in sweep.expect. Skips a sample that
+/* Adds a sample to its check in sweep.expect. Skips a sample that
  * belongs to an objective. */
-static void add_expectation_sample(struct totals *totals, const struct result *run)
+static void add_expectation_sample(struct totals *totals, const struct result *run,
+                                   struct expectation_sample sample)
 {
-    struct expectation_sample sample = unpack_asked(&totals->unpacking);
     if (sample.expectation >= totals->columns->scenario->sweep_expect.count)
-        return; /* an objective's sample: stored_objectives_add has already counted it */
+        return; /* an objective's sample: the pool has already counted it */
     struct asked_pools *asked = &totals->asked[sample.expectation];
     if (sample.requests)
         time_counts_add_ms(&asked->requests, sample.value, sample.requests);
@@ -317,50 +229,33 @@ static bool predates_metric(const struct totals *totals, const struct result *ru
     return !run->harms_known || (column < totals->columns->run_count && isnan(run->values[column]));
 }
 
-void totals_add(struct totals *totals, const struct bytes *packed)
+void totals_add(void *context, const struct result *run)
 {
-    unpack_begin(&totals->unpacking, totals->columns, packed);
-    struct result run = unpack_head(&totals->unpacking);
+    struct totals *totals = context;
     totals->sweep.runs++;
-    totals->sweep.lacking_starts += run.lacks_starts;
-    totals->sweep.verdicts[run.verdict]++;
-    if (run.verdict != VERDICT_PASS || run.unjudged)
-        add_to_failure_group(&totals->sweep, &run);
-    if (run.verdict == VERDICT_DIED)
+    totals->sweep.lacking_starts += run->lacks_starts;
+    totals->sweep.verdicts[run->verdict]++;
+    if (run->verdict != VERDICT_PASS || run->unjudged)
+        add_to_failure_group(&totals->sweep, run);
+    if (run->verdict == VERDICT_DIED)
         return;
-    add_run_metrics(totals, &run);
-    stored_objectives_add(&totals->objectives, totals->columns, packed);
-    totals->sweep.predates_doubt |= predates_metric(totals, &run, totals->at.steps);
-    totals->sweep.harms_unknown += predates_metric(totals, &run, totals->at.steps) ||
-                                   predates_metric(totals, &run, totals->at.wrong_model);
-    packed_results_begin_run(&totals->results, &run);
-    if (run.later[0])
-        count_violations_after_first(&totals->sweep, &run);
-    double longest_ms = run.values[totals->at.longest];
-    struct worst worst = {.ms = -1};
-    for (uint32_t i = 0; i < run.episode_count; i++)
-        add_raft_outage(totals, &run, i, &worst);
-    count_liveness_and_harms(&totals->sweep, &run);
-    if (longest_ms > 0 && worst.ms >= 0)
-        insert_into_ranking(&totals->worst, longest_ms, worst);
-    for (uint32_t i = 0; i < run.partition_count; i++)
-        add_partition_outage(totals);
-    results_end_run(totals->results.tally);
-    for (uint32_t i = 0; i < run.asked_count; i++)
-        add_expectation_sample(totals, &run);
-    unpack_end(&totals->unpacking);
-}
-
-static void add_stored_run(void *totals, const struct bytes *packed)
-{
-    totals_add(totals, packed);
+    add_run_metrics(totals, run);
+    pool_add(totals->sweep.pool, run);
+    totals->sweep.predates_doubt |= predates_metric(totals, run, totals->at.steps);
+    totals->sweep.harms_unknown += predates_metric(totals, run, totals->at.steps) ||
+                                   predates_metric(totals, run, totals->at.wrong_model);
+    if (run->later[0])
+        count_violations_after_first(&totals->sweep, run);
+    rank_by_raft_outage(totals, run);
+    count_liveness_and_harms(&totals->sweep, run);
+    for (uint32_t i = 0; i < run->asked_count; i++)
+        add_expectation_sample(totals, run, run->asked[i]);
 }
 
 bool totals_read(struct totals *totals, struct store *store)
 {
     struct text where = {0};
-    bool ok =
-        store_each_run(store, range_where(&totals->sweep.range, &where), add_stored_run, totals);
+    bool ok = store_each_run(store, range_where(&totals->sweep.range, &where), totals_add, totals);
     text_close(&where);
     return ok;
 }
@@ -450,23 +345,12 @@ static const struct ranking *choose_worst_runs_ranking(const struct totals *tota
 
 static void free_totals(struct totals *totals)
 {
-    for (size_t kind = 0; kind < countof(totals->pools); kind++) {
-        for (size_t i = 0; i < (size_t)SCOPES * totals->pools[kind].count; i++)
-            spool_close(&totals->pools[kind].items[i].values);
-        for (size_t scope = 0; scope < SCOPES; scope++)
-            spool_close(&totals->pools[kind].runs[scope]);
-        free(totals->pools[kind].items);
-    }
     for (uint32_t i = 0; i < totals->columns->scenario->sweep_expect.count; i++) {
         free(totals->asked[i].requests.counts);
         for (enum expectation_sample_kind kind = 0; kind < SAMPLE_KIND_COUNT; kind++)
             spool_close(&totals->asked[i].kinds[kind].values);
     }
-    spool_close(&totals->terms.values);
     spool_file_close(&totals->file);
-    unpack_close(&totals->unpacking);
-    objectives_close(&totals->objectives);
-    free(totals->cut_short);
     free(totals->asked);
     free(totals);
 }
@@ -475,8 +359,8 @@ void totals_finish(struct totals *totals, struct sweep *sweep)
 {
     const struct ranking *worst = choose_worst_runs_ranking(totals);
     *sweep = totals->sweep;
-    sweep->results = packed_results_finish(&totals->results);
-    sweep->objectives = objectives_judge(&totals->objectives);
+    sweep->results = results_of_pool(sweep->pool, NULL);
+    sweep->objectives = objectives_judge(&sweep->pool->objectives);
     sweep->simulated_ms = (double)totals->whole_ms + value_ms(totals->rest_ns).number;
     memcpy(sweep->worst, worst->items, sizeof sweep->worst);
     sweep->worst_count = worst->count;

@@ -185,7 +185,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
     runs_open_as_test(&runs, plan);
     runs.with_results = true;
     sweep_checks_execute(&runs, tune->jobs, &candidate->missed);
-    runs.sides[0].objectives.scenario = tune->scenario; /* the answers must outlive the plan */
+    runs.sides[0].pool->objectives.scenario =
+        tune->scenario; /* the answers must outlive the plan */
     candidate->objectives = runs_objectives(&runs, 0);
     tune->lost += runs.lost;
     runs_close(&runs);

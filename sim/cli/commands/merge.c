@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "sim/analysis/batch/needless.h"
-#include "sim/analysis/store/objectives.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/observe/pool/objectives.h"
 
 struct merge_flags {
     const char *store;

@@ -100,10 +100,9 @@ static struct seed_range shard_of(const struct scenario *scenario, const struct 
     return range;
 }
 
-static bool write_curves(const struct sweep *sweep, const struct result_curves *curves,
-                         struct file_out *file, struct error *error)
+static bool write_curves(const struct sweep *sweep, struct file_out *file, struct error *error)
 {
-    cJSON *tree = sweep_curves_json(sweep, curves);
+    cJSON *tree = sweep_curves_json(sweep);
     tree_print(tree, file->stream);
     cJSON_Delete(tree);
     return file_out_keep(file, error);
@@ -113,7 +112,6 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
                          const struct sweep_flags *given, struct error *error)
 {
     struct file_out file = {0}, curves_file = {0};
-    struct result_curves curves;
     interrupt_watch();
     if ((given->out && !file_out_open(&file, given->out, error)) ||
         (given->curves && !file_out_open(&curves_file, given->curves, error))) {
@@ -133,8 +131,6 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
     objectives_warn_of_too_few_runs(plan->columns->scenario, range_count(&plan->range));
     double since_s = wall_s();
     plan->totals = totals_new(plan->columns, &plan->range);
-    if (given->curves)
-        totals_keep_curves(plan->totals, &curves);
     bool ran = sweep_run(plan);
     report.elapsed_s = wall_s() - since_s;
     report.made = plan->made;
@@ -144,7 +140,7 @@ static int run_and_print(const char *program, struct sweep_plan *plan,
         needless_evaluate_objective(&sweep.objectives, sweep.scenario, plan->jobs);
     int status = ran ? sweep_print(&sweep, report, given->format) : STATUS_OUTPUT;
     if (ran && given->curves && !interrupt_signal())
-        status = status_with_files(status, write_curves(&sweep, &curves, &curves_file, error));
+        status = status_with_files(status, write_curves(&sweep, &curves_file, error));
     file_out_drop(&curves_file);
     sweep_close(&sweep);
     if (ran && file.beside && interrupt_signal())

@@ -34,7 +34,7 @@ void links_update(struct live *live);
 /* Returns true if raftsim must intercept and delay the nodes' fsync calls in this scenario. */
 bool must_intercept_syncs(const struct live_plan *plan, const struct scenario *scenario);
 void disks_handle_sync(struct live *live, const struct lab_event *event);
-/* Lets the delayed fsyncs that are due finish, unless the disk is stalled, and drops those of
+/* Lets the delayed fsyncs that are due finish, unless the disk is stalled, and drops the fsyncs of
  * processes that have ended. Tells the simulator since when each node has been waiting, so that it
  * can report a hung disk. Returns when to call this again, by the run's clock. */
 uint64_t disks_update_delayed_syncs(struct live *live);

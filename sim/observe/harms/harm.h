@@ -43,7 +43,8 @@ struct harm_sign {
     /* Total time lost to the harm. If long-outage cost more time, this harm is reported as less
      * serious than long-outage. 0 if the harm is not ranked by time. */
     uint64_t cost_ns;
-    /* For a harm of outages: how much of it the run had, even if that is within the limit. Gates
+    /* For a harm of outages: how much of it the run had, even if that is within the limit. Outages
+     * that never ended are left out, because their length only says how long the run waited. Gates
      * compare this, because the limits of two scenarios can differ. */
     uint64_t size_ns;
     /* `limit_ns` and `limit_count` apply to HARM_STATE and HARM_EXCESS. */

@@ -378,7 +378,8 @@ static void add_episodes(struct measures *measures, const struct metric_ref *ref
     for (uint32_t i = 0; i < count; i++) {
         const struct episode *episode = &episodes[i];
         bool unended;
-        if (!episode_counts(ref, episode, i) || !period_has_episode(period, episode->begin_ns))
+        if (!metric_covers_cause(ref, episode->cause) ||
+            !period_has_episode(period, episode->begin_ns))
             continue;
         struct value value = episode_value(ref, episode, &unended);
         samples->unended += unended;
@@ -396,7 +397,7 @@ static void add_partitions(struct measures *measures, const struct metric_ref *r
     uint32_t count = measures_partitions(measures, &episodes);
     for (uint32_t i = 0; i < count; i++) {
         bool unended;
-        if (!partition_counts(ref, &episodes[i]) ||
+        if (!metric_covers_cause(ref, episodes[i].cause) ||
             !period_has_episode(period, episodes[i].begin_ns))
             continue;
         struct value value = partition_value(ref, &episodes[i], &unended);

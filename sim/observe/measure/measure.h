@@ -259,6 +259,11 @@ const struct metric *metric_at(size_t index);
 /* Resolves "failover[crash].total_ms", "term.last", "messages.vote.sent". False: no such metric;
  * `nearest` (or NULL) then knows the nearest name, for suggest_hint. */
 bool metric_resolve(const char *name, struct metric_ref *ref, struct suggestion *nearest);
+/* Resolves a name that raftsim itself wrote, and that must exist. */
+struct metric_ref metric_named(const char *name);
+/* Returns another metric of the same outages, by a name such as "terms". */
+struct metric_ref metric_beside(const struct metric_ref *ref, const char *name);
+struct metric_ref metric_of_phase(const struct metric_ref *ref, enum phase phase);
 /* Every name that can be asked for, in the table's order: startup.X, failover.X, failover[c].X;
  * partition.X, partition[c].X. */
 void metric_names(void (*each)(void *context, const char *name, const struct metric_ref *ref),
@@ -286,6 +291,8 @@ struct samples measure_samples(struct measures *measures, const struct metric_re
 /* "min", "max", "mean", a percentile, "count", "first", "last" of samples; NULL: max. A quantile
  * q is the order statistic ceil(q * n). */
 struct value sample_statistic(const struct samples *samples, const char *statistic);
+/* Returns the sample at a rank, counted from 1. It is unknown if that time never ended. */
+struct value sample_at_rank(const struct samples *samples, uint64_t rank);
 /* Returns samples that borrow `requests`. */
 struct samples samples_of_requests(const struct time_counts *requests);
 bool statistic_known(const char *statistic);

@@ -226,13 +226,13 @@ static bool is_said(const struct measures *measures, const struct metric_ref *re
     if (ref->metric->kind == METRIC_EPISODE) {
         count = measures_episodes(measures, &episodes);
         for (uint32_t i = 0; i < count; i++)
-            if (episode_counts(ref, &episodes[i], i))
+            if (metric_covers_cause(ref, episodes[i].cause))
                 return true;
         return false;
     }
     count = measures_partitions(measures, &partitions);
     for (uint32_t i = 0; i < count; i++)
-        if (partition_counts(ref, &partitions[i]))
+        if (metric_covers_cause(ref, partitions[i].cause))
             return true;
     return false;
 }
@@ -274,11 +274,42 @@ bool metric_is_of_failovers(const struct metric_ref *ref)
     return scopes_of[ref->metric->kind].name || families[ref->family] == &family_results;
 }
 
-bool episode_counts(const struct metric_ref *ref, const struct episode *episode, uint32_t position)
+struct metric_ref metric_named(const char *name)
 {
-    if (ref->startup)
-        return position == 0;
-    return position > 0 && (!ref->one_cause || episode->cause == ref->cause);
+    struct metric_ref ref;
+    bool known = metric_resolve(name, &ref, NULL);
+    must(known);
+    return ref;
+}
+
+struct metric_ref metric_beside(const struct metric_ref *ref, const char *name)
+{
+    const struct family *family = families[ref->family];
+    struct metric_ref other = *ref;
+    for (other.row = 0; other.row < family->count; other.row++) {
+        other.metric = &family->metrics[other.row];
+        if (other.metric->kind == ref->metric->kind && strcmp(other.metric->name, name) == 0)
+            break;
+    }
+    must(other.row < family->count);
+    other.index = ref->index - ref->row + other.row;
+    return other;
+}
+
+struct metric_ref metric_of_phase(const struct metric_ref *ref, enum phase phase)
+{
+#define X(id, name, words) name "_ms",
+    static const char *const names[] = {PHASES(X)};
+#undef X
+    return metric_beside(ref, names[phase]);
+}
+
+bool metric_covers_cause(const struct metric_ref *ref, uint32_t cause)
+{
+    _Static_assert(CAUSE_START == 0 && PARTITION_LOST_START == 0, "the cold start comes first");
+    if (!ref->one_cause)
+        return ref->startup == (cause == 0);
+    return cause == ref->cause && (cause || ref->metric->kind == METRIC_PARTITION);
 }
 
 struct value episode_value(const struct metric_ref *ref, const struct episode *episode,
@@ -286,11 +317,6 @@ struct value episode_value(const struct metric_ref *ref, const struct episode *e
 {
     *unended = episode->outcome == OUTCOME_OPEN;
     return *unended ? (struct value){0} : families[ref->family]->episode(episode, ref->row);
-}
-
-bool partition_counts(const struct metric_ref *ref, const struct partition_episode *episode)
-{
-    return ref->one_cause ? episode->cause == ref->cause : episode->cause != PARTITION_LOST_START;
 }
 
 struct value partition_value(const struct metric_ref *ref, const struct partition_episode *episode,

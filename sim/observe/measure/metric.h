@@ -99,9 +99,9 @@ static inline bool period_has_episode(const struct period *period, uint64_t begi
     return period->window == 0 || period_has(period, begin_ns);
 }
 
-/* Is it among the episodes that the metric is about? `position` is its own in the run. */
-bool episode_counts(const struct metric_ref *ref, const struct episode *episode, uint32_t position);
-bool partition_counts(const struct metric_ref *ref, const struct partition_episode *episode);
+/* Returns true if a metric of outages covers those with this cause, which is an enum cause or an
+ * enum partition_cause. In both, 0 is the cold start. */
+bool metric_covers_cause(const struct metric_ref *ref, uint32_t cause);
 /* The metric's value in one episode: not known, or (`unended`) above every other. */
 struct value episode_value(const struct metric_ref *ref, const struct episode *episode,
                            bool *unended);

@@ -104,3 +104,11 @@ const char *outage_cause_name(const struct outage *outage)
         return NULL;
     return outage->gap->waits ? "followers" : "leader";
 }
+
+uint64_t outage_stuck_until_ns(const struct outage *outage)
+{
+    must(outage->subject == OUTAGE_OF_PARTITION);
+    const struct partition_episode *failover = outage->failover;
+    return failover->cause == PARTITION_LOST_STUCK ? min_u64(failover->struck_ns, outage->to_ns)
+                                                   : outage->from_ns;
+}

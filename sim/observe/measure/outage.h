@@ -45,6 +45,10 @@ bool outage_next(const struct measures *measures, uint32_t subjects, struct outa
 /* Returns the name of the cause. Returns NULL for a client, whose requests do not reveal it. */
 const char *outage_cause_name(const struct outage *outage);
 
+/* For a partition, returns until when its leader was stuck without being replaced, or else from_ns.
+ */
+uint64_t outage_stuck_until_ns(const struct outage *outage);
+
 static inline uint64_t outage_length_ns(const struct outage *outage)
 {
     return outage->to_ns - outage->from_ns;

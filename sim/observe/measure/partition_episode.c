@@ -21,6 +21,7 @@ static void init(struct partition_episodes *episodes, uint32_t partition,
         .elected_ns = UINT64_MAX,
         .published_ns = UINT64_MAX,
         .stopped_ns = UINT64_MAX,
+        .struck_ns = UINT64_MAX,
         .end_ns = UINT64_MAX,
         .produced_ns = UINT64_MAX,
         .acked_ns = UINT64_MAX,
@@ -135,6 +136,7 @@ static void name_cause(struct partition_episodes *episodes, uint32_t partition,
                        enum partition_cause cause, uint64_t fault_ns)
 {
     struct partition_episode *episode = last(episodes, partition);
+    episode->struck_ns = min_u64(episode->struck_ns, fault_ns);
     if (episode->cause == PARTITION_LOST_STUCK && fault_ns <= episode->begin_ns)
         episode->cause = (uint8_t)cause;
 }

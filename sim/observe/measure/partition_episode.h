@@ -67,6 +67,7 @@ struct partition_episode {
     uint64_t elected_ns;   /* its first change of the leader was applied somewhere */
     uint64_t published_ns; /* every running broker has applied that */
     uint64_t stopped_ns;   /* its leader stopped working: at begin_ns, or later */
+    uint64_t struck_ns;    /* a later fault hit its stuck leader, and started a failover */
     uint64_t end_ns;       /* a broker leads */
     uint64_t produced_ns;  /* that leader stored a client's record */
     uint64_t acked_ns;     /* a client got the first acknowledgement after the end */

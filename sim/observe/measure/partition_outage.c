@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/service.h"
 
 static uint64_t overlap_ns(const struct partition_outage *a, const struct partition_outage *b)
@@ -191,15 +192,19 @@ static uint32_t add_waits_despite_leader(const struct losses *losses,
                                          struct partition_outage *outages, uint32_t count,
                                          bool open_first)
 {
-    const struct service *service = measures_service(losses->measures);
-    struct partition_outage *stalls = allocate(service->wait_count + 1, sizeof *stalls);
-    size_t stall_count = 0;
-    for (size_t i = 0; i < service->wait_count; i++) {
-        const struct service_wait *wait = &service->waits[i];
-        if (wait->flow.kind != FLOW_PARTITION || wait->first)
+    struct partition_outage *stalls = NULL;
+    size_t stall_count = 0, room = 0;
+    for (struct outage row = {0};
+         outage_next(losses->measures, OUTAGES_OF(WRITES) | OUTAGES_OF(CLIENT), &row);) {
+        if (row.who.kind != FLOW_PARTITION || row.cold_start)
+            continue;
+        /* Where a producer wrote, its wait is listed instead. */
+        if (row.subject == OUTAGE_OF_WRITES &&
+            partition_longest_wait(losses->measures, row.who.number).to_ns)
             continue;
         struct partition_outage one = outage_from_stall(
-            (struct stall){wait->from_ns, wait->to_ns, wait->open}, wait->flow.number);
+            (struct stall){row.from_ns, row.to_ns, row.ending == ENDED_NEVER}, row.who.number);
+        stalls = make_room(stalls, &room, stall_count + 1, sizeof *stalls);
         if (is_long_wait_despite_leader(losses, &one))
             stalls[stall_count++] = one;
     }

@@ -22,7 +22,7 @@ struct samples samples_of_requests(const struct time_counts *requests)
                             .requests = requests};
 }
 
-static struct value at_rank(const struct samples *samples, uint64_t rank)
+struct value sample_at_rank(const struct samples *samples, uint64_t rank)
 {
     const struct time_counts *requests = samples->requests;
     if (rank == 0 || rank > (requests ? requests->total - requests->unended : samples->count))
@@ -51,9 +51,9 @@ struct value sample_statistic(const struct samples *samples, const char *statist
     uint64_t all =
         samples->requests ? samples->requests->total : (uint64_t)samples->count + samples->unended;
     if (!statistic || strcmp(statistic, "max") == 0)
-        return samples->unended > 0 ? (struct value){0} : at_rank(samples, all);
+        return samples->unended > 0 ? (struct value){0} : sample_at_rank(samples, all);
     if (strcmp(statistic, "min") == 0)
-        return at_rank(samples, 1);
+        return sample_at_rank(samples, 1);
     if (strcmp(statistic, "mean") == 0)
         return mean_of(samples);
     if (strcmp(statistic, "count") == 0)
@@ -64,6 +64,6 @@ struct value sample_statistic(const struct samples *samples, const char *statist
         return samples->last;
     uint64_t share, of;
     if (percentile_parse(statistic, &share, &of))
-        return at_rank(samples, quantile_rank(all, share, of));
+        return sample_at_rank(samples, quantile_rank(all, share, of));
     return (struct value){0};
 }

@@ -215,8 +215,8 @@ static struct value longest_stuck(const struct measures *measures, const struct 
 {
     uint64_t longest_ns = 0;
     for (struct outage one = {0}; outage_next(measures, OUTAGES_OF(PARTITION), &one);)
-        if (one.failover->cause == PARTITION_LOST_STUCK)
-            longest_ns = max_u64(longest_ns, within_ns(one.from_ns, one.to_ns, period));
+        longest_ns =
+            max_u64(longest_ns, within_ns(one.from_ns, outage_stuck_until_ns(&one), period));
     return value_ms(longest_ns);
 }
 

@@ -155,6 +155,11 @@ bool ends_in_expected_outage(const struct run *run, const struct harm_view *view
         if (down.length_ns > down.limit_ns && !run->scenario->elector->build)
             return true;
     }
+    if (harms_have(named, HARM_no_leader)) {
+        const struct harm_sign outage = harm_detect(HARM_no_leader, view);
+        if (outage.permanent || outage.length_ns > outage.limit_ns)
+            return true;
+    }
     if (health_of(run->cluster)->serving || run->cluster->now_ns > run->duration_ns)
         return false;
     const struct implicit_expectations *by = &harm_at(HARM_no_leader)->expected_through;
@@ -164,7 +169,7 @@ bool ends_in_expected_outage(const struct run *run, const struct harm_view *view
                         : !check->window && requires_absence(by, check))
             return true;
     }
-    return harms_have(named, HARM_no_leader);
+    return false;
 }
 
 /* Returns the subset of `harms` that the scenario expects, including those that an expected harm

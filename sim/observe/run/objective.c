@@ -73,7 +73,9 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
 
 void objectives_add_run(struct objective_tally *tally, const struct run *run)
 {
+    const struct episode *outages;
     tally->runs++;
+    tally->leader_failed |= measures_episodes(run->measures, &outages) > 1;
     tally->partitions_failed |=
         tally->scenario->objectives.count &&
         outage_next(run->measures, OUTAGES_OF(PARTITION), &(struct outage){0});
@@ -106,11 +108,8 @@ static bool statistic_is(const char *statistic, const char *name)
     return statistic && strcmp(statistic, name) == 0;
 }
 
-/* Sorts the samples and returns the named statistic, such as "p99". An objective without a
- * statistic applies its `limit` to every sample, so the worst sample is returned. The result is
- * unknown if it depends on an infinite sample, such as a failover that never ended. */
-static struct value compute_statistic(double *items, size_t count, const char *statistic,
-                                      const struct bound *limit)
+/* Sorts the items, among which INFINITY is a time that never ended. */
+static struct samples sorted_samples(double *items, size_t count)
 {
     must(count <= UINT32_MAX);
     if (count > 1)
@@ -118,6 +117,26 @@ static struct value compute_statistic(double *items, size_t count, const char *s
     struct samples samples = {.count = (uint32_t)count, .items = items};
     for (; samples.count && isinf(items[samples.count - 1]); samples.count--)
         samples.unended++;
+    return samples;
+}
+
+struct samples objectives_samples(const struct objective_tally *tally,
+                                  const struct expectation *objective)
+{
+    must(tally->pools != NULL);
+    const struct objective_pool *pool =
+        &tally->pools[objective - tally->scenario->objectives.items];
+    return pool->requests.total ? samples_of_requests(&pool->requests)
+                                : sorted_samples(pool->least, pool->count);
+}
+
+/* Sorts the samples and returns the named statistic, such as "p99". An objective without a
+ * statistic applies its `limit` to every sample, so the worst sample is returned. The result is
+ * unknown if it depends on an infinite sample, such as a failover that never ended. */
+static struct value compute_statistic(double *items, size_t count, const char *statistic,
+                                      const struct bound *limit)
+{
+    const struct samples samples = sorted_samples(items, count);
     if (!limit)
         return sample_statistic(&samples, statistic);
     if (samples.unended && statistic_is(statistic, "mean"))
@@ -203,7 +222,7 @@ static void compare_samples_with_limit(struct objective_answer *result,
     result->seed = low ? pool->lowest.seed : pool->highest.seed;
     format_measured_value(result, metric, statistic, range.can_grow);
     if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
-        leave_undecided(result, "it had not ended; set a longer duration");
+        leave_undecided(result, "it had not ended");
 }
 
 static const char *sample_unit_of(const struct metric_ref *ref)
@@ -233,14 +252,19 @@ static const char *metric_for_partitions(const struct metric_ref *ref)
 }
 
 static void caution_if_misleading(struct objective_answer *result, const struct metric_ref *ref,
-                                  const char *statistic, bool partitions_failed)
+                                  const char *statistic, const struct objective_tally *tally)
 {
     if (statistic && metric_list_contains("max p*", statistic) &&
         metric_list_contains("command.latency_ms read.latency_ms produce.latency_ms",
                              ref->metric->name)) {
         result->caution = "counts only each run's mean";
         result->suggested_metric = "request.latency_ms";
-    } else if (partitions_failed && metric_for_partitions(ref)) {
+    } else if (tally->leader_failed && !tally->scenario->layout.partition_count &&
+               metric_list_contains("client.slowest_ms command.latency_ms read.latency_ms",
+                                    ref->metric->name)) {
+        result->caution = "leaves out failed requests";
+        result->suggested_metric = "request.latency_ms";
+    } else if (tally->partitions_failed && metric_for_partitions(ref)) {
         result->caution = "counts only the controller, but partitions failed";
         result->suggested_metric = metric_for_partitions(ref);
     }
@@ -255,7 +279,7 @@ static void judge_objective_limit(struct objective_answer *result,
     const char *statistic;
     if (!tally->runs || !expectation_resolve(result->objective, &ref, &statistic))
         return;
-    caution_if_misleading(result, &ref, statistic, tally->partitions_failed);
+    caution_if_misleading(result, &ref, statistic, tally);
     if (pool->not_stored) {
         leave_undecided(result, "the results file cannot tell; run the scenario again");
         return;
@@ -278,6 +302,11 @@ static void judge_objective_limit(struct objective_answer *result,
         result->state = OBJECTIVE_MET;
         snprintf(result->value_text, sizeof result->value_text, "no %sfailover",
                  of_controller ? "controller " : "");
+        if (ref.one_cause && !result->caution &&
+            (tally->leader_failed || tally->partitions_failed)) {
+            result->caution = "there were outages with other causes";
+            result->suggested_metric = "failover_ms";
+        }
     } else {
         compare_samples_with_limit(result, pool, ref.metric, statistic);
         result->sample_unit = statistic ? sample_unit_of(&ref) : NULL;

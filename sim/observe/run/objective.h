@@ -52,7 +52,8 @@ struct objective_tally {
     /* For each random fault, the number of runs in which it never began. Indexed like the
      * scenario's actions. May be NULL. */
     uint64_t *unfired;
-    bool partitions_failed; /* a partition's leader had an outage in some run */
+    /* The Raft leader, and a partition's leader, had an outage in some run. */
+    bool leader_failed, partitions_failed;
 };
 
 /* The lowest and highest value that a statistic can have. The two differ if some of the measured
@@ -69,7 +70,7 @@ struct statistic_range statistic_range(double *least, double *most, size_t count
                                        const char *statistic, const struct bound *limit);
 
 /* Adds a run's samples to the tally. Call it after run_judge, which collects them. For a run from a
- * worker process or a results file, see packed_objectives_add. */
+ * worker process or a results file, see objectives_add_result. */
 void objectives_add_run(struct objective_tally *tally, const struct run *run);
 /* Adds one sample. The caller must increment tally->runs once per run. */
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -77,6 +78,9 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
 /* Judges all objectives except needless_per_month (the rate of unnecessary elections), which stays
  * undecided until objectives_judge_election_rate is called. */
 struct objective_answers objectives_judge(struct objective_tally *tally);
+/* Returns the samples that an objective was judged by. It must have some. */
+struct samples objectives_samples(const struct objective_tally *tally,
+                                  const struct expectation *objective);
 void objectives_close(struct objective_tally *tally);
 
 /* Judges the objectives on a single run. An objective counts as missed only if no additional runs

@@ -1,7 +1,6 @@
 #include "sim/observe/run/objective_samples.h"
 
 #include <math.h>
-#include <stdlib.h>
 
 #include "sim/base/paths.h"
 #include "sim/observe/measure/outage.h"
@@ -99,7 +98,7 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
     uint32_t subjects =
         ref->metric->kind == METRIC_EPISODE ? OUTAGES_OF(LEADER) : OUTAGES_OF_LEADERS;
     for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
-        if (one.ending == ENDED_NEVER && (one.cold_start || one.subject == OUTAGE_OF_PARTITION))
+        if (one.ending == ENDED_NEVER && one.cold_start)
             return true;
     return false;
 }

@@ -95,7 +95,7 @@ struct run_options {
     const struct scenario *yardstick;
     /* Runs the cluster on real processes; NULL to simulate it. Used only by run_execute. */
     const struct driver *driver;
-    /* Simulate no extra time. Only for callers that probe a run, and report none of its outages. */
+    /* Simulate no extra time. For callers that probe a run, or compare it with real servers. */
     bool stops_at_duration;
     /* Subscribes extra observers, such as traces. It is called after the invariants have
      * subscribed. */

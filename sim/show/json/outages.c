@@ -41,9 +41,9 @@ static cJSON *tree_of_outage(const struct run *run, const struct outage *outage)
 void tree_add_outages(cJSON *object, const struct run *run)
 {
     cJSON *list = cJSON_AddArrayToObject(object, "outages");
-    uint64_t count = 0;
-    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one);)
-        if (count++ < ROWS_MAX)
+    uint64_t count = 0, of_subject[OUTAGE_SUBJECTS] = {0};
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one); count++)
+        if (of_subject[one.subject]++ < ROWS_MAX)
             cJSON_AddItemToArray(list, tree_of_outage(run, &one));
     tree_add_count(object, "outage_count", count);
 }

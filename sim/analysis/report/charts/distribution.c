@@ -22,7 +22,7 @@ static uint32_t find_extra_curves(const struct study *study, struct curve *other
         return 0;
     if (results->waits.count && !results->waits.unended)
         others[count++] = (struct curve){results->producers ? "producer wait" : "client wait",
-                                         source_samples(&study->own, RESULTS_WAIT)};
+                                         chart_samples(&study->sweep, RESULTS_WAIT)};
     if (results->partitions.cause_count && results_main_failover(results) == raft->failover)
         others[count++] = (struct curve){
             "partitions", failover_samples(study, results->partitions.failover[0].name, true)};

@@ -13,13 +13,33 @@ static const char *curve_name(const struct expectation *objective)
     return objective->window ? objective->text : objective->metric;
 }
 
+/* Returns the samples that an objective was judged by, or evenly spaced quantiles if they are many.
+ */
+static struct drawn_samples objective_points(const struct study *study,
+                                             const struct objective_answer *answer)
+{
+    enum { POINTS = 10000 };
+    const struct samples samples =
+        objectives_samples(&study->sweep.pool->objectives, answer->objective);
+    struct drawn_samples drawn = {.all = (size_t)min_u64(answer->samples, POINTS)};
+    for (size_t room = 0; drawn.count < drawn.all; drawn.count++) {
+        struct value value =
+            sample_at_rank(&samples, quantile_rank(answer->samples, drawn.count + 1, drawn.all));
+        if (!value.known)
+            break;
+        drawn.items = make_room(drawn.items, &room, drawn.count + 1, sizeof *drawn.items);
+        drawn.items[drawn.count] = value.number;
+    }
+    return drawn;
+}
+
 /* Adds the percentile curve of the durations that an objective limits. Returns the longest of those
  * durations in ms, or -1 if the results file has none. */
 static double add_curve_and_return_max_ms(const struct study *study,
                                           const struct objective_answer *answer, enum colour colour,
                                           struct diagram *diagram)
 {
-    struct drawn_samples samples = source_objective_samples(&study->own, answer->objective);
+    struct drawn_samples samples = objective_points(study, answer);
     if (!samples.count)
         return -1;
     double longest = samples.items[samples.count - 1];

@@ -1,4 +1,5 @@
 /* Where the time went, from the quickest cases to the slowest. */
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -8,12 +9,11 @@
 enum { BARS_MAX = 7, FEWEST = 10, WHOLE = 1000 };
 
 static const struct {
-    const char *column, *name;
+    const char *name;
     enum colour colour;
 } phases[PHASE_COUNT] = {
-    {"no_quorum_ms", "no quorum", PURPLE}, {"detect_ms", "detect", SKY},
-    {"prevote_ms", "pre-vote", ORANGE},    {"vote_ms", "vote", VERMILION},
-    {"commit_ms", "commit", GREEN},
+    {"no quorum", PURPLE}, {"detect", SKY},   {"pre-vote", ORANGE},
+    {"vote", VERMILION},   {"commit", GREEN},
 };
 
 /* Those whose total is above `from` and at most `to`: these stand for parts of 1,000. */
@@ -21,7 +21,7 @@ struct bar {
     uint32_t from, to;
     double longest;
     uint64_t count;
-    double sums[PHASE_COUNT];
+    double sums_us[PHASE_COUNT];
 };
 
 /* Of less than FEWEST cases none has a bar of its own, and equal ones share theirs. */
@@ -45,23 +45,25 @@ static uint32_t find_bars(const struct drawn_samples *totals, struct bar *bars)
     return count;
 }
 
-static void add_up(const struct study *study, const struct group *group, struct bar *bars)
+/* Sums whole microseconds, so that the order of the runs cannot matter. */
+static void add_up(const struct pool *pool, const struct metric_ref *total, struct bar *bars)
 {
-    struct text sql = {0};
-    group_question(study, group,
-                   "total_ms, no_quorum_ms, detect_ms, prevote_ms, vote_ms, commit_ms", &sql);
-    text_add(&sql, " AND total_ms NOT NULL");
-    sqlite3_stmt *row = store_prepare(study->own.store, "%s", text_of(&sql));
-    while (store_step(study->own.store, row)) {
-        struct bar *bar = bars;
-        while (sqlite3_column_double(row, 0) > bar->longest)
-            bar++;
-        bar->count++;
-        for (int i = 0; i < PHASE_COUNT; i++)
-            bar->sums[i] += sqlite3_column_double(row, 1 + i);
+    double *totals = pool_values(pool, total);
+    for (enum phase phase = 0; phase < PHASE_COUNT; phase++) {
+        const struct metric_ref ref = metric_of_phase(total, phase);
+        double *values = pool_values(pool, &ref);
+        for (size_t i = 0, rows = pool_rows(pool, total); i < rows; i++) {
+            struct bar *bar = bars;
+            if (!isfinite(totals[i]))
+                continue;
+            while (totals[i] > bar->longest)
+                bar++;
+            bar->count += phase == 0;
+            bar->sums_us[phase] += round(1000 * fmax(values[i], 0));
+        }
+        free(values);
     }
-    sqlite3_finalize(row);
-    text_close(&sql);
+    free(totals);
 }
 
 /* A little more than the highest bar. */
@@ -74,16 +76,16 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
     for (int phase = 0; phase < PHASE_COUNT; phase++) {
         double sum = 0;
         for (uint32_t i = 0; i < count; i++)
-            sum += bars[i].sums[phase];
+            sum += bars[i].sums_us[phase];
         if (sum <= 0)
             continue;
         struct series *series =
             diagram_add(diagram, SERIES_BOXES, phases[phase].colour, phases[phase].name);
         for (uint32_t i = 0; i < count; i++) {
-            double below = 0, number = (double)bars[i].count;
+            double below = 0, number = 1000 * (double)bars[i].count;
             for (int other = 0; other < phase; other++)
-                below += bars[i].sums[other] / number;
-            double top = below + bars[i].sums[phase] / number;
+                below += bars[i].sums_us[other] / number;
+            double top = below + bars[i].sums_us[phase] / number;
             if (diagram->y.to < top * ABOVE)
                 diagram->y.to = top * ABOVE;
             series_add_row(series, (double[]){i + 1.0 / NARROW, i + 1 - 1.0 / NARROW, below, top},
@@ -102,11 +104,9 @@ static void fill(const struct study *study, struct diagram *diagram)
     struct bar bars[BARS_MAX];
     if (!group || group->total->count < 2 * FEWEST)
         return;
-    struct text metric = {0};
-    text_add(&metric, "%s.total_ms", group->name);
-    struct drawn_samples totals = source_samples(&study->own, text_of(&metric));
+    struct drawn_samples totals = chart_samples(&study->sweep, group->total->name);
     uint32_t count = find_bars(&totals, bars);
-    add_up(study, group, bars);
+    add_up(study->sweep.pool, &group->total->ref, bars);
     text_add(&diagram->title, "Where the time went");
     chart_note(study, diagram);
     text_add(&diagram->note, ", %s", group->words);
@@ -114,7 +114,6 @@ static void fill(const struct study *study, struct diagram *diagram)
     diagram->y = (struct axis){.label = "mean time", .time = true};
     draw_bars(diagram, bars, count);
     free(totals.items);
-    text_close(&metric);
 }
 
 const struct chart chart_phases = {

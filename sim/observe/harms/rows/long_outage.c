@@ -9,7 +9,8 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
     struct harm_sign result = {0};
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);) {
         uint64_t length_ns = long_downtime_ns(view, &one);
-        result.size_ns += one.to_ns - outage_downtime(view, &one).from_ns;
+        if (one.ending != ENDED_NEVER)
+            result.size_ns += one.to_ns - outage_downtime(view, &one).from_ns;
         result.count += length_ns > 0;
         if (one.subject == OUTAGE_OF_LEADER)
             result.cost_ns += length_ns;

@@ -6,7 +6,7 @@
 
 /* A cluster may lack a quorum, or a partition enough replicas, for this long without a harm. */
 #define NO_FAILOVER_MAX_NS (2 * NS_PER_S)
-/* The limit for a quorum that was only impaired, such as by packet loss or a slow write. */
+/* The limit for a quorum that was only impaired, such as by a slow write. */
 #define IMPAIRED_MAX_NS (5 * NS_PER_S)
 
 /* Why no failover happened. harm_sign.subject holds reason + REASONS * who. `who` is a node id, or
@@ -44,6 +44,13 @@ static uint64_t ended_fault_overlap_ns(const struct cluster_state *cluster, stru
     return longest_ns;
 }
 
+/* Such a link makes a failover slow, but not impossible. */
+static bool loses_only_some_packets(const struct deed *fault)
+{
+    return action_does(fault->action, EFFECT(LOSES_PACKETS)) &&
+           fault->action->link_effect(fault->params).loss < UINT64_MAX;
+}
+
 /* Returns true if a fault kept `peer` from working with node `id` at the start of `interval`, which
  * ends with the outage. A fault that keeps the peer down always counts. Any other fault, on the
  * peer or on the link between the two nodes, counts only if it ended within the interval. If the
@@ -64,7 +71,7 @@ static bool is_peer_impaired(const struct cluster_state *cluster, uint32_t id, u
             return true;
     for (const struct deed *fault = NULL;
          id != peer && (fault = fault_next(cluster, &of_link, fault));)
-        if (fault_end_ns(fault) <= interval.to_ns)
+        if (fault_end_ns(fault) <= interval.to_ns && !loses_only_some_packets(fault))
             return true;
     return false;
 }
@@ -98,11 +105,6 @@ static uint64_t quorum_impaired_ns(const struct cluster_state *cluster, struct i
     uint64_t any_ns = action_number ? ended_fault_overlap_ns(cluster, outage, 0) : 0;
     if (any_ns > IMPAIRED_MAX_NS)
         length_ns = any_ns;
-    /* Links that lose only some packets still allow a failover, so tolerate up to IMPAIRED_MAX_NS.
-     */
-    if (action_number && length_ns <= IMPAIRED_MAX_NS &&
-        action_does(cluster->scenario->items[action_number - 1].action, EFFECT(LOSES_PACKETS)))
-        return 0;
     if (length_ns <= NO_FAILOVER_MAX_NS || has_unaffected_quorum(cluster, interval))
         return 0;
     /* Ignore a short outage if some quorum was still unaffected when the outage began. In that
@@ -168,9 +170,10 @@ static void check_partition_leader(const struct harm_view *view, const struct ou
                                    struct harm_sign *result)
 {
     /* If too few replicas are left as well, check_partition_outage gives that better reason. */
-    if (outage->failover->cause == PARTITION_LOST_STUCK && outage->ending == ENDED_RESUMED)
+    if (outage->ending != ENDED_NEVER)
         keep_longest_over_limit(result, REQUESTS_STUCK, encode_client_or_partition(outage->who),
-                                outage_length_ns(outage), time_to_notice_ns(view, true));
+                                outage_stuck_until_ns(outage) - outage->from_ns,
+                                time_to_notice_ns(view, true));
 }
 
 /* Checks a partition's outage for too few replicas, or for a stall that lasted as long as a fault.
@@ -207,6 +210,7 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);) {
         if (outage_length_ns(&one) <= NO_FAILOVER_MAX_NS)
             continue;
+        uint64_t size_ns = result.size_ns;
         if (one.subject == OUTAGE_OF_LEADER)
             check_leader_outage(view, &one, &result);
         else if (one.subject == OUTAGE_OF_CLIENT)
@@ -215,6 +219,8 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
             check_partition_leader(view, &one, &result);
         else
             check_partition_outage(view, &one, &result);
+        if (one.ending == ENDED_NEVER)
+            result.size_ns = size_ns;
     }
     return result;
 }

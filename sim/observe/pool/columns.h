@@ -1,7 +1,7 @@
-/* What is kept of a run: its verdict, a value for each metric of the whole run, and its episodes;
- * packed by the worker that ran it, unpacked by whoever stores it. */
-#ifndef SIM_ANALYSIS_STORE_COLUMNS_H
-#define SIM_ANALYSIS_STORE_COLUMNS_H
+/* Packs what is kept of a run: its verdict, its metrics and its leaders' outages. Workers send this
+ * form, stores save it, and everything that covers several runs reads it. */
+#ifndef SIM_OBSERVE_POOL_COLUMNS_H
+#define SIM_OBSERVE_POOL_COLUMNS_H
 
 #include "sim/base/workers.h"
 #include "sim/observe/measure/partition_episode.h"
@@ -19,6 +19,7 @@ struct columns {
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
     uint32_t extra_time;      /* the position of ran_on_ms in `run` */
+    uint32_t *positions;      /* for columns_find, by metric_ref.index */
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
     double *values;           /* room for the row that is being packed */
     struct scenario *stored;  /* has the objectives of the stored runs, if flags changed them */
@@ -28,6 +29,15 @@ struct columns {
  * failover cannot measure. */
 void columns_open(struct columns *columns, const struct scenario *scenario);
 void columns_close(struct columns *columns);
+/* Returns the position of a metric among the columns of its kind, or NO_COLUMN. */
+#define NO_COLUMN UINT32_MAX
+uint32_t columns_find(const struct columns *columns, const struct metric_ref *ref);
+static inline uint32_t columns_count(const struct columns *columns, enum metric_kind kind)
+{
+    return kind == METRIC_RUN       ? columns->run_count
+           : kind == METRIC_EPISODE ? columns->episode_count
+                                    : columns->partition_count;
+}
 /* Is the metric about the first elections of partitions? */
 bool metric_is_of_starts(const struct metric_ref *ref);
 /* Does an objective or a check of the sweep use such a metric? */
@@ -36,18 +46,21 @@ bool columns_need_starts(const struct columns *columns);
 /* Verdict of a run that was not finished because raftsim itself ended at it. */
 enum { VERDICT_DIED = VERDICT_COUNT };
 
-/* Of one episode; `values` as the columns say, NaN: not reached. */
+/* An outage or cold start of the Raft leader or of a partition. */
 struct episode_result {
     uint64_t begin_ns, term;
     uint32_t cause, outcome, lost, leader;
     uint32_t partition; /* of partitions only */
+    /* One per column. NaN: there is none. INFINITY: the outage never ended, and so has none. */
     const double *values;
+    enum metric_kind kind; /* this and `open` are set by unpack_run */
+    bool open;             /* it never ended */
 };
 
 /* An unpacked run: loans of the bytes and of the reader's memory. */
 struct result {
     uint64_t seed, trace_hash, events, simulated_ns;
-    uint64_t end_ns;  /* simulated_ns plus the extra time; set by unpack_head */
+    uint64_t end_ns;  /* simulated_ns plus the extra time; set by unpack_run */
     bool settled;     /* false: stored by 0.6.0 or earlier, whose metrics stopped at the duration */
     uint32_t verdict; /* enum verdict, or VERDICT_DIED */
     bool broken, absent;
@@ -66,6 +79,10 @@ struct result {
     const char *later;  /* rules that broke after the first, with blanks between; "" or NULL */
     const char *detail; /* why it did not pass; "" */
     uint32_t episode_count, partition_count, asked_count;
+    /* Set by unpack_run: the Raft leader's outages and then the partitions', and the samples for
+     * checks and objectives. */
+    const struct episode_result *outages, *outages_end;
+    const struct expectation_sample *asked;
 };
 
 /* If a user's program failed, its standard error follows the first line of `detail`. Copies that to
@@ -80,35 +97,23 @@ static inline bool result_met_until(const struct result *run, const struct scena
 }
 
 /* Packs a finished run. */
-void columns_pack(const struct columns *columns, struct run *run, struct bytes *out);
+void columns_pack(const struct columns *columns, const struct run *run, struct bytes *out);
 /* The parts of that: the head, then its episodes, those of partitions, and each expectation_sample.
  */
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out);
 void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out);
 
-/* Sets tally->partitions_failed if a partition's leader had an outage in the packed run. */
-void packed_note_partition_outages(struct objective_tally *tally, const struct columns *columns,
-                                   const struct bytes *packed);
-/* Adds a run, as columns_pack packed it. */
-void packed_objectives_add(struct objective_tally *tally, const struct columns *columns,
-                           const struct bytes *packed);
-
-/* Reads what was packed: first the head, then so many of each as it says, in this order. */
+/* The memory of an unpacked run. Start with {0}. */
 struct unpacking {
-    const struct columns *columns;
-    const struct bytes *bytes;
-    size_t at;
-    double *values; /* of the reader: room for the longest row */
+    struct result run;
+    struct episode_result *outages;
+    struct expectation_sample *asked;
+    double *values;
+    size_t outage_room, asked_room, value_room;
 };
-void unpack_begin(struct unpacking *unpacking, const struct columns *columns,
-                  const struct bytes *bytes);
-struct result unpack_head(struct unpacking *unpacking);
-struct episode_result unpack_episode(struct unpacking *unpacking);
-struct episode_result unpack_partition(struct unpacking *unpacking);
-struct expectation_sample unpack_asked(struct unpacking *unpacking);
-/* All was read. */
-void unpack_end(struct unpacking *unpacking);
-/* Frees the reader's memory; {0} is a reader without any. */
+/* The result is valid until the next call, and only as long as `packed`. */
+const struct result *unpack_run(struct unpacking *unpacking, const struct columns *columns,
+                                const struct bytes *packed);
 void unpack_close(struct unpacking *unpacking);
 
 #endif

@@ -1,4 +1,4 @@
-#include "sim/analysis/store/columns.h"
+#include "sim/observe/pool/columns.h"
 
 #include <math.h>
 #include <stdio.h>
@@ -20,13 +20,14 @@ static bool is_kept(const struct metric *metric, const struct family *family,
 }
 
 static uint32_t find_columns(struct column *columns, enum metric_kind kind,
-                             const struct scenario *scenario)
+                             const struct columns *all)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < metric_count(); i++) {
         struct metric_ref ref = metric_ref_at(i);
-        if (ref.metric->kind != kind || !is_kept(ref.metric, family_at(ref.family), scenario))
+        if (ref.metric->kind != kind || !is_kept(ref.metric, family_at(ref.family), all->scenario))
             continue;
+        all->positions[i] = count;
         columns[count++] =
             (struct column){ref.metric->name, ref,
                             metric_is_of_failovers(&ref) ? 0 : harms_that_lengthen(ref.metric)};
@@ -42,11 +43,14 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
     columns->episode = allocate(metric_count(), sizeof *columns->episode);
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
     columns->values = allocate(metric_count(), sizeof *columns->values);
-    columns->run_count = find_columns(columns->run, METRIC_RUN, scenario);
+    columns->positions = allocate(metric_count(), sizeof *columns->positions);
+    for (size_t i = 0; i < metric_count(); i++)
+        columns->positions[i] = NO_COLUMN;
+    columns->run_count = find_columns(columns->run, METRIC_RUN, columns);
     while (family_at(columns->run[columns->extra_time].ref.family) != &family_extra_time)
         columns->extra_time++;
-    columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, scenario);
-    columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, scenario);
+    columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, columns);
+    columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, columns);
     for (uint32_t i = 0; i < expect->count; i++) {
         struct metric_ref ref;
         const char *statistic;
@@ -66,6 +70,12 @@ void columns_close(struct columns *columns)
     free(columns->episode);
     free(columns->partition);
     free(columns->values);
+    free(columns->positions);
+}
+
+uint32_t columns_find(const struct columns *columns, const struct metric_ref *ref)
+{
+    return columns->positions[ref->index];
 }
 
 bool metric_is_of_starts(const struct metric_ref *ref)
@@ -94,59 +104,22 @@ bool columns_need_starts(const struct columns *columns)
 
 /* ---- packing ---- */
 
-/* The fixed part, first. */
-struct head {
-    uint64_t seed, trace_hash, events, simulated_ns;
-    uint32_t verdict, rule_size, detail_size, episode_count, partition_count, asked_count;
-    uint32_t later_size, harms, expected, outweighed, open;
-    uint8_t broken, absent, unjudged, judged, harms_known, older, lacks_starts;
-    uint8_t unused[5];
-};
-
-/* The fixed part of an episode; its values follow. */
-struct row {
-    uint64_t begin_ns, term;
-    uint32_t cause, outcome, lost, leader, partition, unused;
-};
-
+/* Packed bytes never leave the program that wrote them, so they hold whole structs. Unpacking
+ * replaces the pointers. */
 void pack_head(const struct columns *columns, const struct result *result, struct bytes *out)
 {
     const char *later = result->later ? result->later : "";
-    struct head head = {.seed = result->seed,
-                        .trace_hash = result->trace_hash,
-                        .events = result->events,
-                        .simulated_ns = result->simulated_ns,
-                        .verdict = result->verdict,
-                        .rule_size = (uint32_t)strlen(result->rule) + 1,
-                        .detail_size = (uint32_t)strlen(result->detail) + 1,
-                        .episode_count = result->episode_count,
-                        .partition_count = result->partition_count,
-                        .asked_count = result->asked_count,
-                        .broken = result->broken,
-                        .absent = result->absent,
-                        .unjudged = result->unjudged,
-                        .judged = result->judged,
-                        .older = result->older,
-                        .lacks_starts = result->lacks_starts,
-                        .harms_known = result->harms_known,
-                        .harms = result->harms,
-                        .expected = result->expected,
-                        .outweighed = result->outweighed,
-                        .open = result->open,
-                        .later_size = (uint32_t)strlen(later) + 1};
-    bytes_add(out, &head, sizeof head);
-    bytes_add(out, result->rule, head.rule_size);
-    bytes_add(out, later, head.later_size);
-    bytes_add(out, result->detail, head.detail_size);
+    bytes_add(out, result, sizeof *result);
+    bytes_add(out, result->rule, strlen(result->rule) + 1);
+    bytes_add(out, later, strlen(later) + 1);
+    bytes_add(out, result->detail, strlen(result->detail) + 1);
     if (result->verdict != VERDICT_DIED)
         bytes_add(out, result->values, columns->run_count * sizeof(double));
 }
 
 void pack_episode(const struct episode_result *episode, uint32_t value_count, struct bytes *out)
 {
-    struct row row = {episode->begin_ns, episode->term,   episode->cause,     episode->outcome,
-                      episode->lost,     episode->leader, episode->partition, 0};
-    bytes_add(out, &row, sizeof row);
+    bytes_add(out, episode, sizeof *episode);
     bytes_add(out, episode->values, value_count * sizeof(double));
 }
 
@@ -155,7 +128,7 @@ static double number_of(struct value value)
     return value.known ? value.number : (double)NAN;
 }
 
-static void pack_episodes(const struct columns *columns, struct run *run, struct bytes *out)
+static void pack_episodes(const struct columns *columns, const struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
     uint32_t count = measures_episodes(run->measures, &episodes);
@@ -165,12 +138,12 @@ static void pack_episodes(const struct columns *columns, struct run *run, struct
         for (uint32_t c = 0; c < columns->episode_count; c++)
             columns->values[c] = number_of(episode_value(&columns->episode[c].ref, one, &unended));
         pack_episode(&(struct episode_result){one->begin_ns, one->term, one->cause, one->outcome,
-                                              one->lost, one->leader, 0, columns->values},
+                                              one->lost, one->leader, .values = columns->values},
                      columns->episode_count, out);
     }
 }
 
-static void pack_partitions(const struct columns *columns, struct run *run, struct bytes *out)
+static void pack_partitions(const struct columns *columns, const struct run *run, struct bytes *out)
 {
     const struct partition_episode *episodes;
     uint32_t count = measures_partitions(run->measures, &episodes);
@@ -181,7 +154,8 @@ static void pack_partitions(const struct columns *columns, struct run *run, stru
             columns->values[c] =
                 number_of(partition_value(&columns->partition[c].ref, one, &unended));
         pack_episode(&(struct episode_result){one->begin_ns, 0, one->cause, one->outcome, one->lost,
-                                              one->leader, one->partition, columns->values},
+                                              one->leader, one->partition,
+                                              .values = columns->values},
                      columns->partition_count, out);
     }
 }
@@ -202,8 +176,8 @@ static uint32_t pack_samples(struct samples samples, struct expectation_sample a
     return samples.count + samples.unended;
 }
 
-static uint32_t pack_expectation(const struct columns *columns, struct run *run, uint32_t position,
-                                 struct bytes *out)
+static uint32_t pack_expectation(const struct columns *columns, const struct run *run,
+                                 uint32_t position, struct bytes *out)
 {
     const struct expectation *expectation = &columns->scenario->sweep_expect.items[position];
     struct metric_ref ref;
@@ -230,7 +204,7 @@ static uint32_t pack_expectation(const struct columns *columns, struct run *run,
     return packed + pack_samples(samples, (struct expectation_sample){position, kind, 0, 0}, out);
 }
 
-static uint32_t pack_asked(const struct columns *columns, struct run *run, struct bytes *out)
+static uint32_t pack_asked(const struct columns *columns, const struct run *run, struct bytes *out)
 {
     const struct expectations *expect = &columns->scenario->sweep_expect;
     uint32_t packed = 0;
@@ -274,7 +248,7 @@ static const char *detail_of(const struct run *run)
     return run->why;
 }
 
-void columns_pack(const struct columns *columns, struct run *run, struct bytes *out)
+void columns_pack(const struct columns *columns, const struct run *run, struct bytes *out)
 {
     const struct episode *episodes;
     const struct partition_episode *partitions;
@@ -318,7 +292,7 @@ void columns_pack(const struct columns *columns, struct run *run, struct bytes *
     pack_partitions(columns, run, out);
     uint32_t asked = pack_asked(columns, run, out);
     asked += pack_objectives(run, out);
-    memcpy(out->data + at + offsetof(struct head, asked_count), &asked, sizeof asked);
+    memcpy(out->data + at + offsetof(struct result, asked_count), &asked, sizeof asked);
 }
 
 /* ---- unpacking ---- */
@@ -330,137 +304,81 @@ size_t result_split_detail(const struct result *result, struct last_output *outp
     return size;
 }
 
-static const void *take(struct unpacking *unpacking, size_t size)
+/* Moves `size` bytes from the front of `left` to `into`. */
+static void take(struct bytes *left, void *into, size_t size)
 {
-    must(unpacking->bytes->size - unpacking->at >= size);
-    const void *data = unpacking->bytes->data + unpacking->at;
-    unpacking->at += size;
-    return data;
+    must(left->size >= size);
+    memcpy(into, left->data, size);
+    left->data += size;
+    left->size -= size;
 }
 
-static const double *take_values(struct unpacking *unpacking, uint32_t count)
+static const char *take_text(struct bytes *left)
 {
-    memcpy(unpacking->values, take(unpacking, count * sizeof(double)), count * sizeof(double));
-    return unpacking->values;
+    const char *text = (const char *)left->data;
+    size_t size = strnlen(text, left->size) + 1;
+    must(left->size >= size);
+    left->data += size;
+    left->size -= size;
+    return text;
 }
 
-void unpack_begin(struct unpacking *unpacking, const struct columns *columns,
-                  const struct bytes *bytes)
+static void take_outages(struct unpacking *unpacking, const struct columns *columns,
+                         struct bytes *left)
 {
-    unpacking->columns = columns;
-    unpacking->bytes = bytes;
-    unpacking->at = 0;
-    if (!unpacking->values)
-        unpacking->values = allocate(metric_count(), sizeof *unpacking->values);
-}
-
-struct result unpack_head(struct unpacking *unpacking)
-{
-    struct head head;
-    memcpy(&head, take(unpacking, sizeof head), sizeof head);
-    struct result result = {.seed = head.seed,
-                            .trace_hash = head.trace_hash,
-                            .events = head.events,
-                            .simulated_ns = head.simulated_ns,
-                            .verdict = head.verdict,
-                            .broken = head.broken,
-                            .absent = head.absent,
-                            .unjudged = head.unjudged,
-                            .judged = head.judged,
-                            .older = head.older,
-                            .lacks_starts = head.lacks_starts,
-                            .harms_known = head.harms_known,
-                            .harms = head.harms,
-                            .expected = head.expected,
-                            .outweighed = head.outweighed,
-                            .open = head.open,
-                            .episode_count = head.episode_count,
-                            .partition_count = head.partition_count,
-                            .asked_count = head.asked_count};
-    result.rule = take(unpacking, head.rule_size);
-    result.later = take(unpacking, head.later_size);
-    result.detail = take(unpacking, head.detail_size);
-    if (result.verdict == VERDICT_DIED)
-        return result;
-    result.values = take_values(unpacking, unpacking->columns->run_count);
-    double extra_ns = result.values[unpacking->columns->extra_time] * NS_PER_MS;
-    result.settled = extra_ns >= 0 && extra_ns < (double)NS_MAX;
-    result.end_ns = result.simulated_ns + (result.settled ? (uint64_t)llround(extra_ns) : 0);
-    return result;
-}
-
-static struct episode_result unpack_row(struct unpacking *unpacking, uint32_t values)
-{
-    struct row row;
-    memcpy(&row, take(unpacking, sizeof row), sizeof row);
-    return (struct episode_result){.begin_ns = row.begin_ns,
-                                   .term = row.term,
-                                   .cause = row.cause,
-                                   .outcome = row.outcome,
-                                   .lost = row.lost,
-                                   .leader = row.leader,
-                                   .partition = row.partition,
-                                   .values = take_values(unpacking, values)};
-}
-
-struct episode_result unpack_episode(struct unpacking *unpacking)
-{
-    return unpack_row(unpacking, unpacking->columns->episode_count);
-}
-
-struct episode_result unpack_partition(struct unpacking *unpacking)
-{
-    return unpack_row(unpacking, unpacking->columns->partition_count);
-}
-
-struct expectation_sample unpack_asked(struct unpacking *unpacking)
-{
-    struct expectation_sample asked;
-    memcpy(&asked, take(unpacking, sizeof asked), sizeof asked);
-    return asked;
-}
-
-void packed_note_partition_outages(struct objective_tally *tally, const struct columns *columns,
-                                   const struct bytes *packed)
-{
-    if (!columns->partition_count || !tally->scenario->objectives.count)
-        return;
-    struct head head;
-    struct row row;
-    memcpy(&head, packed->data, sizeof head);
-    size_t at = packed->size - head.asked_count * sizeof(struct expectation_sample);
-    for (uint32_t i = 0; i < head.partition_count && !tally->partitions_failed; i++) {
-        at -= sizeof row + columns->partition_count * sizeof(double);
-        memcpy(&row, packed->data + at, sizeof row);
-        tally->partitions_failed = partition_episode_is_outage(&(struct partition_episode){
-            .cause = (uint8_t)row.cause, .outcome = (uint8_t)row.outcome});
+    double *values = unpacking->values + columns->run_count;
+    for (uint32_t i = 0; unpacking->outages + i < unpacking->run.outages_end; i++) {
+        struct episode_result *outage = &unpacking->outages[i];
+        bool raft = i < unpacking->run.episode_count;
+        take(left, outage, sizeof *outage);
+        outage->kind = raft ? METRIC_EPISODE : METRIC_PARTITION;
+        outage->open = raft ? outage->outcome == OUTCOME_OPEN : outage->outcome == PARTITION_OPEN;
+        outage->values = values;
+        uint32_t count = columns_count(columns, outage->kind);
+        take(left, values, count * sizeof *values);
+        for (uint32_t column = 0; outage->open && column < count; column++)
+            if (isnan(values[column]))
+                values[column] = INFINITY;
+        values += count;
     }
 }
 
-void packed_objectives_add(struct objective_tally *tally, const struct columns *columns,
-                           const struct bytes *packed)
+const struct result *unpack_run(struct unpacking *unpacking, const struct columns *columns,
+                                const struct bytes *packed)
 {
-    struct head head;
-    struct unpacking unpacking = {columns, packed, 0, NULL};
-    memcpy(&head, take(&unpacking, sizeof head), sizeof head);
-    tally->runs += head.verdict != VERDICT_DIED;
-    packed_note_partition_outages(tally, columns, packed);
-    unpacking.at = packed->size - head.asked_count * sizeof(struct expectation_sample);
-    for (uint32_t i = 0; i < head.asked_count; i++) {
-        struct expectation_sample sample = unpack_asked(&unpacking);
-        if (sample.expectation < columns->scenario->sweep_expect.count)
-            continue;
-        sample.expectation -= columns->scenario->sweep_expect.count;
-        objectives_add_sample(tally, head.seed, sample);
+    struct bytes left = *packed;
+    struct result *run = &unpacking->run;
+    take(&left, run, sizeof *run);
+    run->rule = take_text(&left);
+    run->later = take_text(&left);
+    run->detail = take_text(&left);
+    if (run->verdict == VERDICT_DIED) {
+        run->values = NULL;
+        run->episode_count = run->partition_count = run->asked_count = 0;
     }
-}
-
-void unpack_end(struct unpacking *unpacking)
-{
-    must(unpacking->at == unpacking->bytes->size);
+    size_t outages = (size_t)run->episode_count + run->partition_count;
+    run->outages = unpacking->outages =
+        make_room(unpacking->outages, &unpacking->outage_room, outages + 1, sizeof *run->outages);
+    run->outages_end = run->outages + outages;
+    if (run->verdict == VERDICT_DIED)
+        return run;
+    run->values = unpacking->values = make_room(unpacking->values, &unpacking->value_room,
+                                                left.size / sizeof(double), sizeof(double));
+    run->asked = unpacking->asked = make_room(unpacking->asked, &unpacking->asked_room,
+                                              run->asked_count + 1U, sizeof *run->asked);
+    take(&left, unpacking->values, columns->run_count * sizeof(double));
+    take_outages(unpacking, columns, &left);
+    take(&left, unpacking->asked, run->asked_count * sizeof *run->asked);
+    must(left.size == 0);
+    double extra_ns = run->values[columns->extra_time] * NS_PER_MS;
+    run->settled = extra_ns >= 0 && extra_ns < (double)NS_MAX;
+    run->end_ns = run->simulated_ns + (run->settled ? (uint64_t)llround(extra_ns) : 0);
+    return run;
 }
 
 void unpack_close(struct unpacking *unpacking)
 {
+    free(unpacking->outages);
+    free(unpacking->asked);
     free(unpacking->values);
 }

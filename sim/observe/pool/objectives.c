@@ -1,0 +1,193 @@
+#include "sim/observe/pool/objectives.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/observe/run/account.h"
+#include "sim/observe/run/objective_samples.h"
+#include "sim/scenario/settings.h"
+
+bool stored_objectives_change(struct columns *columns, struct scenario *scenario,
+                              const struct settings *settings, struct error *error)
+{
+    const char *items[OBJECTIVES_MAX];
+    struct settings flags = {.items = items};
+    for (uint32_t i = 0; i < settings->count && flags.count < OBJECTIVES_MAX; i++)
+        if (setting_is_objective(settings->items[i]))
+            items[flags.count++] = settings->items[i];
+    if (!flags.count)
+        return true;
+    struct scenario *copy = columns->stored = allocate(1, sizeof *copy);
+    if (!scenario_change(copy, scenario, &flags, error) || !expectations_check(copy, error))
+        return false;
+    const struct expectations changed = copy->objectives;
+    copy->objectives = scenario->objectives;
+    scenario->objectives = changed;
+    return true;
+}
+
+static bool have_same_metric_and_window(const struct expectation *a, const struct expectation *b)
+{
+    struct metric_ref x, y;
+    const char *statistic;
+    return a->window == b->window && strcmp(a->metric, b->metric) == 0 &&
+           expectation_resolve(a, &x, &statistic) && expectation_resolve(b, &y, &statistic) &&
+           x.metric == y.metric;
+}
+
+/* Finds the first objective with the same metric and window among those that the runs were stored
+ * with. */
+static bool find_stored_objective(const struct expectations *stored,
+                                  const struct expectation *objective, uint32_t *position)
+{
+    for (*position = 0; *position < stored->count; ++*position)
+        if (have_same_metric_and_window(objective, &stored->items[*position]))
+            return true;
+    return false;
+}
+
+/* This is the state while one run is read for one objective. */
+struct sampling {
+    struct objective_tally *tally;
+    uint32_t position;
+    struct metric_ref ref;
+    const struct columns *columns;
+    const struct result *run;
+    bool cut_off;
+};
+
+static void add_sample(const struct sampling *at, uint32_t kind, double value)
+{
+    objectives_add_sample(at->tally, at->run->seed,
+                          (struct expectation_sample){at->position, kind, value, 0});
+}
+
+/* Adds a duration as a sample, unless it is NaN. One that never ended is left out if the run was
+ * cut off. */
+static void add_duration_sample(const struct sampling *at, double value)
+{
+    if (isinf(value) ? !at->cut_off : !isnan(value))
+        add_sample(at, SAMPLE_MEASURED, value);
+}
+
+static bool metric_times_all_leaders(const struct metric_ref *ref)
+{
+    return ref->metric->kind == METRIC_RUN &&
+           metric_list_contains("failover_ms convergence_ms", ref->metric->name);
+}
+
+/* Returns true if an older raftsim stored this run and its value cannot be used. Older versions
+ * counted lost data differently, and did not record which random faults fired. Up to 0.6.0,
+ * failover times also left out stuck partition leaders, and convergence_ms could be the cold start.
+ */
+static bool is_stored_value_outdated(const struct sampling *at)
+{
+    const struct scenario *scenario = at->tally->scenario;
+    bool chaos = scenario->item_count && scenario->items[scenario->item_count - 1].chaos;
+    bool of_partitions =
+        scenario->layout.partition_count &&
+        (at->ref.metric->kind == METRIC_PARTITION || metric_times_all_leaders(&at->ref));
+    bool of_convergence =
+        at->ref.metric->kind == METRIC_RUN && strcmp(at->ref.metric->name, "convergence_ms") == 0;
+    if (!at->run->settled && (of_partitions || of_convergence) && !at->ref.one_cause)
+        return true;
+    return at->run->older && (chaos || !at->run->harms_known || at->ref.metric->unit != UNIT_MS);
+}
+
+/* Adds the value of a per-run metric as a sample. NaN is ambiguous: what the metric times, such as
+ * a failover, either never began or never ended. If it may have been still going on when the run
+ * ended, the sample is marked SAMPLE_NOT_STORED, which means that the file lacks the value. */
+static void add_run_metric_sample(const struct sampling *at, uint32_t column, bool any_open)
+{
+    double value = at->run->values[column];
+    bool growing = at->columns->run[column].grows_in & at->run->open;
+    if (!isnan(value))
+        add_sample(at, growing ? SAMPLE_AT_LEAST : SAMPLE_MEASURED, value);
+    else if (at->run->settled && any_open && metric_times_all_leaders(&at->ref))
+        add_duration_sample(at, INFINITY);
+    else if (growing || at->run->older || (metric_is_of_failovers(&at->ref) && any_open))
+        add_sample(at, SAMPLE_NOT_STORED, 0);
+}
+
+/* Adds the values that the results file has in the metric's column. */
+static void add_samples_from_column(const struct sampling *at, uint32_t column)
+{
+    const struct result *run = at->run;
+    bool any_open = false, never_led = false, any_sample = false;
+    for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
+        any_open |= one->open;
+        never_led |= one->open && one->cause == CAUSE_START && one->kind <= at->ref.metric->kind;
+        if (one->kind != at->ref.metric->kind || !metric_covers_cause(&at->ref, one->cause))
+            continue;
+        any_sample |= !isnan(one->values[column]);
+        add_duration_sample(at, one->values[column]);
+        /* A time such as acked_ms may be missing only because the run ended first. */
+        if (one->kind == METRIC_PARTITION && isnan(one->values[column]) && run->open &&
+            !run->settled)
+            add_sample(at, SAMPLE_NOT_STORED, 0);
+    }
+    if (at->ref.metric->kind == METRIC_RUN)
+        add_run_metric_sample(at, column, any_open);
+    else if (never_led && !any_sample && metric_is_of_failovers(&at->ref))
+        add_duration_sample(at, INFINITY);
+    if (at->cut_off)
+        add_sample(at, SAMPLE_CUT_OFF, 0);
+}
+
+/* Collects one run's samples for the objective. Prefers samples that were stored for an objective
+ * with the same metric and window. The fallback is the metric's column in the results file, which
+ * knows no windows and may lack times that were unfinished when the run ended. */
+static void collect_run_samples(const struct sampling *at, bool counts_faults)
+{
+    const struct scenario *scenario = at->tally->scenario;
+    const struct expectation *objective = &scenario->objectives.items[at->position];
+    uint32_t stored;
+    bool sampled = find_stored_objective(&at->columns->stored->objectives, objective, &stored);
+    if (why_objective_is_unmeasurable(scenario, objective, &at->ref)) {
+        add_sample(at, SAMPLE_UNMEASURED, 0);
+        if (objective_must_be_decided(scenario, objective))
+            add_sample(at, SAMPLE_CUT_OFF, 0);
+    } else if (!sampled) {
+        bool omitted = at->run->lacks_starts && metric_is_of_starts(&at->ref);
+        uint32_t column = columns_find(at->columns, &at->ref);
+        if (objective->window || omitted || is_stored_value_outdated(at) || column == NO_COLUMN)
+            add_sample(at, SAMPLE_NOT_STORED, 0);
+        else
+            add_samples_from_column(at, column);
+    }
+    for (uint32_t i = 0; i < at->run->asked_count; i++) {
+        struct expectation_sample sample = at->run->asked[i];
+        bool own = sampled && sample.expectation == scenario->sweep_expect.count + stored;
+        sample.expectation = at->position;
+        if (sample.kind == SAMPLE_NOT_FIRED ? counts_faults : own)
+            objectives_add_sample(at->tally, at->run->seed, sample);
+    }
+}
+
+void objectives_add_result(struct objective_tally *tally, const struct columns *columns,
+                           const struct result *run)
+{
+    const struct scenario *scenario = tally->scenario;
+    tally->runs++;
+    if (!scenario->objectives.count)
+        return;
+    tally->leader_failed |= run->episode_count > 1;
+    for (const struct episode_result *one = run->outages + run->episode_count;
+         one < run->outages_end && !tally->partitions_failed; one++)
+        tally->partitions_failed = partition_episode_is_outage(&(struct partition_episode){
+            .cause = (uint8_t)one->cause, .outcome = (uint8_t)one->outcome});
+    for (uint32_t i = 0; !columns->stored && i < run->asked_count; i++) {
+        struct expectation_sample sample = run->asked[i];
+        if (sample.expectation < scenario->sweep_expect.count)
+            continue;
+        sample.expectation -= scenario->sweep_expect.count;
+        objectives_add_sample(tally, run->seed, sample);
+    }
+    for (uint32_t i = 0, done = 0; columns->stored && i < scenario->objectives.count; i++) {
+        struct sampling at = {tally, i, .columns = columns, .run = run,
+                              .cut_off = run->broken || run->verdict == VERDICT_UNDECIDED};
+        const char *statistic;
+        if (expectation_resolve(&scenario->objectives.items[i], &at.ref, &statistic))
+            collect_run_samples(&at, done++ == 0);
+    }
+}

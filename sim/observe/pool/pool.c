@@ -1,0 +1,199 @@
+#include "sim/observe/pool/pool.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/base/statistics.h"
+#include "sim/observe/pool/objectives.h"
+
+struct pool *pool_new(const struct columns *columns)
+{
+    struct pool *pool = allocate(1, sizeof *pool);
+    pool->columns = columns;
+    pool->objectives.scenario = columns->scenario;
+    return pool;
+}
+
+static void add_row(struct pool *pool, enum metric_kind kind, uint32_t cause,
+                    const double fields[POOL_FIELDS], const double *values)
+{
+    uint32_t count = columns_count(pool->columns, kind);
+    must(cause < CAUSES_MAX);
+    if (!pool->lists[kind][cause])
+        pool->lists[kind][cause] = allocate(POOL_FIELDS + count, sizeof(struct spool));
+    struct spool *list = pool->lists[kind][cause];
+    for (uint32_t i = 0; i < POOL_FIELDS; i++)
+        spool_add(list++, &pool->file, fields[i]);
+    for (const double *end = values + count; values < end; values++)
+        spool_add(list++, &pool->file, *values);
+}
+
+void pool_add(struct pool *pool, const struct result *run)
+{
+    if (run->verdict == VERDICT_DIED)
+        return;
+    const double of_run[POOL_FIELDS] = {(uint32_t)(run->seed >> 32), (uint32_t)run->seed,
+                                        (double)run->simulated_ns, run->open};
+    add_row(pool, METRIC_RUN, 0, of_run, run->values);
+    for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
+        double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome};
+        pool->has_unended |= one->open;
+        if (one->open)
+            fields[POOL_UNTIL_END_MS] = value_between(one->begin_ns, run->end_ns).number;
+        if (!pool->omits_starts || one->kind == METRIC_EPISODE ||
+            one->cause != PARTITION_LOST_START)
+            add_row(pool, one->kind, one->cause, fields, one->values);
+    }
+    pool->has_several[METRIC_EPISODE] |= run->episode_count > 2; /* one is the cold start */
+    pool->has_several[METRIC_PARTITION] |= run->partition_count > 1;
+    pool->has_unended |= run->open != 0;
+    pool->runs++;
+    objectives_add_result(&pool->objectives, pool->columns, run);
+}
+
+void pool_add_run(struct pool *pool, const struct run *run)
+{
+    struct bytes packed = {0};
+    struct unpacking unpacking = {0};
+    columns_pack(pool->columns, run, &packed);
+    pool_add(pool, unpack_run(&unpacking, pool->columns, &packed));
+    unpack_close(&unpacking);
+    free(packed.data);
+}
+
+void pool_free(struct pool *pool)
+{
+    if (!pool)
+        return;
+    for (enum metric_kind kind = 0; kind <= METRIC_PARTITION; kind++)
+        for (uint32_t cause = 0; cause < CAUSES_MAX; cause++) {
+            struct spool *lists = pool->lists[kind][cause];
+            for (uint32_t i = 0; lists && i < POOL_FIELDS + columns_count(pool->columns, kind); i++)
+                spool_close(&lists[i]);
+            free(lists);
+        }
+    objectives_close(&pool->objectives);
+    spool_file_close(&pool->file);
+    free(pool);
+}
+
+/* Copies one list of the metric's rows to `into`, unless that is NULL. Returns their number. */
+static size_t read_list(const struct pool *pool, const struct metric_ref *ref, uint32_t list,
+                        double *into)
+{
+    enum metric_kind kind = ref->metric->kind;
+    size_t count = 0;
+    for (uint32_t cause = 0; kind != METRIC_REQUEST && cause < CAUSES_MAX; cause++) {
+        const struct spool *lists = pool->lists[kind][cause];
+        if (!lists || (kind != METRIC_RUN && !metric_covers_cause(ref, cause)))
+            continue;
+        if (into)
+            spool_read(&lists[list], &pool->file, into + count);
+        count += spool_count(&lists[list]);
+    }
+    return count;
+}
+
+size_t pool_rows(const struct pool *pool, const struct metric_ref *ref)
+{
+    return read_list(pool, ref, 0, NULL);
+}
+
+/* Unlike allocate, does not spend time on zeroing. */
+static double *room_for(size_t count)
+{
+    double *items = malloc((count + 1) * sizeof *items);
+    must(items != NULL);
+    return items;
+}
+
+double *pool_field(const struct pool *pool, const struct metric_ref *ref, enum pool_field field)
+{
+    double *items = room_for(pool_rows(pool, ref));
+    read_list(pool, ref, field, items);
+    return items;
+}
+
+double *pool_values(const struct pool *pool, const struct metric_ref *ref)
+{
+    size_t rows = pool_rows(pool, ref);
+    uint32_t column = columns_find(pool->columns, ref);
+    double *items = room_for(rows);
+    if (column != NO_COLUMN)
+        read_list(pool, ref, POOL_FIELDS + column, items);
+    for (size_t i = 0; column == NO_COLUMN && i < rows; i++)
+        items[i] = NAN;
+    return items;
+}
+
+uint64_t *pool_seeds(const struct pool *pool)
+{
+    uint64_t *seeds = allocate((size_t)pool->runs + 1, sizeof *seeds);
+    for (enum pool_field half = POOL_SEED_HIGH; half <= POOL_SEED_LOW; half++) {
+        double *items = pool_field(pool, &pool->columns->run->ref, half);
+        for (size_t i = 0; i < pool->runs; i++)
+            seeds[i] = seeds[i] << 32 | (uint32_t)items[i];
+        free(items);
+    }
+    return seeds;
+}
+
+/* Most metrics are the same in all runs. */
+static void sort_if_needed(double *items, size_t count)
+{
+    for (size_t i = 1; i < count; i++)
+        if (items[i - 1] > items[i]) {
+            statistics_sort(items, count);
+            return;
+        }
+}
+
+/* Takes the times that never ended out of `values`. Returns their lower bounds, and sets `count`.
+ */
+static double *take_unended(const struct pool *pool, const struct metric_ref *ref, double *values,
+                            size_t *count)
+{
+    bool of_run = ref->metric->kind == METRIC_RUN;
+    uint32_t grows_in = of_run ? pool->columns->run[columns_find(pool->columns, ref)].grows_in : 0;
+    double *bounds = pool_field(pool, ref, of_run ? POOL_OPEN_HARMS : POOL_UNTIL_END_MS);
+    for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++)
+        if (of_run ? values[i] > 0 && (uint32_t)bounds[i] & grows_in : isinf(values[i])) {
+            bounds[(*count)++] = of_run ? values[i] : bounds[i];
+            values[i] = NAN;
+        }
+    return bounds;
+}
+
+struct pooled pool_samples(const struct pool *pool, const struct metric_ref *ref)
+{
+    if (columns_find(pool->columns, ref) == NO_COLUMN)
+        return (struct pooled){0};
+    size_t ended = 0, unended = 0;
+    double *items = pool_values(pool, ref);
+    double *bounds = pool->has_unended ? take_unended(pool, ref, items, &unended) : NULL;
+    for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++)
+        if (isfinite(items[i]))
+            items[ended++] = items[i];
+    for (size_t i = 0; i < unended; i++)
+        items[ended + i] = bounds[i];
+    free(bounds);
+    sort_if_needed(items, ended);
+    sort_if_needed(items + ended, unended);
+    return (struct pooled){items, ended, ended + unended};
+}
+
+uint64_t pool_independent(const struct pool *pool, const struct metric_ref *ref,
+                          struct pooled samples)
+{
+    if (!samples.all || !pool->has_several[ref->metric->kind] || ref->startup)
+        return samples.all;
+    struct size_estimator estimator = effective_size_begin(
+        (struct sorted_values){samples.items, samples.ended, samples.all}, (size_t)pool->runs);
+    double *runs = pool_field(pool, ref, POOL_RUN), *values = pool_values(pool, ref);
+    for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++)
+        if (isfinite(values[i]) || (isinf(values[i]) && samples.all > samples.ended))
+            effective_size_add_value(&estimator, (size_t)runs[i], values[i]);
+    free(runs);
+    free(values);
+    return effective_size_finish(&estimator);
+}
