@@ -90,7 +90,7 @@ s/node->start.check_quorum && !body->transfer && //"
 holds "a leader works although a node that it refuses campaigns in higher terms" says 'safe, live,'
 build_library deposing "$deaf"
 for seed in 1 2 3 4 5 6 7 8; do
-    "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so" --set expected_harms=no-leader
+    "$program" run "$folder/early.json" --seed $seed --backend "$folder/libdeposing.so" --set 'expect={"failover_ms": "== null"}'
 done >"$folder/out"
 holds "a run that ends without a leader does not blame a fault that is long over" says \
     'after the last leader stopped working'

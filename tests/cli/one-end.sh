@@ -82,3 +82,8 @@ holds "after 40 s, the cluster did not survive the fault" query '[.harms[].name]
 "$program" explain "$kafka" --seeds 1 --set 'timeline=[{"at": "17s", "do": "cut", "from": "b1", "to": "b2", "for": "21s"},
     {"at": "55s", "do": "disk-stall", "node": "b1", "for": "3s"}]' >"$folder/out"
 tells "explain describes the longest outage even without a producer" "Writes to t/0 stalled"
+
+lost=("${killed[@]:1}" --set 'timeline[1].node=["b1", "b2", "b3"]' --runs 1)
+expect "a partition that never recovers meets no limit, for any cause" 1 "$program" sweep "${lost[@]}" --objective 'partition[crash].total_ms<=20s'
+"$program" sweep "${lost[@]}" --store "$folder/lost.db" >/dev/null
+expect "  nor does it in a results file" 1 "$program" merge "$folder/lost.db" --objective 'partition[crash].total_ms<=20s'

@@ -132,7 +132,7 @@ bool study_compare(struct study *study, struct error *error)
     if (!without(study))
         return true;
     snprintf(metric, sizeof study->compared.text, "%s.total_ms",
-             group->partitions ? "partition" : "failover");
+             study_group(study, true) ? "partition" : "failover");
     study->compared_words = "all outages";
     const struct source *none = without(study);
     return !none || refuse(error, "%s has no %s to compare with", none->path, metric);

@@ -116,7 +116,9 @@ static void add_samples_from_column(const struct sampling *at, uint32_t column)
     bool any_open = false, never_led = false, any_sample = false;
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
         any_open |= one->open;
-        never_led |= one->open && one->cause == CAUSE_START && one->kind <= at->ref.metric->kind;
+        /* The same rule as in is_needed_failover_missing. */
+        never_led |= one->open && (one->kind == METRIC_PARTITION ? one->kind == at->ref.metric->kind
+                                                                 : one->cause == CAUSE_START);
         if (one->kind != at->ref.metric->kind || !metric_covers_cause(&at->ref, one->cause))
             continue;
         any_sample |= !isnan(one->values[column]);

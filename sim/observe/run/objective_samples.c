@@ -98,7 +98,7 @@ static bool is_needed_failover_missing(const struct run *run, const struct metri
     uint32_t subjects =
         ref->metric->kind == METRIC_EPISODE ? OUTAGES_OF(LEADER) : OUTAGES_OF_LEADERS;
     for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
-        if (one.ending == ENDED_NEVER && one.cold_start)
+        if (one.ending == ENDED_NEVER && (one.cold_start || one.subject == OUTAGE_OF_PARTITION))
             return true;
     return false;
 }

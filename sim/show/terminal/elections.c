@@ -132,7 +132,7 @@ static void lost_row(const struct page *page, const struct episode *episode)
     if (!last)
         return;
     uint64_t lost = tenths_of(episode, winner->at_ns) - tenths_of(episode, episode->prevote_ns);
-    doc_print(page->doc, "%*s spent on failed %s %" PRIu64, OUTAGES_VOTE_END, phase_text(lost).text,
+    doc_print(page->doc, "%*s in failed %s %" PRIu64, OUTAGES_VOTE_END, phase_text(lost).text,
               translate_raft_terms(page->scenario, first == last ? "term" : "terms").text, first);
     if (last > first)
         doc_print(page->doc, "-%" PRIu64, last);

@@ -21,7 +21,7 @@ struct bar {
     uint32_t from, to;
     double longest;
     uint64_t count;
-    double sums_us[PHASE_COUNT];
+    double sums_ns[PHASE_COUNT];
 };
 
 /* Of less than FEWEST cases none has a bar of its own, and equal ones share theirs. */
@@ -45,7 +45,7 @@ static uint32_t find_bars(const struct drawn_samples *totals, struct bar *bars)
     return count;
 }
 
-/* Sums whole microseconds, so that the order of the runs cannot matter. */
+/* Sums whole nanoseconds, so that the order of the runs cannot matter. */
 static void add_up(const struct pool *pool, const struct metric_ref *total, struct bar *bars)
 {
     double *totals = pool_values(pool, total);
@@ -59,7 +59,7 @@ static void add_up(const struct pool *pool, const struct metric_ref *total, stru
             while (totals[i] > bar->longest)
                 bar++;
             bar->count += phase == 0;
-            bar->sums_us[phase] += round(1000 * fmax(values[i], 0));
+            bar->sums_ns[phase] += round(NS_PER_MS * fmax(values[i], 0));
         }
         free(values);
     }
@@ -76,16 +76,16 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
     for (int phase = 0; phase < PHASE_COUNT; phase++) {
         double sum = 0;
         for (uint32_t i = 0; i < count; i++)
-            sum += bars[i].sums_us[phase];
+            sum += bars[i].sums_ns[phase];
         if (sum <= 0)
             continue;
         struct series *series =
             diagram_add(diagram, SERIES_BOXES, phases[phase].colour, phases[phase].name);
         for (uint32_t i = 0; i < count; i++) {
-            double below = 0, number = 1000 * (double)bars[i].count;
+            double below = 0, number = NS_PER_MS * (double)bars[i].count;
             for (int other = 0; other < phase; other++)
-                below += bars[i].sums_us[other] / number;
-            double top = below + bars[i].sums_us[phase] / number;
+                below += bars[i].sums_ns[other] / number;
+            double top = below + bars[i].sums_ns[phase] / number;
             if (diagram->y.to < top * ABOVE)
                 diagram->y.to = top * ABOVE;
             series_add_row(series, (double[]){i + 1.0 / NARROW, i + 1 - 1.0 / NARROW, below, top},
@@ -100,9 +100,11 @@ static void draw_bars(struct diagram *diagram, const struct bar *bars, uint32_t 
 
 static void fill(const struct study *study, struct diagram *diagram)
 {
-    const struct group *group = study_group(study, false);
+    const struct group *group = study->groups, *end = group + study->group_count;
     struct bar bars[BARS_MAX];
-    if (!group || group->total->count < 2 * FEWEST)
+    while (group < end && (group->partitions || group->total->count < 2 * FEWEST))
+        group++;
+    if (group == end)
         return;
     struct drawn_samples totals = chart_samples(&study->sweep, group->total->name);
     uint32_t count = find_bars(&totals, bars);
