@@ -62,6 +62,18 @@ struct confidence hit_rate_interval(const struct run_hits *sums)
                          effective);
 }
 
+bool hit_rate_may_be(const struct run_hits *sums, double rate, double deviations)
+{
+    double gap = (double)sums->hits / (double)sums->count - rate;
+    return gap * gap * effective_size(sums) <= deviations * deviations * rate * (1 - rate);
+}
+
+uint64_t seeds_after_look(uint64_t seeds, uint32_t look)
+{
+    enum { DOUBLINGS_MAX = 6, SEEDS_MAX = 20000 };
+    return look < DOUBLINGS_MAX && seeds <= SEEDS_MAX / 2 ? 2 * seeds : 0;
+}
+
 struct confidence hit_total_interval(const struct run_hits *sums)
 {
     must(sums->count == sums->runs);

@@ -26,6 +26,21 @@ struct confidence hit_rate_interval(const struct run_hits *sums);
  * differ no more than chance explains. It is wider if the hits cluster in a few runs. */
 struct confidence hit_total_interval(const struct run_hits *sums);
 
+/* Returns true if the hit rate is within so many standard deviations of `rate` (a score test). */
+bool hit_rate_may_be(const struct run_hits *sums, double rate, double deviations);
+
+/* ---- adding seeds until an interval decides ---- */
+
+/* Each further look at the results has twice the seeds. Returns the number of seeds for the look
+ * after this one, or 0 at the cap. The first look is 0. */
+uint64_t seeds_after_look(uint64_t seeds, uint32_t look);
+/* Each look may be wrong half as often as the one before, so that all together are wrong at most
+ * twice as often as the first. */
+static inline double tail_at_look(double tail, uint32_t look)
+{
+    return tail / (double)(1U << look);
+}
+
 /* ---- quantiles ---- */
 
 /* Holds the smallest values of a sample, sorted. The sample has `all` values, and `count` of them

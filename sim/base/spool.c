@@ -44,9 +44,8 @@ static bool are_all_values_equal(const void *block)
 
 void spool_make_room(struct spool *spool, struct spool_file *file)
 {
-    if (spool->room < BLOCK_ITEMS) { /* a single run needs little room */
-        spool->items =
-            make_room(spool->items, &spool->room, spool->room ? BLOCK_ITEMS : 1, sizeof(double));
+    if (spool->room < BLOCK_ITEMS) { /* a few runs need little room */
+        spool->items = make_room(spool->items, &spool->room, spool->room + 1, sizeof(double));
         spool->room = (size_t)min_u64(spool->room, BLOCK_ITEMS);
         return;
     }

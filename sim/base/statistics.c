@@ -349,3 +349,16 @@ double student_t(uint64_t freedom)
     double third = z * (((3 * z2 + 19) * z2 + 17) * z2 - 15) / 384;
     return z + first / v + second / (v * v) + third / (v * v * v);
 }
+
+double normal_deviations(double tail)
+{
+    /* For tails of 2^-5, 2^-6 and so on. A table gives the same result on every machine. */
+    static const double table[] = {1.863, 2.154, 2.418, 2.660, 2.886, 3.097, 3.297, 3.487,
+                                   3.668, 3.842, 4.009, 4.170, 4.325, 4.475, 4.621, 4.763,
+                                   4.901, 5.035, 5.167, 5.295, 5.420, 5.543};
+    int exponent;
+    double fraction = frexp(tail, &exponent);
+    must(tail > 0 && exponent <= -5);
+    size_t at = (size_t)min_u64((uint64_t)(-5 - exponent), countof(table) - 2);
+    return table[at] + (table[at + 1] - table[at]) * 2 * (1 - fraction);
+}

@@ -19,6 +19,10 @@ struct confidence {
 /* What the normal law leaves that share above. */
 #define Z_95 1.9599639845400543
 
+/* Returns the number of standard deviations beyond which the normal law leaves the share `tail`, to
+ * within 0.03. `tail` must be below 1/32. */
+double normal_deviations(double tail);
+
 /* Ascending; 1,000,000 in some 15 ms. */
 void statistics_sort(double *items, size_t count);
 /* The item of that rank, from 1, in ascending order. Reorders the items, and is faster than

@@ -13,7 +13,7 @@ const char *objective_state_name(enum objective_state state)
 /* Returns the colour in which to print the objective's result. */
 enum paint objective_result_colour(const struct objective_answer *answer)
 {
-    if (answer->caution && answer->state != OBJECTIVE_MISSED)
+    if ((answer->caution || answer->too_close) && answer->state != OBJECTIVE_MISSED)
         return PAINT_WARN;
     if (answer->state != OBJECTIVE_UNDECIDED)
         return answer->state == OBJECTIVE_MET ? PAINT_GOOD : PAINT_BAD;
@@ -112,6 +112,8 @@ const char *objectives_amber_reason(const struct objective_answers *answers)
         if (answer->state == OBJECTIVE_UNDECIDED && (unmeasured || !answer->needs_sweep))
             return "an objective is undecided";
     }
+    if (objectives_are_too_close(answers))
+        return "an objective is too close to call";
     return objectives_find_caution(answers) ? "an objective may limit the wrong metric" : NULL;
 }
 

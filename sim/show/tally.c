@@ -85,26 +85,6 @@ static struct result_times summarise_times(const struct pool *pool, struct metri
     return result;
 }
 
-/* Returns the sum of each run's longest outage of one cause. */
-static uint64_t slowness_us(const struct pool *pool, const struct metric_ref *ref)
-{
-    double *runs = pool_field(pool, ref, POOL_RUN), *lengths = pool_values(pool, ref);
-    double *until_end = pool_field(pool, ref, POOL_UNTIL_END_MS);
-    uint64_t sum_us = 0, longest_us = 0;
-    for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++) {
-        double ms = isinf(lengths[i]) ? until_end[i] : lengths[i];
-        longest_us = max_u64(longest_us, round_to_count(ms * 1000));
-        if (i + 1 == rows || runs[i + 1] != runs[i]) {
-            sum_us += longest_us;
-            longest_us = 0;
-        }
-    }
-    free(runs);
-    free(lengths);
-    free(until_end);
-    return sum_us;
-}
-
 /* Orders causes of failover: the slowest first, then the longest, and by name. */
 static int compare_causes(const void *a, const void *b)
 {
@@ -140,7 +120,7 @@ static void summarise_leaders(const struct pool *pool, bool raft, struct result_
             continue;
         cause.convergence =
             summarise_times(pool, metric_beside(&length, "convergence_ms"), false, NULL);
-        cause.slowness_us = slowness_us(pool, &length);
+        cause.slowness_us = pool_weigh(pool, &length).slowness_us;
         cause.name =
             raft ? cause_name((enum cause)id) : partition_cause_name((enum partition_cause)id);
         snprintf(cause.words.text, sizeof cause.words.text, "%s", cause.name);
@@ -368,7 +348,12 @@ struct results results_of_run(const struct run *run)
     struct pool *pool = pool_new(&columns);
     pool->omits_starts = true;
     pool->of_servers = !cluster_knows(run->cluster, KNOWS_START);
-    pool_add_run(pool, run);
+    struct bytes packed = {0};
+    struct unpacking unpacking = {0};
+    columns_pack(&columns, run, &packed);
+    pool_add(pool, unpack_run(&unpacking, &columns, &packed));
+    unpack_close(&unpacking);
+    free(packed.data);
     struct results results = results_of_pool(pool, NULL);
     pool_free(pool);
     columns_close(&columns);

@@ -84,6 +84,14 @@ holds "as the model changed" said "^undecided  leader-crash  the model changed; 
 baseline "nor does a change for the better pass" 6 check "$plan" --set cluster.raft.election_ticks=8
 baseline "but it does not hide a change for the worse" 1 check "$plan" --set cluster.raft.pre_vote=false
 holds "which the same raftsim sees" said "both run by this version of raftsim"
+LC_ALL=C sed -i '2s/"raftsim": "[^"]*"/"raftsim": "0.5.0"/' "$folder/leader-crash.baseline"
+baseline "if another version saved it, the unchanged scenario passes" 0 check "$plan"
+tells "  with a warning that names both versions" "with a warning" "from raftsim 0.5.0 to $("$program" --version | cut -d ' ' -f 2)"
+expect "  and test passes too" 0 "$program" test "$plan" --strict --format json
+holds "  but is not green" says '"amber"'
+baseline "the user's regression still fails" 1 check "$plan" --set cluster.raft.election_ticks=20 --format json
+holds "  apart from the upgrade's effect" jq -e '.checks[0] | .change == "worse" and .upgrade != null' "$folder/out"
+baseline "so does a missed objective" 1 check "$plan" --objective 'failover_ms<=1s'
 graft "$folder/first" "$folder/slower" "same runs"
 baseline "the same runs pass, though an earlier raftsim measured them otherwise" 0 check "$plan"
 holds "without a change" test "$(cat "$folder/out")" = "ok      leader-crash  identical to the baseline, 500 seeds"
@@ -142,8 +150,9 @@ baseline "the shorter outage passes, though leaders are deposed" 0 check "$folde
 
 jq 'del(.expect, .sweep)' scenarios/leader-crash.json >"$folder/few.json"
 baseline "a baseline of 1 seed is saved" 0 save "$folder/few.json" --runs 1
-baseline "a failover that triples does not pass it" 6 check "$folder/few.json" --set cluster.raft.election_ticks=30
+baseline "a failover that triples does not pass on that seed" 6 check "$folder/few.json" --runs 1 --set cluster.raft.election_ticks=30
 holds "and more seeds are asked for" says_like "too few runs; save more seeds .* about [0-9]+ seeds are needed"
+baseline "it fails once seeds may be added" 1 check "$folder/few.json" --set cluster.raft.election_ticks=30
 baseline "a baseline of 12 seeds is saved" 0 save "$folder/few.json" --runs 12
 baseline "a failover that triples fails it" 1 check "$folder/few.json" --set cluster.raft.election_ticks=30
 baseline "one that is halved passes it" 0 check "$folder/few.json" --set cluster.raft.election_ticks=5
@@ -160,7 +169,7 @@ done
 baseline "it can be replaced by a smaller one" 0 save "$folder/kept.json" --runs 3
 holds "with a warning about the seeds" complained "had 60 seeds, and the new one has only 3"
 holds "and one about the metric" complained "checked an extra metric"
-baseline "3 seeds cannot decide" 6 check "$folder/kept.json" --set cluster.raft.election_ticks=20
+baseline "3 seeds cannot decide" 6 check "$folder/kept.json" --runs 3 --set cluster.raft.election_ticks=20
 holds "and the suggested command does not save them again" eval 'says "baseline save" && lacks " --seeds"'
 baseline "it can be replaced by a larger one" 0 save "$folder/kept.json"
 holds "without a warning" [ ! -s "$folder/err" ]

@@ -128,7 +128,7 @@ holds "is counted, whatever the metric" says "Under B, 30 of 30 runs end without
 
 plan=scenarios/leader-crash.json
 compare "a timeout that is a tick longer" 0 --runs 30 --set cluster.raft.election_ticks=11 --tolerance 30%
-holds "is within a tolerance of 30 %" says "typical values change by at most 30 %"
+holds "is within a tolerance of 30 %" says "typical values rise by at most 30 %"
 compare "one that is twice as long" 0 --runs 30 --set cluster.raft.election_ticks=20 --tolerance 30%
 holds "is not" says "B IS WORSE"
 

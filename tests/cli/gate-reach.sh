@@ -17,10 +17,10 @@ for less in every=1s from=7s until=2s; do
     check_baseline "a client with $less tests less, and needs a new baseline" 2 --set "clients[0].propose.$less"
 done
 
-check_baseline "added seeds can prove a regression" 1 --set heartbeat-interval=50
-
 plan etcd "$(jq '.sweep.seeds = "1..5"' "$folder/etcd.json")"
 expect "a small baseline is saved" 0 "$program" baseline save "$folder/etcd.json"
+check_baseline "added seeds can prove a regression" 1 --set election-timeout=1100
+tells "  and the check says that it added them" "Added "
 close=(--set disk.fsync=2ms)
 expect "a close case is undecided on the seeds that the user chose" 6 "$program" test "$folder/etcd.json" \
     "${close[@]}" --runs 5

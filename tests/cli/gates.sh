@@ -151,7 +151,8 @@ check_compare_exit_status "records lost in a few runs, and never under A, are un
 holds "  and the page opens with that" verdict_line_matches "^CANNOT TELL: [a-z0-9 ]* runs* lost acknowledged data"
 holds "  and calls nothing the same" lacks "THE SAME"
 "$program" baseline save "$folder/data-lost.json" --runs 80 >"$folder/out"
-expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.json" "${lose[@]}"
+expect "  also for a baseline" 6 "$program" baseline check "$folder/data-lost.json" "${lose[@]}" --runs 80
+expect "  unless it may add seeds, which prove the loss" 1 "$program" baseline check "$folder/data-lost.json" "${lose[@]}"
 
 plan power "{\"duration\": \"14s\", $kafka, $producer, \"sweep\": {\"seeds\": \"1..20\"}, \"expect\": {\"produce.lost\": \"== 0\"},
     \"timeline\": [{\"at\": \"5s\", \"do\": \"crash\", \"node\": [\"n1\", \"n2\", \"n3\"], \"power\": true, \"for\": \"1s\"}]}"

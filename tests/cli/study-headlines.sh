@@ -57,5 +57,9 @@ run_study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
 check_results "no loss does not rank below some loss" '.best == null and .worst == null'
 
 "$program" new --preset etcd --nodes 3 --fault zone >"$folder/masked.json"
-"$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 50 >"$folder/out"
+"$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 200 >"$folder/out"
 holds "a slower failover is named when the client's timeout hides it" says_like ", and failover p50 rises from [0-9]+ ms to [0-9.]+ s"
+
+plan stall "{$etcd"', "timeline": [{"at": "4s", "do": "pause", "node": "leader", "for": "1s"}]}'
+"$program" compare "$folder/stall.json" --both 'clients=[]' --runs 30 --matrix 'timeline[0].for=300ms,700ms,3s' >"$folder/out"
+tells "a rise in failover includes the outages that ended without an election" "p50 goes from 300 ms at 300ms"

@@ -86,6 +86,11 @@ expect "also under --strict" 1 "$program" test split-vote.json --strict
 holds "as a change of behaviour" said "BEHAVIOUR CHANGED"
 holds "and says where they part" grep -qE '^        accepted  term .* 9\.999' out
 
+holds "without blaming an upgrade" lacks "The upgrade"
+sed -i '1s/ raftsim .*//' tests/golden/split-vote.txt
+expect "a golden of an older release fails too" 1 "$program" test split-vote.json
+tells "and says that it is older" "accepted with raftsim 0.6.0 or earlier"
+
 mkdir -p many/deep
 cp held.json many/b.json
 cp slow.json nobody.json refused.json many

@@ -29,12 +29,12 @@ static void save(struct fixture *fixture)
     snprintf(fixture->path, sizeof fixture->path, "/tmp/raftsim-baseline-%ld", (long)getpid());
     ck_assert(scenario_parse(&fixture->plan, "plan", plan_text, sizeof plan_text - 1, &error));
     fixture->baseline = (struct baseline){.plan = fixture->plan.digest};
-    baseline_gates(&fixture->plan, 1, &fixture->baseline);
     fixture->runs = allocate(1, sizeof *fixture->runs);
     runs_open(fixture->runs, 1, SEEDS);
     runs_add_side(fixture->runs, &fixture->plan);
-    baseline_ask(&fixture->baseline, fixture->runs, metrics);
     runs_execute(fixture->runs, 1, "seeds");
+    baseline_gates(fixture->runs->sides, &fixture->baseline);
+    baseline_ask(&fixture->baseline, fixture->runs, metrics);
     ck_assert(baseline_write(&fixture->baseline, fixture->path, fixture->runs, &error));
 }
 

@@ -133,37 +133,18 @@ struct seed_values {
 
 static void put(struct runs *runs, uint32_t side, uint64_t seed, const double *totals, int terms)
 {
-    for (uint32_t table = 0; table < 2; table++) {
-        struct side_rows *rows = &runs->sides[side].rows[table];
-        size_t width = runs->tables[table].width;
-        rows->runs[seed] = (struct run_rows){.first = rows->count};
-        for (int row = 0; row < ROWS_MAX && (table == 1 ? row == 0 : totals[row] != 0); row++) {
-            rows->items =
-                make_room(rows->items, &rows->room, (rows->count + 1) * width, sizeof(double));
-            double *items = rows->items + rows->count++ * width;
-            memset(items, 0, width * sizeof *items);
-            rows->runs[seed].count++;
-            if (table == 1)
-                continue; /* nobody was disrupted */
-            items[0] = totals[row];
-            items[1] = isfinite(totals[row]) ? (terms ? terms : 1) : totals[row];
-            items[2] = totals[row]; /* all of it was detection */
-        }
+    for (uint32_t metric = 0; metric < runs->metric_count; metric++) {
+        struct values_by_seed *values = &runs->sides[side].values[metric];
+        const char *name = runs->metrics[metric].ref.metric->name;
+        bool of_run = runs->metrics[metric].group != 0; /* nobody was disrupted */
+        size_t at = values->starts[seed];
+        for (int row = 0; row < ROWS_MAX && (of_run ? row == 0 : totals[row] != 0); row++, at++)
+            if (strcmp(name, "terms") == 0)
+                values->items[at] = isfinite(totals[row]) ? (terms ? terms : 1) : totals[row];
+            else if (metric == 0 || strcmp(name, "no_quorum_ms") == 0)
+                values->items[at] = totals[row];
+        values->starts[seed + 1] = at;
     }
-}
-
-static void close_made(struct runs *runs)
-{
-    for (uint32_t side = 0; side < 2; side++) {
-        for (uint32_t table = 0; table < 2; table++) {
-            free(runs->sides[side].rows[table].items);
-            free(runs->sides[side].rows[table].runs);
-        }
-        free(runs->sides[side].rows);
-        free(runs->sides[side].facts);
-    }
-    for (uint32_t i = 0; i < runs->metric_count; i++)
-        free(runs->metrics[i].name);
 }
 
 /* Values of seed n are seeds[n % count], plus n % 97 so that they differ. */
@@ -171,14 +152,14 @@ static void make(struct runs *runs, const struct seed_values *seeds, size_t coun
 {
     runs_open(runs, 0, all - 1);
     compare_ask(runs, "failover[crash].total_ms");
-    ck_assert_uint_eq(runs->table_count, 2);
-    runs->side_count = 2;
+    runs_add_side(runs, NULL);
+    runs_add_side(runs, NULL);
+    runs_prepare(runs);
     runs->done = all;
     for (uint32_t side = 0; side < 2; side++) {
-        runs->sides[side].facts = allocate(all, sizeof *runs->sides[side].facts);
-        runs->sides[side].rows = allocate(2, sizeof *runs->sides[side].rows);
-        for (uint32_t table = 0; table < 2; table++)
-            runs->sides[side].rows[table].runs = allocate(all, sizeof(struct run_rows));
+        for (uint32_t metric = 0; metric < runs->metric_count; metric++)
+            runs->sides[side].values[metric] = (struct values_by_seed){
+                allocate(all * ROWS_MAX, sizeof(double)), allocate(all + 1, sizeof(size_t))};
         for (uint64_t seed = 0; seed < all; seed++) {
             const struct seed_values *one = &seeds[seed % count];
             double totals[ROWS_MAX];
@@ -226,7 +207,7 @@ TEST(episodes_are_pairs_by_their_order_within_a_seed)
     ck_assert_uint_eq(c.fell.seed, 0);
     ck_assert_uint_eq(c.rose.seed, 2);
     compare_close(&c);
-    close_made(runs);
+    runs_close(runs);
     free(runs);
 }
 
@@ -317,7 +298,7 @@ TEST_EACH(a_verdict_is_what_an_operator_would_say, 0, countof(verdicts))
         "%s: %s", verdicts[_i].name, text_of(&sentence));
     text_close(&sentence);
     compare_close(&c);
-    close_made(runs);
+    runs_close(runs);
     free(runs);
 }
 
@@ -336,7 +317,7 @@ TEST(pairs_find_what_samples_of_their_own_would_not)
     ck_assert_double_gt(mean->paired.low, 0.999);
     ck_assert_double_lt(mean->apart.low, -2);
     compare_close(&c);
-    close_made(runs);
+    runs_close(runs);
     free(runs);
 }
 

@@ -17,24 +17,26 @@ char *baseline_path(const char *scenario)
 
 _Static_assert(3 + 1 + PHASE_COUNT <= GATED_MAX, "the default gates fit");
 
-void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline)
+static void add_gate(struct baseline *baseline, const char *metric, uint32_t cause)
 {
-    struct typical_failover_metrics usual = typical_failover_metrics_find(plan, seed);
-    const char *total = text_of(&usual.raft);
-    if (usual.partitions.count)
-        baseline->gated[baseline->gated_count++] = copy_text(text_of(&usual.partitions));
-    if (plan->layout.partition_count) {
+    struct text name = {0};
+    add_metric_name_for_cause(metric, cause, &name);
+    baseline->gated[baseline->gated_count++] = name.data;
+}
+
+void baseline_gates(const struct side *side, struct baseline *baseline)
+{
+    const struct leading_causes leading = leading_causes_of(side);
+    if (leading.partitions)
+        add_gate(baseline, "partition.total_ms", leading.partitions);
+    if (side->plan->layout.partition_count) {
         baseline->gated[baseline->gated_count++] = copy_text("partition.unavailable_ms");
         baseline->gated[baseline->gated_count++] = copy_text("produce.stall_ms");
     }
-    baseline->gated[baseline->gated_count++] = copy_text(total);
-    for (uint32_t i = 0; i < PHASE_COUNT; i++) {
-        struct text phase = {0};
-        text_bytes(&phase, total, (size_t)(strrchr(total, '.') - total) + 1);
-        text_add(&phase, "%s_ms", phase_name(i));
-        baseline->gated[baseline->gated_count++] = phase.data;
-    }
-    typical_failover_metrics_close(&usual);
+    add_gate(baseline, "failover.total_ms", leading.raft);
+#define X(id, name, words) add_gate(baseline, "failover." name "_ms", leading.raft);
+    PHASES(X)
+#undef X
 }
 
 /* `gated` is what baseline_gates made, which ends with a total and its phases, and then the extra
@@ -50,25 +52,26 @@ const char *baseline_extra_metric(const struct baseline *baseline)
     return end < baseline->gated_count ? baseline->gated[baseline->gated_count - 1] : NULL;
 }
 
-/* The totals are used as they were saved, so that no run is needed to find them. */
+/* The causes that were saved stay the leading ones, because only they are sure to have saved
+ * values. */
 void baseline_criteria(const struct baseline *baseline, struct runs *runs,
                        struct criteria *criteria)
 {
-    struct typical_failover_metrics usual = {0};
-    for (uint32_t i = 0; i < baseline->gated_count && !usual.raft.count; i++) {
-        const char *name = baseline->gated[i];
-        enum metric_kind kind = runs->metrics[runs_ask(runs, name)].ref.metric->kind;
-        if (kind == METRIC_PARTITION && i == 0)
-            text_add(&usual.partitions, "%s", name);
-        if (kind == METRIC_EPISODE)
-            text_add(&usual.raft, "%s", name);
-    }
+    struct leading_causes leading = {0};
     const char *extra = baseline_extra_metric(baseline);
     if (extra)
         criteria_add_named(criteria, runs, extra);
-    if (usual.raft.count)
-        criteria_add_defaults_for_cause(criteria, runs, &usual);
-    typical_failover_metrics_close(&usual);
+    for (uint32_t i = 0; i < baseline->gated_count; i++) {
+        const struct metric_ref ref = metric_named(baseline->gated[i]);
+        uint32_t cause = ref.one_cause ? ref.cause : CAUSE_START;
+        if (ref.metric->kind == METRIC_PARTITION && i == 0)
+            leading.partitions = cause;
+        if (ref.metric->kind == METRIC_EPISODE) {
+            leading.raft = cause;
+            criteria_add_defaults(criteria, runs, leading);
+            return;
+        }
+    }
 }
 
 void baseline_close(struct baseline *baseline)
@@ -94,10 +97,9 @@ void baseline_round(struct runs *runs, uint32_t side)
 {
     for (uint32_t i = 0; i < runs->metric_count; i++) {
         const struct asked_metric *metric = &runs->metrics[i];
-        const struct side_rows *rows = &runs->sides[side].rows[metric->table];
-        uint32_t width = runs->tables[metric->table].width;
-        for (size_t row = 0; row < rows->count; row++) {
-            double *item = &rows->items[row * width + metric->column];
+        const struct values_by_seed *values = &runs->sides[side].values[i];
+        for (size_t row = 0; row < values->starts[runs->last - runs->first + 1]; row++) {
+            double *item = &values->items[row];
             if (isfinite(*item))
                 *item = floor(*item * baseline_steps(metric->ref.metric) + 0.5) /
                         baseline_steps(metric->ref.metric);

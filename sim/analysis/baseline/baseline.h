@@ -2,8 +2,9 @@
  * harms, missed expectations and values of the metrics that are gated. A check runs the same seeds
  * of the scenario as it is now.
  *
- * The saved scenario is run again and compared with the present one by analysis/change. If neither
- * its runs nor its values are the saved ones, the model has changed: such a check never passes. */
+ * The saved scenario is run again and compared with the present one by analysis/change. If its
+ * results are not the saved ones, that is a warning after an upgrade of raftsim. In the same
+ * version the model has changed, and such a check never passes. */
 #ifndef SIM_ANALYSIS_BASELINE_BASELINE_H
 #define SIM_ANALYSIS_BASELINE_BASELINE_H
 
@@ -12,7 +13,7 @@
 #include "sim/analysis/change/change.h"
 #include "sim/show/document.h"
 
-enum { GATED_MAX = 12, KEPT_MAX = 32, SAVED_ROWS_MAX = 48 };
+enum { GATED_MAX = 12, KEPT_MAX = METRICS_MAX / 2, SAVED_ROWS_MAX = 48 };
 /* Changes for the worse up to this share pass, unless the user says otherwise. */
 #define BASELINE_TOLERANCE .05
 
@@ -39,10 +40,10 @@ char *baseline_path(const char *scenario);
 /* Does the file begin as a baseline does? */
 bool baseline_file_exists(const char *path);
 
-/* What is gated of a plan when nothing else is asked for: with topics the failover and the
- * outages of partitions; then the total of the usual cause and its phases.
+/* What is gated of finished runs when nothing else is asked for: with topics the failover and the
+ * outages of partitions; then the total of the leading cause and its phases.
  * Adds them to `gated`; the caller frees each. */
-void baseline_gates(const struct scenario *plan, uint64_t seed, struct baseline *baseline);
+void baseline_gates(const struct side *side, struct baseline *baseline);
 
 /* The --metric that it was saved with, or NULL. */
 const char *baseline_extra_metric(const struct baseline *baseline);
@@ -97,11 +98,12 @@ struct baseline_check {
     struct change_verdict change;
     double tolerance;
     uint64_t pairs;       /* of the first gated metric, or else the seeds */
-    uint64_t added_seeds; /* beyond the saved ones; see baseline_check_retry_undecided */
     bool same_runs;       /* every run has the hash and the metrics that it had */
     enum verdict verdict; /* EXPECTATION: worse than the baseline */
     const char *why;      /* undecided: the reason */
     bool model_changed;
+    uint32_t before;     /* the side that the current runs are compared with */
+    struct text upgrade; /* how another version of raftsim changed the saved results, if it did */
 };
 
 /* Is there a baseline beside this scenario? */
@@ -110,12 +112,11 @@ bool baseline_exists(const char *scenario);
  * it cannot be compared with the scenario. baseline_check_close in any case.
  * After an edit that cannot change a run, such as of objectives, `now` is the saved text. */
 bool baseline_check_open(struct baseline_check *check, struct error *error);
-/* Compares the finished runs with the baseline, checks whether a shorter timeout is too risky, and
+/* Compares the finished runs with the baseline, adds seeds if it needs and may, and
  * stores the verdict in `check`. */
 void baseline_check_judge(struct baseline_check *check, double tolerance);
 /* Tries to settle an undecided check; call it after all checks of a suite. Judges again if another
- * check exercised a changed setting that this one did not. If only seeds are lacking, it runs more,
- * and `runs` then has the sides `saved` and `now`. */
+ * check exercised a changed setting that this one did not. */
 void baseline_check_retry_undecided(struct baseline_check *check);
 /* Evaluates the current objectives into check->objectives, unless that is already done. Uses the
  * check's seeds, or judges as `test` does if those are too few. */
@@ -124,6 +125,19 @@ void baseline_check_objectives(struct baseline_check *check);
  * change the exit status. */
 void baseline_veto_text(const struct baseline_check *check, struct text *text);
 void baseline_check_close(struct baseline_check *check);
+
+/* ---- upgrade.c ---- */
+
+/* Returns true if another version saved the baseline, and nothing else can explain other results.
+ */
+bool baseline_is_from_other_version(const struct baseline_check *check);
+/* Compares the saved values with `side`, the saved scenario as this version runs it. Fills
+ * check->upgrade if they differ significantly, or if the runs were not `reproduced`. */
+void baseline_describe_upgrade(struct baseline_check *check, uint32_t side, bool reproduced);
+/* Returns true if the saved scenario names a file of samples, as baselines did up to 0.3.0. That
+ * file may have changed since. */
+bool baseline_refers_to_sample_file(const struct baseline *baseline);
+bool baseline_runs_user_code(const struct scenario *scenario);
 
 /* ---- gone.c ---- */
 

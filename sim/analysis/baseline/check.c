@@ -202,7 +202,6 @@ bool baseline_check_open(struct baseline_check *check, struct error *error)
     if (check->is_fresh)
         check->runs->sides[NOW].shift = check->fresh_first - baseline->first;
     baseline_ask(baseline, check->runs, check->metrics);
-    baseline_criteria(baseline, check->runs, &check->criteria);
     return baseline_read(baseline, check->path, check->runs, error);
 }
 
@@ -216,6 +215,7 @@ void baseline_check_close(struct baseline_check *check)
     scenario_close(&check->saved);
     scenario_close(&check->unedited);
     free(check->path);
+    text_close(&check->upgrade);
     *check = (struct baseline_check){0};
 }
 
@@ -271,20 +271,15 @@ static bool reproduces_baseline(const struct baseline_check *check, uint32_t sid
             has_baseline_metric_values(check, side));
 }
 
-/* Returns true if the saved scenario names a file of measured samples instead of containing them,
- * as baselines did up to version 0.3.0. That file may have changed since the baseline was saved. */
-static bool refers_to_sample_file(const struct baseline *baseline)
-{
-    return baseline->text && strstr(baseline->text, "{\"empirical\":\"");
-}
-
 /* Returns the reason why a check is undecided. */
 static const char *why_undecided(const struct baseline_check *check)
 {
     const struct change_verdict *change = &check->change;
     const struct harm_comparison *harms = &change->harms;
+    if (check->runs->done <= check->runs->last - check->runs->first)
+        return "cannot tell: an added seed did not finish";
     if (check->model_changed)
-        return refers_to_sample_file(&check->baseline)
+        return baseline_refers_to_sample_file(&check->baseline)
                    ? "the model or a sample file changed; save the baseline again"
                    : "the model changed; save the baseline again";
     if (harms->verdict == RATING_UNSURE)
@@ -309,28 +304,15 @@ static const char *why_undecided(const struct baseline_check *check)
                : "cannot tell: a metric has no values to compare";
 }
 
-/* Makes the verdict WORSE if the current runs have more harms than the baseline file records. The
- * usual comparison, with a rerun of the saved scenario, can miss such an increase: after a change
- * to the simulator, the rerun may have the new harm too. */
-static void fail_if_more_harms_than_baseline(struct baseline_check *check)
-{
-    struct harm_comparison harms = harms_compare(check->runs, SAVED_VALUES, NOW, check->tolerance);
-    if (harms.verdict == RATING_WORSE && check->change.harms.verdict != RATING_WORSE)
-        check->change.harms = harms;
-    if (harms.verdict == RATING_WORSE)
-        check->change.rating = RATING_WORSE;
-}
-
-/* Returns whether the baseline check passes, fails or is undecided. `before` is the side that the
- * current runs were compared with: SAVED_VALUES or SAVED_AGAIN. */
-static enum verdict gate_verdict(const struct baseline_check *check, uint32_t before)
+/* Returns whether the baseline check passes, fails or is undecided.  */
+static enum verdict gate_verdict(const struct baseline_check *check)
 {
     enum verdict verdict = change_gate(&check->change);
     if (check->model_changed) {
         /* The simulator's model has changed since the baseline was saved. Times that differ from
          * the saved values therefore do not show that the scenario got worse. */
-        bool worse = before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
-                                           : check->change.harms.verdict == RATING_WORSE;
+        bool worse = check->before == SAVED_AGAIN ? verdict == VERDICT_EXPECTATION
+                                                  : check->change.harms.verdict == RATING_WORSE;
         return worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
     }
     /* On fresh seeds, even the comparison of a scenario with itself can be inconclusive. An
@@ -351,6 +333,7 @@ static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t 
     struct runs *again = allocate(1, sizeof *again);
     runs_open(again, runs->first + runs->sides[side].shift, runs->last + runs->sides[side].shift);
     runs_add_side(again, scenario);
+    again->look = runs->look;
     runs_execute(again, runs->jobs, "seeds for the objectives");
     struct objective_answers answers = runs_objectives(again, 0);
     runs_close(again);
@@ -358,123 +341,109 @@ static struct objective_answers evaluate_objectives(struct runs *runs, uint32_t 
     return answers;
 }
 
-/* Revises a verdict that did not pass: a slower scenario may still pass if it meets an objective
- * that the saved scenario misses. Both scenarios are judged by the current objectives. */
-static void adjust_for_objectives(struct baseline_check *check)
+/* Judges again with the objectives: a slower scenario may pass if it meets one that the saved
+ * scenario misses. Both scenarios are judged by the current objectives. */
+static void judge_with_objectives(struct baseline_check *check, struct change_request request)
 {
-    if (!check->given->objectives.count || change_gate(&check->change) == VERDICT_PASS)
-        return;
-    baseline_check_objectives(check);
     struct text setting = {0};
     struct scenario saved = {0};
     struct error ignored;
+    baseline_check_objectives(check);
     add_objectives_as_setting(check->given, &setting);
     const char *argument = text_of(&setting);
     if (variant_read(&saved, check->now->file, check->saved.text, &(struct settings){1, &argument},
                      &ignored)) {
-        struct objective_answers before =
-            evaluate_objectives(check->runs, check->change.harms.sides[0], &saved);
-        change_weigh_objectives(&check->change, &before, &check->objectives);
+        const struct objective_answers before =
+            evaluate_objectives(check->runs, SAVED_AGAIN, &saved);
+        request.objectives[0] = &before;
+        request.objectives[1] = &check->objectives;
+        if (objectives_find(&before, OBJECTIVE_MISSED) ||
+            objectives_find(&check->objectives, OBJECTIVE_MISSED)) {
+            change_close(&check->change);
+            check->change = judge_change(&request);
+        }
     }
     scenario_close(&saved);
     text_close(&setting);
 }
 
-/* Compares the current runs with the side `before`, and stores the result in check->change. Sets
- * check->verdict from the current runs alone, without regard to that comparison. */
-static void compare_runs_with_baseline(struct baseline_check *check, uint32_t before)
+/* Finds out whether the saved results still hold, and so what to compare the current runs with. */
+static void choose_reference(struct baseline_check *check)
 {
-    criteria_choose_printed(&check->criteria, check->runs);
-    check->change = judge_change(check->runs, &check->criteria, before, NOW, check->tolerance);
-    check->pairs = check->runs->done;
+    const struct runs *runs = check->runs;
+    uint32_t rerun = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : NOW;
+    bool same = reproduces_baseline(check, rerun);
+    check->before = rerun; /* an unchanged scenario is compared with itself */
+    check->same_runs = rerun == SAVED_AGAIN
+                           ? runs_are_identical(runs, rerun, NOW)
+                           : same && runs->sides[SAVED_VALUES].hash == runs->sides[NOW].hash;
+    if (baseline_is_from_other_version(check)) {
+        baseline_describe_upgrade(check, rerun, same);
+        check->same_runs &= !check->upgrade.count;
+    } else if (!same) {
+        bool new_build = rerun == NOW && check->baseline.plan != check->now->digest &&
+                         strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
+        check->model_changed = !new_build;
+        /* A rerun of the saved scenario would hide a harm that the changed model gives to both. */
+        if (rerun == NOW ||
+            harms_compare(runs, SAVED_VALUES, NOW, check->tolerance).verdict == RATING_WORSE)
+            check->before = SAVED_VALUES;
+    }
+}
+
+static struct change_request request_of(const struct baseline_check *check)
+{
+    return (struct change_request){check->runs, &check->criteria, check->before,
+                                   NOW,         check->tolerance, .depth = JUDGE_SETTINGS};
+}
+
+static void decide(struct baseline_check *check)
+{
+    const struct runs *runs = check->runs;
+    const struct change_request request = request_of(check);
+    check->change = judge_change(&request);
+    check->verdict = runs_verdict(runs, NOW);
+    if (check->verdict == VERDICT_PASS) {
+        if (check->before == SAVED_AGAIN && !check->model_changed &&
+            check->given->objectives.count && change_gate(&check->change) != VERDICT_PASS)
+            judge_with_objectives(check, request);
+        check->verdict =
+            runs->done > runs->last - runs->first ? gate_verdict(check) : VERDICT_UNDECIDED;
+    }
+    check->why = check->verdict == VERDICT_UNDECIDED ? why_undecided(check) : NULL;
+    check->pairs = runs->done;
     for (uint32_t i = 0; i < check->change.count; i++) {
         const struct comparison *c = &check->change.comparisons[i];
         if (c->metric == check->metrics[0] && c->pairs)
             check->pairs = c->pairs;
     }
-    check->verdict = runs_verdict(check->runs, NOW);
-    check->why = NULL;
 }
 
 void baseline_check_judge(struct baseline_check *check, double tolerance)
 {
-    const struct runs *runs = check->runs;
-    uint32_t before = runs->side_count > SAVED_AGAIN ? SAVED_AGAIN : SAVED_VALUES;
-    for (uint32_t side = NOW; side < runs->side_count; side++)
-        baseline_round(check->runs, side);
-    bool same = reproduces_baseline(check, before == SAVED_AGAIN ? SAVED_AGAIN : NOW);
-    check->same_runs = before == SAVED_AGAIN
-                           ? runs_are_identical(runs, before, NOW)
-                           : same && runs->sides[before].hash == runs->sides[NOW].hash;
+    struct runs *runs = check->runs;
     check->tolerance = tolerance;
-    /* If the current runs reproduce the baseline, compare them with themselves, which gives "no
-     * change". Runs with the baseline's trace hashes can still have other metric values, but only
-     * because this version of raftsim measures them differently. */
-    compare_runs_with_baseline(check, same && before == SAVED_VALUES ? NOW : before);
-    if (check->verdict != VERDICT_PASS)
-        return;
-    bool new_build = before == SAVED_VALUES && check->baseline.plan != check->now->digest &&
-                     strcmp(check->baseline.program, RAFTSIM_VERSION) == 0;
-    check->model_changed = !same && !new_build;
-    if (check->model_changed)
-        fail_if_more_harms_than_baseline(check);
-    else if (before == SAVED_AGAIN)
-        adjust_for_objectives(check);
-    check->verdict = gate_verdict(check, before);
-    if (check->verdict == VERDICT_UNDECIDED)
-        check->why = why_undecided(check);
-}
-
-/* Runs both the saved and the current scenario on `seeds` seeds, and judges the change again. The
- * saved scenario has reproduced the baseline, so its new runs can replace the saved values. If not
- * all runs finish, the earlier verdict stays. */
-static void judge_on_more_seeds(struct baseline_check *check, uint64_t seeds)
-{
-    struct runs *runs = allocate(1, sizeof *runs);
-    struct criteria criteria = {0};
-    runs_open(runs, check->runs->first, check->runs->first + seeds - 1);
-    runs_add_side(runs, &check->saved);
-    runs_add_side(runs, check->now);
-    runs->exercised = check->exercised;
-    baseline_ask(&check->baseline, runs, check->metrics);
-    baseline_criteria(&check->baseline, runs, &criteria);
-    runs_execute(runs, check->jobs, "seeds, as the baseline has too few");
-    if (runs->done < seeds) {
-        if (runs->lost)
-            check->why = "cannot tell: raftsim crashed on an added seed";
-        runs_close(runs);
-        free(runs);
-        return;
-    }
-    check->added_seeds = seeds - check->runs->done;
-    change_close(&check->change);
-    runs_close(check->runs);
-    free(check->runs);
-    check->runs = runs;
-    check->criteria = criteria;
-    check->objectives = (struct objective_answers){0};
-    baseline_check_objectives(check);
-    compare_runs_with_baseline(check, SAVED_VALUES);
-    if (check->verdict != VERDICT_PASS)
-        return;
-    adjust_for_objectives(check);
-    check->verdict = change_gate(&check->change);
-    if (check->verdict == VERDICT_UNDECIDED)
-        check->why = why_undecided(check);
+    runs->jobs = check->jobs;
+    baseline_criteria(&check->baseline, runs, &check->criteria);
+    for (uint32_t side = NOW; side < runs->side_count; side++)
+        baseline_round(runs, side);
+    choose_reference(check);
+    const struct change_request request = request_of(check);
+    runs->saved_limits = NULL; /* added seeds have no saved harms */
+    while (check->may_add_seeds && check->before != SAVED_VALUES && !check->model_changed &&
+           change_needs_seeds(&request) && runs_add_seeds(runs))
+        continue;
+    if (runs->added)
+        baseline_check_objectives(check);
+    decide(check);
 }
 
 void baseline_check_retry_undecided(struct baseline_check *check)
 {
     if (is_any_setting_tested_elsewhere(check->runs, NOW, &check->change.unexercised)) {
         change_close(&check->change);
-        baseline_check_judge(check, check->tolerance);
+        decide(check);
     }
-    if (!check->may_add_seeds || check->verdict != VERDICT_UNDECIDED || check->model_changed ||
-        check->runs->side_count <= SAVED_AGAIN)
-        return;
-    uint64_t seeds = change_seeds_for_retry(&check->change);
-    if (seeds > check->runs->done)
-        judge_on_more_seeds(check, seeds);
 }
 
 void baseline_check_objectives(struct baseline_check *check)

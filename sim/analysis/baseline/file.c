@@ -15,9 +15,9 @@
  * so that a reviewer sees what the values are of.
  *
  * Values: for each seed its flags, with a bit for each name in the head's "harms", and its
- * unplanned elections; the simulated time of all; for each table how many rows each seed has; for
- * each metric the values of all rows, seed after seed. Numbers are 7 bits a byte, the lowest first,
- * with bit 7 set when more follow. */
+ * unplanned elections; the simulated time of all; for each group of metrics how many rows each seed
+ * has; for each metric the values of all rows, seed after seed. Numbers are 7 bits a byte, the
+ * lowest first, with bit 7 set when more follow. */
 static const char magic[] = "raftsim-baseline/1\n";
 
 enum { NOT_REACHED = 0, NEVER = 1, FIRST_STEP = 2 };
@@ -67,9 +67,9 @@ static void pack(struct bytes *bytes, const struct runs *runs)
         simulated_ns += facts->simulated_ns;
     }
     add_number(bytes, simulated_ns);
-    for (uint32_t table = 0; table < runs->table_count; table++)
-        for (uint64_t i = 0; i < seeds; i++)
-            add_number(bytes, side->rows[table].runs[i].count);
+    for (uint32_t metric = 0; metric < runs->metric_count; metric++)
+        for (uint64_t i = 0; runs->metrics[metric].group == metric && i < seeds; i++)
+            add_number(bytes, runs_rows(runs, 0, metric, runs->first + i));
     for (uint32_t metric = 0; metric < runs->metric_count; metric++)
         pack_metric(bytes, runs, metric);
 }
@@ -296,36 +296,28 @@ static void unpack_facts(struct source *source, const struct baseline *baseline,
     side->facts[0].simulated_ns = take_number(source);
 }
 
-/* A row of which nothing is known yet. */
-static void add_row(struct runs *runs, uint32_t table, uint64_t seed)
-{
-    double *row = runs_add_row(runs, 0, table, seed);
-    for (uint32_t i = 0; i < runs->tables[table].width; i++)
-        row[i] = NAN;
-}
-
-/* The first `metrics` are in the file, and the tables that they are in. */
+/* The first `metrics` are in the file. */
 static void unpack_rows(struct source *source, struct runs *runs, uint32_t metrics)
 {
-    uint32_t tables = 0;
-    for (uint32_t i = 0; i < metrics; i++)
-        if (tables <= runs->metrics[i].table)
-            tables = runs->metrics[i].table + 1;
-    for (uint32_t table = 0; table < tables; table++)
-        for (uint64_t seed = runs->first; seed <= runs->last; seed++) {
-            uint64_t rows = take_number(source);
-            /* A row has a byte at least: a file that says more of them than it has is damaged. */
-            source->bad = source->bad || rows + runs->sides[0].rows[table].count > source->size;
-            for (uint64_t row = 0; row < rows && !source->bad; row++)
-                add_row(runs, table, seed);
-        }
+    struct values_by_seed *values = runs->sides[0].values;
+    size_t seeds = (size_t)(runs->last - runs->first + 1);
     for (uint32_t i = 0; i < metrics; i++) {
-        const struct asked_metric *metric = &runs->metrics[i];
-        struct side_rows *rows = &runs->sides[0].rows[metric->table];
-        uint32_t width = runs->tables[metric->table].width;
-        for (size_t row = 0; row < rows->count; row++)
-            rows->items[row * width + metric->column] =
-                value_of_code(take_number(source), metric->ref.metric);
+        if (runs->metrics[i].group != i)
+            continue;
+        size_t *starts = values[i].starts = allocate(seeds + 1, sizeof *starts);
+        for (size_t job = 0; job < seeds && !source->bad; job++) {
+            uint64_t rows = take_number(source);
+            /* A row takes at least a byte, and a run has exactly one value of its own metrics. */
+            source->bad |= rows > source->size - starts[job] ||
+                           (runs->metrics[i].ref.metric->kind == METRIC_RUN && rows != 1);
+            starts[job + 1] = starts[job] + (size_t)rows;
+        }
+    }
+    for (uint32_t i = 0; i < metrics && !source->bad; i++) {
+        size_t rows = values[runs->metrics[i].group].starts[seeds];
+        values[i].items = allocate(rows + 1, sizeof *values[i].items);
+        for (size_t row = 0; row < rows; row++)
+            values[i].items[row] = value_of_code(take_number(source), runs->metrics[i].ref.metric);
     }
 }
 

@@ -113,14 +113,16 @@ cJSON *baseline_check_to_json(const struct baseline_check *check)
     cJSON_AddStringToObject(object, "baseline", check->path);
     cJSON_AddStringToObject(object, "saved_by", check->baseline.program);
     tree_add_count(object, "pairs", check->pairs);
-    tree_add_count(object, "added_seeds", check->added_seeds);
+    tree_add_count(object, "added_seeds", check->runs->added);
     cJSON_AddBoolToObject(object, "same_runs", check->same_runs);
     cJSON_AddBoolToObject(object, "held", passed);
     tree_add_text(object, "undecided", check->why);
     baseline_add_harms(object, &change->harms, passed);
     notes_add_json(object, check->given);
+    tree_add_text(object, "upgrade", check->upgrade.count ? text_of(&check->upgrade) : NULL);
     tree_add_text(object, "veto", change->veto.count ? text_of(&change->veto) : NULL);
-    if (passed && (change_has_caveat(change) || objectives_amber_reason(&check->objectives)))
+    if (passed && (change_has_caveat(change) || check->upgrade.count ||
+                   objectives_amber_reason(&check->objectives)))
         cJSON_ReplaceItemInObjectCaseSensitive(object, "light",
                                                cJSON_CreateString(light_name(LIGHT_AMBER)));
     add_untested_settings_json(object, &change->unexercised, NULL);

@@ -37,11 +37,13 @@ void runs_add_side(struct runs *runs, const struct scenario *plan)
     must(runs->side_count < SIDES_MAX);
     struct side *side = &runs->sides[runs->side_count++];
     side->plan = plan;
+    side->values = allocate(METRICS_MAX, sizeof *side->values);
     if (!plan)
         return;
     columns_open(&side->columns, plan);
     side->pool = pool_new(&side->columns);
-    side->pool->omits_starts = true;
+    side->measured = pool_new(&side->columns);
+    side->pool->omits_starts = side->measured->omits_starts = true;
     side->largest = allocate(side->columns.run_count, sizeof *side->largest);
     if (runs->side_count == 1)
         runs->yardstick = plan;
@@ -64,22 +66,36 @@ static bool same_group(const struct metric_ref *a, const struct metric_ref *b)
            a->one_cause == b->one_cause && (!a->one_cause || a->cause == b->cause);
 }
 
+static void close_values(struct values_by_seed *values)
+{
+    free(values->items);
+    free(values->starts);
+}
+
+static void load_values(struct runs *runs, uint32_t metric)
+{
+    for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
+        if (!side->plan)
+            continue;
+        close_values(&side->values[metric]);
+        side->values[metric] =
+            pool_by_seed(side->measured, &runs->metrics[metric].ref, runs->first + side->shift,
+                         (size_t)(runs->last - runs->first + 1));
+    }
+}
+
 uint32_t runs_ask(struct runs *runs, const char *name)
 {
-    struct metric_ref ref;
     for (uint32_t i = 0; i < runs->metric_count; i++)
         if (strcmp(runs->metrics[i].name, name) == 0)
             return i;
-    bool known = metric_resolve(name, &ref, NULL);
-    must(known);
     must(runs->metric_count < METRICS_MAX);
-    uint32_t table = 0;
-    while (table < runs->table_count && !same_group(&runs->tables[table].group, &ref))
-        table++;
-    if (table == runs->table_count)
-        runs->tables[runs->table_count++].group = ref;
-    runs->metrics[runs->metric_count] =
-        (struct asked_metric){copy_text(name), ref, table, runs->tables[table].width++, false};
+    struct asked_metric *asked = &runs->metrics[runs->metric_count];
+    *asked = (struct asked_metric){.name = copy_text(name), .ref = metric_named(name)};
+    while (!same_group(&runs->metrics[asked->group].ref, &asked->ref))
+        asked->group++;
+    if (runs->finished)
+        load_values(runs, runs->metric_count);
     return runs->metric_count++;
 }
 
@@ -319,46 +335,25 @@ void runs_reuse(const struct runs *runs, struct run **worlds, struct run *done,
     run_sides(runs, worlds, (struct seed_job){done->seed - runs->first, done}, result);
 }
 
+/* The seeds that have not run yet. */
+struct batch {
+    struct runs *runs;
+    uint64_t first_job;
+};
+
 static void work(void *context, struct run **worlds, uint64_t job, struct bytes *result)
 {
-    runs_work(context, worlds, job, result);
+    const struct batch *batch = context;
+    runs_work(batch->runs, worlds, batch->first_job + job, result);
 }
 
 /* ---- in the parent ---- */
-
-double *runs_add_row(struct runs *runs, uint32_t side, uint32_t table, uint64_t seed)
-{
-    struct side_rows *rows = &runs->sides[side].rows[table];
-    uint64_t job = seed - runs->first;
-    size_t width = runs->tables[table].width;
-    rows->items =
-        make_room(rows->items, &rows->room, (rows->count + 1) * width, sizeof *rows->items);
-    if (rows->runs[job].count++ == 0)
-        rows->runs[job].first = rows->count;
-    return rows->items + rows->count++ * width;
-}
 
 /* A scenario without topics has none of their metrics. */
 static double value_in(const struct side *side, const double *values, const struct metric_ref *ref)
 {
     uint32_t column = columns_find(&side->columns, ref);
     return column == NO_COLUMN ? (double)NAN : values[column];
-}
-
-/* Adds an outage, or the run itself if that is NULL, to each table that covers it. */
-static void add_to_tables(struct runs *runs, const struct side *side, uint64_t job,
-                          const struct episode_result *outage, const double *values)
-{
-    for (uint32_t table = 0; table < runs->table_count; table++) {
-        const struct metric_ref *group = &runs->tables[table].group;
-        if (group->metric->kind != (outage ? outage->kind : METRIC_RUN) ||
-            (outage && !metric_covers_cause(group, outage->cause)))
-            continue;
-        double *row = runs_add_row(runs, (uint32_t)(side - runs->sides), table, runs->first + job);
-        for (uint32_t i = 0; i < runs->metric_count; i++)
-            if (runs->metrics[i].table == table)
-                row[runs->metrics[i].column] = value_in(side, values, &runs->metrics[i].ref);
-    }
 }
 
 static void take_values(struct runs *runs, struct side *side, uint64_t job,
@@ -369,13 +364,12 @@ static void take_values(struct runs *runs, struct side *side, uint64_t job,
     facts->unplanned = (uint32_t)value_in(side, run->values, &runs->unplanned);
     for (uint32_t i = 0; i < side->columns.run_count; i++)
         side->largest[i] = fmax(side->largest[i], run->values[i]);
-    add_to_tables(runs, side, job, NULL, run->values);
+    pool_add(side->measured, run);
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
         facts->deposed += one->kind == METRIC_PARTITION
                               ? is_deposed_in_partition(one->cause)
                               : one->cause != CAUSE_START && is_deposed(one->cause, one->outcome);
         facts->leaderless |= one->open;
-        add_to_tables(runs, side, job, one, one->values);
     }
 }
 
@@ -449,13 +443,16 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)
 
 static bool take(void *context, uint64_t job, const struct bytes *result)
 {
-    runs_take(context, job, result);
+    const struct batch *batch = context;
+    runs_take(batch->runs, batch->first_job + job, result);
     return true;
 }
 
 static void lose(void *context, uint64_t job, const char *why)
 {
-    struct runs *runs = context;
+    const struct batch *batch = context;
+    struct runs *runs = batch->runs;
+    job += batch->first_job;
     if (runs->lost++ == 0 || runs->first + job < runs->lost_seed) {
         runs->lost_seed = runs->first + job;
         snprintf(runs->lost_why, sizeof runs->lost_why, "%s", why);
@@ -470,34 +467,68 @@ void runs_prepare(struct runs *runs)
     for (uint32_t i = 0; i < runs->side_count; i++) {
         struct side *side = &runs->sides[i];
         side->facts = allocate(seeds, sizeof *side->facts);
-        side->rows = allocate(runs->table_count, sizeof *side->rows);
-        for (uint32_t table = 0; table < runs->table_count; table++)
-            side->rows[table].runs = allocate(seeds, sizeof *side->rows[table].runs);
+        for (uint32_t metric = 0; side->plan && metric < runs->metric_count; metric++)
+            side->measured->omits_starts &= !metric_is_of_starts(&runs->metrics[metric].ref);
+    }
+}
+
+void runs_finish(struct runs *runs)
+{
+    runs->finished = true;
+    for (uint32_t metric = 0; metric < runs->metric_count; metric++)
+        load_values(runs, metric);
+    for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
+        if (side->plan)
+            side->pool->objectives.look = runs->look;
+        if (!runs->with_results)
+            continue;
+        side->curves = side->curves ? side->curves : allocate(1, sizeof *side->curves);
+        side->results = results_of_pool(side->pool, side->curves);
     }
 }
 
 void runs_execute(struct runs *runs, uint32_t jobs, const char *what)
 {
+    struct batch batch = {runs, runs->done};
     runs_prepare(runs);
     runs->jobs = jobs;
-    batch_run(&(struct job_batch){what, runs->last - runs->first + 1, jobs, runs, .work = work,
-                                  .take = take, .lost = lose});
-    for (uint32_t i = 0; runs->with_results && i < runs->side_count; i++) {
-        struct side *side = &runs->sides[i];
-        side->curves = allocate(1, sizeof *side->curves);
-        side->results = results_of_pool(side->pool, side->curves);
+    batch_run(&(struct job_batch){what, runs->last - runs->first + 1 - runs->done, jobs, &batch,
+                                  .work = work, .take = take, .lost = lose});
+    runs_finish(runs);
+}
+
+bool runs_add_seeds(struct runs *runs)
+{
+    uint64_t before = runs->last - runs->first + 1, seeds = seeds_after_look(before, runs->look);
+    if (!seeds || runs->done < before || seeds > INT64_MAX - runs->first)
+        return false;
+    for (struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
+        side->facts =
+            make_room(side->facts, &(size_t){(size_t)before}, (size_t)seeds, sizeof *side->facts);
+        for (uint64_t job = before; job < seeds; job++)
+            side->facts[job] = (struct run_facts){.done = !side->plan};
     }
+    runs->last = runs->first + seeds - 1;
+    runs->added += seeds - before;
+    runs->look++;
+    runs_execute(runs, runs->jobs, "more seeds");
+    return runs->done == seeds;
+}
+
+bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side)
+{
+    const struct objective_answers answers = objectives_judge(&runs->sides[side].pool->objectives);
+    return objectives_need_seeds(&answers);
 }
 
 void runs_close(struct runs *runs)
 {
     for (uint32_t i = 0; i < runs->side_count; i++) {
         struct side *side = &runs->sides[i];
-        for (uint32_t table = 0; side->rows && table < runs->table_count; table++) {
-            free(side->rows[table].items);
-            free(side->rows[table].runs);
-        }
-        free(side->rows);
+        for (uint32_t metric = 0; metric < runs->metric_count; metric++)
+            close_values(&side->values[metric]);
+        free(side->values);
+        pool_free(side->measured);
         free(side->facts);
         free(side->curves);
         free(side->largest);
@@ -541,17 +572,19 @@ bool runs_has(const struct runs *runs, uint64_t seed)
 
 uint32_t runs_rows(const struct runs *runs, uint32_t side, uint32_t metric, uint64_t seed)
 {
-    uint32_t table = runs->metrics[metric].table;
-    return runs->sides[side].rows[table].runs[seed - runs->first].count;
+    const size_t *starts = runs->sides[side].values[runs->metrics[metric].group].starts;
+    must(runs->sides[side].plan || seed <= runs->last - runs->added);
+    return starts ? (uint32_t)(starts[seed - runs->first + 1] - starts[seed - runs->first]) : 0;
 }
 
 double runs_value(const struct runs *runs, uint32_t side, uint32_t metric, uint64_t seed,
                   uint32_t row)
 {
-    const struct asked_metric *asked = &runs->metrics[metric];
-    const struct side_rows *rows = &runs->sides[side].rows[asked->table];
-    size_t at = rows->runs[seed - runs->first].first + row;
-    return rows->items[at * runs->tables[asked->table].width + asked->column];
+    const struct values_by_seed *values = runs->sides[side].values;
+    if (!values[metric].items) /* a given side may lack the metric */
+        return NAN;
+    return values[metric]
+        .items[values[runs->metrics[metric].group].starts[seed - runs->first] + row];
 }
 
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
@@ -561,11 +594,18 @@ struct objective_answers runs_objectives(struct runs *runs, uint32_t side)
     return answers;
 }
 
+void runs_decide_objectives(struct runs *runs, uint32_t jobs)
+{
+    runs_execute(runs, jobs, "seeds for the objectives");
+    while (runs_objectives_need_seeds(runs, 0) && runs_add_seeds(runs))
+        continue;
+}
+
 struct objective_answers objectives_test(const struct scenario *plan, uint32_t jobs)
 {
     struct runs *runs = allocate(1, sizeof *runs);
     runs_open_as_test(runs, plan);
-    runs_execute(runs, jobs, "seeds for the objectives");
+    runs_decide_objectives(runs, jobs);
     struct objective_answers answers = runs_objectives(runs, 0);
     runs_close(runs);
     free(runs);

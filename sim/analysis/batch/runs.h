@@ -10,32 +10,13 @@
 #include "sim/show/document.h"
 #include "sim/show/tally.h"
 
-enum { METRICS_MAX = 128 };
+enum { METRICS_MAX = 512 };
 
-/* Where a metric's values are: metrics about the same episodes share their rows. */
 struct asked_metric {
     char *name;
     struct metric_ref ref;
-    uint32_t table, column;
-    bool compared; /* it is of episodes, and a verdict rests on it */
-};
-
-/* The rows of one run: an episode each, in the order of time; of a whole run it is one row. */
-struct run_rows {
-    size_t first;
-    uint32_t count;
-};
-
-/* The rows of all runs of one side. */
-struct side_rows {
-    double *items; /* NaN: not reached, INFINITY: an episode that has not ended */
-    size_t count, room;
-    struct run_rows *runs; /* [seed - first] */
-};
-
-struct table {
-    struct metric_ref group; /* metrics with the same kind, startup and cause are in it */
-    uint32_t width;
+    uint32_t group; /* the position of the first metric that is about the same runs or outages */
+    bool compared;  /* it is of episodes, and a verdict rests on it */
 };
 
 /* How much of a harm a run has, also if that is too little to be one. Higher is worse. */
@@ -97,11 +78,12 @@ struct run_listener {
 struct side {
     const struct scenario *plan; /* NULL: it is not run, its values are given */
     struct columns columns;
-    uint64_t shift;          /* it runs seed + shift where the others run seed */
-    struct run_facts *facts; /* [seed - first] */
-    struct side_rows *rows;  /* [table] */
-    uint64_t hash;           /* of all its runs */
-    double *largest;         /* [columns.run_count]: of all its runs; at least 0 */
+    uint64_t shift;                /* it runs seed + shift where the others run seed */
+    struct run_facts *facts;       /* [seed - first] */
+    struct pool *measured;         /* the runs as the yardstick measures them */
+    struct values_by_seed *values; /* [METRICS_MAX]: the asked metrics, from `measured` or given */
+    uint64_t hash;                 /* of all its runs */
+    double *largest;               /* [columns.run_count]: of all its runs; at least 0 */
     uint32_t lacks; /* of a given side: harms that it has no record of; bit HARM_COUNT: `missed` */
     uint64_t broken_seed; /* the least with the verdict SAFETY, if `rule` is not empty */
     char rule[64];        /* that it broke */
@@ -116,8 +98,11 @@ struct side {
 
 struct runs {
     uint64_t first, last;
-    uint64_t done; /* seeds that every side has run: seeds[0 .. done) */
-    uint64_t lost; /* at which raftsim itself ended */
+    uint64_t done;  /* seeds that every side has run: seeds[0 .. done) */
+    uint64_t added; /* seeds that runs_add_seeds added */
+    uint32_t look;  /* how often it did */
+    bool finished;  /* the values of asked metrics can be read */
+    uint64_t lost;  /* at which raftsim itself ended */
     uint64_t lost_seed;
     char lost_why[48];
     uint32_t jobs; /* the workers that ran them, and that may work on their results */
@@ -132,10 +117,9 @@ struct runs {
     /* runs_execute adds up the three results of each side. They are those of `raftsim sweep`, so
      * they are measured without the yardstick. */
     bool with_results;
-    uint32_t side_count, metric_count, table_count;
+    uint32_t side_count, metric_count;
     struct side sides[SIDES_MAX];
     struct asked_metric metrics[METRICS_MAX];
-    struct table tables[METRICS_MAX];
     struct metric_ref failed_terms, unplanned, harm_metrics[HARM_COUNT];
     struct unpacking unpacking;
 };
@@ -147,18 +131,18 @@ void runs_open(struct runs *runs, uint64_t first, uint64_t last);
 void runs_add_side(struct runs *runs, const struct scenario *plan);
 /* Opens runs of one side, on the seeds with which `raftsim test` judges its objectives. */
 void runs_open_as_test(struct runs *runs, const struct scenario *plan);
-/* Room for the results of all sides, when all was asked for; runs_execute sees to it. */
+/* Room for the results of all sides; runs_execute sees to it. */
 void runs_prepare(struct runs *runs);
-/* A row of a run of a given side, to be filled: the metrics of `table`. Rows of a run come
- * together.
- */
-double *runs_add_row(struct runs *runs, uint32_t side, uint32_t table, uint64_t seed);
-/* Asks for a metric, once; returns its position in `metrics`. The name must be known. */
+/* Asks for a metric, before or after the runs; returns its position in `metrics`. The name must be
+ * known. */
 uint32_t runs_ask(struct runs *runs, const char *name);
 /* Notes that a verdict rests on that metric. */
 void runs_note_compared(struct runs *runs, uint32_t metric);
 /* Runs all seeds; 0 jobs: one for each processor. `what` names them in the line of progress. */
 void runs_execute(struct runs *runs, uint32_t jobs, const char *what);
+/* Runs further seeds by the rule of seeds_after_look. Returns false if the cap is reached, or if a
+ * run is missing. A given side has no values for them. */
+bool runs_add_seeds(struct runs *runs);
 void runs_close(struct runs *runs);
 
 /* The two halves of runs_execute, for callers with workers of their own. In a worker: runs seed
@@ -172,6 +156,12 @@ struct bytes runs_reused_columns(const struct bytes *result);
 /* In the parent, after runs_prepare. */
 void runs_take(struct runs *runs, uint64_t job, const struct bytes *result);
 
+/* After the last runs_take: makes the values readable. */
+void runs_finish(struct runs *runs);
+/* Returns true if more seeds may decide an objective of that side. */
+bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side);
+/* Runs the seeds of a single side, and adds seeds for as long as that is so. */
+void runs_decide_objectives(struct runs *runs, uint32_t jobs);
 /* Judges a side's objectives after the runs. This may estimate needless elections. */
 struct objective_answers runs_objectives(struct runs *runs, uint32_t side);
 /* The same from runs of its own, as `raftsim test` judges them. */

@@ -86,7 +86,7 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
     return vanished;
 }
 
-/* Sets the overall rating of B (the changed scenario) to the worse of its ratings for harms and for
+/* Rates B (the changed scenario) by the worse of its ratings for harms and for
  * metrics. Avoiding a harm can then improve the rating:
  * - MIXED if B worsens one harm but reduces a more serious one.
  * - BETTER if B significantly reduces a harm and has it in at most half as many runs, even if B is
@@ -94,38 +94,36 @@ static uint32_t vanished_harms(const struct harm_comparison *harms)
  * - MIXED if B is slower, but has a smaller significant reduction of a harm, or avoids a rare harm.
  * The last two rules do not apply if B worsens a harm, breaks safety or leaves more outages
  * unfinished, or if a metric given with --metric decided the rating. */
-static void adjust_for_harms(struct change_verdict *verdict)
+static enum rating weigh_harms(struct change_verdict *verdict)
 {
     const struct comparison *deciding = verdict->deciding;
     const struct harm_comparison *harms = &verdict->harms;
     uint32_t lessened = reduced_harms(harms);
-    verdict->rating = rating_worst(harms->verdict, verdict->of_criteria);
-    if (harms->verdict == RATING_WORSE && lessened) {
+    if (harms->verdict == RATING_WORSE) {
         uint32_t added = harms_headline_row(harms);
         uint32_t first = harms_most_serious(lessened | 1U << added, harms->outweighed);
-        if (first != added) {
-            verdict->rating = RATING_MIXED;
-            verdict->reason = REASON_TRADED_HARMS;
-            verdict->avoided = 1U << first;
-        }
+        if (first == added)
+            return RATING_WORSE;
+        verdict->reason = REASON_TRADED_HARMS;
+        verdict->avoided = 1U << first;
+        return RATING_MIXED;
     }
-    if (harms->verdict == RATING_WORSE || !deciding->tolerance.title ||
-        deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
+    enum rating rating = rating_worst(harms->verdict, verdict->of_criteria);
+    if (!deciding->tolerance.title || deciding->rates[RATE_BROKEN].sides[1].hits > 0 ||
         deciding->rates[RATE_UNENDED].sure == RATING_WORSE)
-        return;
-    if (is_any_harm_halved(harms, lessened)) {
-        verdict->rating = RATING_BETTER;
-    } else if (verdict->rating == RATING_WORSE) {
+        return rating;
+    if (is_any_harm_halved(harms, lessened))
+        return RATING_BETTER;
+    if (rating == RATING_WORSE)
         verdict->avoided = lessened ? lessened : vanished_harms(harms);
-        verdict->rating = verdict->avoided ? RATING_MIXED : RATING_WORSE;
-    }
+    return verdict->avoided ? RATING_MIXED : rating;
 }
 
-/* Revises the verdict if B (the changed scenario) stores a write on fewer or more replicas than A
+/* Revises the rating if B (the changed scenario) stores a write on fewer or more replicas than A
  * (the original scenario) before acknowledging it. Fewer replicas risk data, so B is then at best a
  * trade-off (RATING_MIXED). A producer with acks=0 never waits, so its shorter waits do not count
  * as a gain. */
-static void adjust_for_acks(struct change_verdict *verdict)
+static enum rating weigh_acks(struct change_verdict *verdict, enum rating rest)
 {
     static const char *const words[] = {
         [ACK_BY_LAST_REPLICA] = "acknowledged with only one replica in sync",
@@ -135,16 +133,10 @@ static void adjust_for_acks(struct change_verdict *verdict)
         [ACK_NEVER] = "sent without any acknowledgement"};
     const struct harm_comparison *harms = &verdict->harms;
     bool weaker = harms->acks.rating != RATING_BETTER;
-    enum rating rest = verdict->rating;
     if (harms->acks.rating == RATING_SAME || harms->rows[HARM_data_lost].rating == RATING_WORSE ||
         harms->rows[HARM_safety].runs[1] || (verdict->reason && rest != RATING_BETTER) ||
         (weaker ? harms->verdict == RATING_WORSE : rest != RATING_WORSE && rest != RATING_SAME))
-        return;
-    bool gains = (rest == RATING_BETTER || rest == RATING_MIXED) && harms->ack_risk[1] != ACK_NEVER;
-    if (weaker)
-        verdict->rating = gains ? RATING_MIXED : rating_worst(rest, harms->acks.rating);
-    else
-        verdict->rating = rest == RATING_WORSE ? RATING_MIXED : RATING_BETTER;
+        return rest;
     verdict->reason = REASON_COPIES;
     text_clear(&verdict->reason_words);
     text_add(&verdict->reason_words, "acknowledgements are %s in %s",
@@ -153,52 +145,70 @@ static void adjust_for_acks(struct change_verdict *verdict)
     if (harms->ack_risk[weaker] > harms->ack_risk[!weaker])
         text_add(&verdict->reason_words, ": records are %s %s", weaker ? "now" : "no longer",
                  words[harms->ack_risk[weaker]]);
+    if (!weaker)
+        return rest == RATING_WORSE ? RATING_MIXED : RATING_BETTER;
+    bool gains = (rest == RATING_BETTER || rest == RATING_MIXED) && harms->ack_risk[1] != ACK_NEVER;
+    return gains ? RATING_MIXED : rating_worst(rest, harms->acks.rating);
 }
 
-/* Rates scenario `after` against `before` by harms and metrics, then adjusts the rating for a
- * timeout that is too short and for changed acknowledgements. */
-static struct change_verdict judge_harms_and_metrics(const struct runs *runs,
-                                                     const struct criteria *criteria,
-                                                     uint32_t before, uint32_t after,
-                                                     double tolerance)
+/* Returns the rating, once harms and metrics are compared. Later steps take precedence. */
+static enum rating rate_change(struct change_verdict *verdict, const struct change_request *request)
 {
-    const struct scenario *const plans[2] = {runs->sides[before].plan, runs->sides[after].plan};
-    struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
-    compare_all_metrics(&verdict, criteria, tolerance);
-    adjust_for_harms(&verdict);
-    if (plans[0] && before != after)
-        downgrade_if_timeout_too_short(&verdict, plans);
-    adjust_for_acks(&verdict);
-    return verdict;
-}
-
-struct change_verdict judge_change_under_fault(const struct runs *runs,
-                                               const struct criteria *criteria, uint32_t before,
-                                               uint32_t after, double tolerance)
-{
-    const struct scenario *first = runs->sides[before].plan;
-    struct change_verdict verdict =
-        judge_harms_and_metrics(runs, criteria, before, after, tolerance);
-    if (first && before != after) {
-        const struct harm_change *undecided = &verdict.harms.undecided;
-        verdict.undecided = undecided->rating == RATING_UNSURE || undecided->runs[1] == runs->done;
-        weigh_timeout_risk(&verdict, first, runs->sides[after].plan);
+    const struct runs *runs = request->runs;
+    const struct scenario *const plans[2] = {runs->sides[request->before].plan,
+                                             runs->sides[request->after].plan};
+    enum change_depth depth =
+        plans[0] && request->before != request->after ? request->depth : JUDGE_RUNS;
+    enum rating rating = weigh_harms(verdict);
+    if (depth >= JUDGE_MARGINS)
+        rating = weigh_timeout_margin(verdict, rating, plans);
+    rating = weigh_acks(verdict, rating);
+    if (depth >= JUDGE_RISKS) {
+        const struct harm_change *undecided = &verdict->harms.undecided;
+        verdict->undecided = undecided->rating == RATING_UNSURE || undecided->runs[1] == runs->done;
+        rating = weigh_timeout_risk(verdict, rating, plans[0], plans[1]);
     }
-    if (verdict.undecided)
-        verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
+    if (depth >= JUDGE_SETTINGS)
+        verdict->unexercised = find_untested_settings(runs, request->before, request->after);
+    if (verdict->undecided || verdict->unexercised.count)
+        rating = rating_worst(rating, RATING_UNSURE);
+    return request->objectives[0]
+               ? weigh_objectives(verdict, rating, request->objectives[0], request->objectives[1])
+               : rating;
+}
+
+struct change_verdict judge_change(const struct change_request *request)
+{
+    struct change_verdict verdict = {
+        .harms = harms_compare(request->runs, request->before, request->after, request->tolerance)};
+    compare_all_metrics(&verdict, request->criteria, request->tolerance);
+    verdict.rating = rate_change(&verdict, request);
     return verdict;
 }
 
-struct change_verdict judge_change(const struct runs *runs, const struct criteria *criteria,
-                                   uint32_t before, uint32_t after, double tolerance)
+/* Returns true if chance alone keeps the harms or a time from being rated. */
+static bool lacks_only_seeds(const struct change_verdict *verdict)
 {
-    struct change_verdict verdict =
-        judge_change_under_fault(runs, criteria, before, after, tolerance);
-    if (runs->sides[before].plan && before != after)
-        verdict.unexercised = find_untested_settings(runs, before, after);
-    if (verdict.unexercised.count)
-        verdict.rating = rating_worst(verdict.rating, RATING_UNSURE);
-    return verdict;
+    const struct harm_comparison *harms = &verdict->harms;
+    if (verdict->rating != RATING_UNSURE || harms->undecided.rating == RATING_UNSURE)
+        return false;
+    if (harms->verdict == RATING_UNSURE)
+        return !harms->rows[harms_headline_row(harms)].unseen;
+    return verdict->deciding->seeds_needed || harms->acks.rating == RATING_UNSURE;
+}
+
+bool change_needs_seeds(const struct change_request *request)
+{
+    const struct runs *runs = request->runs;
+    if (runs_verdict(runs, request->after) != VERDICT_PASS)
+        return false;
+    struct change_verdict verdict = judge_change(
+        &(struct change_request){runs, request->criteria, request->before, request->after,
+                                 request->tolerance, .depth = JUDGE_RUNS});
+    bool needed = lacks_only_seeds(&verdict) || (verdict.rating != RATING_WORSE &&
+                                                 runs_objectives_need_seeds(runs, request->after));
+    change_close(&verdict);
+    return needed;
 }
 
 /* Runs the original scenario, plans[0], and the changed one, plans[1], and compares them. */
@@ -212,23 +222,12 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
     runs_add_side(runs, plans[0]);
     if (plans[1] != plans[0])
         runs_add_side(runs, plans[1]);
-    criteria_add_defaults(&criteria, runs);
     runs_execute(runs, jobs, "seeds with and without a change");
-    criteria_choose_printed(&criteria, runs);
+    criteria_add_defaults(&criteria, runs, leading_causes_of(runs->sides));
     runs->sides[0].lacks = 1U << ROW_MISSED;
-    trial->verdict = judge_harms_and_metrics(runs, &criteria, 0, runs->side_count - 1, tolerance);
+    trial->verdict = judge_change(&(struct change_request){runs, &criteria, 0, runs->side_count - 1,
+                                                           tolerance, .depth = JUDGE_MARGINS});
     return trial;
-}
-
-struct change_verdict judge_study_combinations(const struct runs *runs,
-                                               const struct criteria *criteria, uint32_t before,
-                                               uint32_t after, double tolerance)
-{
-    struct change_verdict verdict = {.harms = harms_compare(runs, before, after, tolerance)};
-    compare_all_metrics(&verdict, criteria, tolerance);
-    adjust_for_harms(&verdict);
-    adjust_for_acks(&verdict);
-    return verdict;
 }
 
 void change_trial_free(struct change_trial *trial)
@@ -258,23 +257,6 @@ enum verdict change_gate(const struct change_verdict *verdict)
     if (change_is_unsafe_and_slower(verdict))
         return VERDICT_UNDECIDED;
     return pass_if_only_issue_is_timeout(verdict, gate_verdict_for(verdict->rating));
-}
-
-uint64_t change_seeds_for_retry(const struct change_verdict *verdict)
-{
-    /* Ask for twice the estimated number of seeds, because the estimate itself suffices only about
-     * half of the time. */
-    enum { TIMES_MAX = 10, SEEDS_MAX = 10000 };
-    const struct runs *runs = verdict->harms.runs;
-    if (verdict->rating != RATING_UNSURE || verdict->undecided || verdict->unexercised.count ||
-        verdict->harms.verdict == RATING_UNSURE || verdict->reason)
-        return 0;
-    uint64_t needed = 0;
-    for (uint32_t i = 0; i < verdict->count; i++)
-        needed = max_u64(needed, verdict->comparisons[i].seeds_needed);
-    uint64_t most = min_u64(min_u64(TIMES_MAX * runs->done, SEEDS_MAX), UINT64_MAX - runs->first);
-    return verdict->deciding->seeds_needed <= most && runs->done < most ? min_u64(2 * needed, most)
-                                                                        : 0;
 }
 
 bool change_has_caveat(const struct change_verdict *verdict)

@@ -52,20 +52,25 @@ struct change_verdict {
     struct text veto;
 };
 
-/* Compares the finished runs of scenario `after` with those of `before`, which may be values
- * saved in a baseline. `tolerance` is a fraction. */
-struct change_verdict judge_change(const struct runs *runs, const struct criteria *criteria,
-                                   uint32_t before, uint32_t after, double tolerance);
-/* Like judge_change, but does not look for changed settings that no run tested. `compare --preset`
- * calls this function once per standard fault, and looks for those settings across all faults. */
-struct change_verdict judge_change_under_fault(const struct runs *runs,
-                                               const struct criteria *criteria, uint32_t before,
-                                               uint32_t after, double tolerance);
-/* Revises a verdict if an objective is met by only one of the two scenarios. Newly missing an
- * objective normally makes the change WORSE, and newly meeting all objectives makes it BETTER. Only
- * safety, data loss and changed acknowledgements matter more than objectives. */
-void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
-                             const struct objective_answers *after);
+/* How far a judgement goes. Each level includes those before it. */
+enum change_depth {
+    JUDGE_RUNS,    /* harms, times and acknowledgements, as between the rows of a study */
+    JUDGE_MARGINS, /* whether the faster side's timeouts are too short */
+    JUDGE_RISKS,   /* undecided runs and needless elections */
+    JUDGE_SETTINGS /* changed settings that no run tested */
+};
+
+struct change_request {
+    const struct runs *runs; /* finished */
+    const struct criteria *criteria;
+    uint32_t before, after; /* sides; `before` may be values saved in a baseline */
+    double tolerance;       /* a fraction */
+    enum change_depth depth;
+    const struct objective_answers *objectives[2]; /* of both sides, or NULL to ignore them */
+};
+struct change_verdict judge_change(const struct change_request *request);
+/* Returns true if more seeds may decide a comparison or an objective that these runs leave open. */
+bool change_needs_seeds(const struct change_request *request);
 /* Appends "objectives=JSON", where JSON is this scenario's objectives. Applying that text to
  * another scenario, as --set does, gives it the same objectives. `scenario` must have
  * objectives. */
@@ -75,9 +80,6 @@ void add_objectives_as_setting(const struct scenario *scenario, struct text *set
  * change_is_unsafe_and_slower and pass_if_only_issue_is_timeout make exceptions. A warning about a
  * risky shorter timeout does not by itself fail the gate. */
 enum verdict change_gate(const struct change_verdict *verdict);
-/* Returns the number of seeds with which an undecided gate should retry, or 0 if no affordable
- * number would help. */
-uint64_t change_seeds_for_retry(const struct change_verdict *verdict);
 /* Returns true if B (the changed scenario) breaks safety, though not significantly more often than
  * A (the original scenario), and is also slower. A run that breaks safety ends early, so a faster B
  * would prove nothing, but a slower B must not pass. */
@@ -100,24 +102,25 @@ struct change_trial *run_change_trial(const struct scenario *const plans[2], uin
                                       uint64_t seeds, uint32_t jobs, double tolerance);
 void change_trial_free(struct change_trial *trial);
 
-/* Compares two combinations of parameter values in a --matrix study by their harms and metrics. It
- * does not check whether a shorter timeout is risky, or look for changed settings that no run
- * tested. */
-struct change_verdict judge_study_combinations(const struct runs *runs,
-                                               const struct criteria *criteria, uint32_t before,
-                                               uint32_t after, double tolerance);
-
 /* ---- veto.c: timeouts that are so short that healthy leaders are replaced ---- */
 
-/* Makes the verdict MIXED if the faster scenario's timeouts are too short. */
-void downgrade_if_timeout_too_short(struct change_verdict *verdict,
-                                    const struct scenario *const plans[2]);
-/* If `after` shortens a timeout and that is too risky (batch/shorter.h), stores the explanation in
- * `verdict->veto`. Also compares how often both scenarios replace a healthy leader. The verdict
- * becomes WORSE if that rate rises above needless_limit, and can become BETTER if a rate that was
- * too high falls. */
-void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
-                        const struct scenario *after);
+/* These steps of judge_change take the rating so far, note their reason in `verdict`, and return
+ * the new rating. */
+
+/* MIXED if the faster scenario's timeouts are too short. */
+enum rating weigh_timeout_margin(struct change_verdict *verdict, enum rating rating,
+                                 const struct scenario *const plans[2]);
+/* If `after` shortens a timeout and that is too risky (batch/shorter.h), explains why in
+ * `verdict->veto`. WORSE if the rate of needless elections rises above needless_limit. It can be
+ * BETTER if a rate that was too high falls. */
+enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating rating,
+                               const struct scenario *before, const struct scenario *after);
+/* In objectives.c. Newly missing an objective is normally WORSE, and newly meeting all is BETTER.
+ * Only safety, data loss and changed acknowledgements matter more. */
+enum rating weigh_objectives(struct change_verdict *verdict, enum rating rating,
+                             const struct objective_answers *before,
+                             const struct objective_answers *after);
+
 /* Returns the words that replace "B IS BETTER" if the changed scenario is faster but its shorter
  * timeout is too risky to recommend. */
 const char *risky_timeout_headline(const struct change_verdict *verdict);

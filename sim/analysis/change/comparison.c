@@ -49,7 +49,23 @@ static enum rating rating_by_swaps(const struct comparison *c, const struct chan
                : swap_quantile(c->samples, clusters_of(c), &compare_quantiles[row], &rarity));
 }
 
-static void judge(const struct comparison *c, struct change *change, struct confidence strict)
+/* Returns how often one test may take chance for a change, so that all statistics of all criteria
+ * together do so in at most 0.5 % of first looks (Bonferroni). */
+static double corrected_tail(const struct comparison *c)
+{
+    return tail_at_look(TAIL_99, c->runs->look) / (CHANGES * (c->tolerance.rivals + 1));
+}
+
+/* Stretches an interval that leaves out `from` on each side to one that leaves out `to`. */
+static struct confidence stretched(struct confidence bounds, double centre, double from, double to)
+{
+    double factor = normal_deviations(to) / normal_deviations(from);
+    return (struct confidence){centre - factor * (centre - bounds.low),
+                               centre + factor * (bounds.high - centre)};
+}
+
+static void judge(const struct comparison *c, struct change *change, struct confidence strict,
+                  struct confidence corrected)
 {
     change->rating = change->bounded ? rating_of(c, change->paired) : RATING_SAME;
     change->sure = change->bounded ? rating_of(c, strict) : RATING_SAME;
@@ -62,6 +78,10 @@ static void judge(const struct comparison *c, struct change *change, struct conf
     double smaller = fmin(fabs(base->a.number), fabs(base->b.number));
     double most = fmax(isfinite(smaller) ? share * smaller : 0, c->tolerance.least_ms);
     change->judged = most > 0 && fabs(change->gap.number) <= most ? RATING_SAME : change->sure;
+    if (!has_other_seeds(c) && change->judged != rating_of(c, corrected)) {
+        change->suspect = change->judged == RATING_WORSE;
+        change->judged = RATING_SAME;
+    }
 }
 
 static struct value finite(double number)
@@ -99,7 +119,8 @@ static void find_quantiles(struct comparison *c)
                                   .bounded = gaps[i].bounded && isfinite(b - a),
                                   .paired = gaps[i].paired,
                                   .apart = gaps[i].apart};
-        judge(c, change, gaps[i].strict);
+        judge(c, change, gaps[i].strict,
+              stretched(gaps[i].strict, b - a, TAIL_99, corrected_tail(c)));
     }
 }
 
@@ -142,7 +163,8 @@ static void find_mean(struct comparison *c)
     double half = t * sqrt(scale * paired), half_apart = t * sqrt(scale * apart);
     mean->paired = (struct confidence){b - a - half, b - a + half};
     mean->apart = (struct confidence){b - a - half_apart, b - a + half_apart};
-    judge(c, mean, (struct confidence){b - a - STRICTER * half, b - a + STRICTER * half});
+    judge(c, mean, (struct confidence){b - a - STRICTER * half, b - a + STRICTER * half},
+          stretched(mean->paired, b - a, TAIL_95, corrected_tail(c)));
     free(pulls);
     free(others);
 }
@@ -154,7 +176,7 @@ static void find_seed_change(struct comparison *c)
     double *seeds = c->seed_gaps;
     size_t count = c->seed_gap_count;
     struct change *change = &c->changes[CHANGE_SEED];
-    struct ranks ranks, strict;
+    struct ranks ranks, strict, corrected;
     *change = (struct change){.name = "per-seed change, median"};
     statistics_sort(seeds, count);
     if (count > 0)
@@ -164,7 +186,10 @@ static void find_seed_change(struct comparison *c)
     if (!change->bounded)
         return;
     change->paired = (struct confidence){seeds[ranks.low - 1], seeds[ranks.high - 1]};
-    judge(c, change, (struct confidence){seeds[strict.low - 1], seeds[strict.high - 1]});
+    if (!quantile_ranks(count, 1, 2, corrected_tail(c), &corrected))
+        corrected = (struct ranks){1, count}; /* so few seeds must all agree */
+    judge(c, change, (struct confidence){seeds[strict.low - 1], seeds[strict.high - 1]},
+          (struct confidence){seeds[corrected.low - 1], seeds[corrected.high - 1]});
 }
 
 /* ---- rates ---- */
@@ -203,7 +228,8 @@ void compare_rates(struct comparison *c)
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
         rate->of = i == RATE_TERMS ? "episodes" : "runs";
-        rate->sure = sign_test(rate, has_other_seeds(c) ? rarity.tail : TAIL_99);
+        rate->sure = sign_test(rate, has_other_seeds(c) ? rarity.tail
+                                                        : tail_at_look(TAIL_99, c->runs->look));
     }
     /* Saved values do not include what these two are counted from. */
     if (!c->runs->sides[c->sides[0]].plan && c->runs->sides[c->sides[1]].plan)
@@ -267,7 +293,11 @@ static double seeds_to_settle(const struct comparison *c, const struct change *c
     double margin = fmax(compare_margin(c) * smaller, c->tolerance.least_ms);
     if (!change->bounded)
         return fmax(2 * seeds, 2 * BOOTSTRAP_CLUSTERS_LEAST);
-    if (fmax(-change->paired.low, change->paired.high) <= margin)
+    const struct confidence bounds = stretched(change->paired, change->gap.number, TAIL_95,
+                                               tail_at_look(TAIL_95, c->runs->look));
+    /* With a tolerance, it is enough to rule out a loss. */
+    bool may_fall = c->tolerance.share > 0 && c->worse == WORSE_HIGHER;
+    if (bounds.high <= margin && (may_fall || -bounds.low <= margin))
         return 0;
     double gap = fabs(change->gap.number);
     double half = (change->paired.high - change->paired.low) / 2;
@@ -300,7 +330,7 @@ static void require_evidence(struct comparison *c, const struct comparison *valu
     static const int typical[] = {CHANGE_P50, CHANGE_MEAN};
     const struct change *median = &values->changes[CHANGE_P50];
     if ((c->verdict != RATING_SAME && c->verdict != RATING_UNSURE) ||
-        isinf(values->tolerance.least_ms))
+        isinf(values->tolerance.least_ms) || c->tolerance.secondary)
         return;
     bool named_in_vain = values == c && !c->tolerance.title && c->pairs == 0;
     if (median->a.known != median->b.known || named_in_vain)
@@ -322,6 +352,21 @@ static void require_evidence(struct comparison *c, const struct comparison *valu
     }
 }
 
+/* A loss that may be one of many chance findings neither passes nor fails, but needs more seeds. */
+static void doubt_suspects(struct comparison *c, const struct comparison *values)
+{
+    for (int row = CHANGE_P50; row <= CHANGE_MEAN; row++) {
+        const struct change *change = &values->changes[row];
+        if (!change->suspect || c->verdict != RATING_SAME)
+            continue;
+        c->verdict = RATING_UNSURE;
+        c->unsettled = *change;
+        c->unsettled_outages = values != c;
+        c->seeds_needed = rounded_up(2 * (double)c->seeds);
+        note_size(c, RATING_WORSE, fabs(change->gap.number));
+    }
+}
+
 /* ---- all of it ---- */
 
 /* Time in outages overrules the times of elections: it has a value in every run, also where the old
@@ -331,7 +376,7 @@ static void judge_outages(struct comparison *c)
 {
     struct comparison outages;
     enum rating sure = RATING_SAME;
-    if (!c->has_phases || !compare_outages(&outages, c))
+    if (!c->has_phases || c->tolerance.secondary || !compare_outages(&outages, c))
         return;
     find_quantiles(&outages);
     find_mean(&outages);
@@ -348,6 +393,7 @@ static void judge_outages(struct comparison *c)
     for (int i = CHANGE_P50; i <= CHANGE_MEAN; i++)
         note_size(c, outages.changes[i].judged, fabs(outages.changes[i].gap.number));
     require_evidence(c, &outages);
+    doubt_suspects(c, &outages);
     compare_close(&outages);
 }
 
@@ -387,4 +433,5 @@ void compare_changes(struct comparison *c)
     c->verdict = verdict_of(c);
     judge_outages(c);
     require_evidence(c, c);
+    doubt_suspects(c, c);
 }

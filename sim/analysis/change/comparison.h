@@ -29,6 +29,9 @@ struct tolerance {
     const char *title;      /* of the criterion; NULL: the user named the metric */
     bool of_cold_start;     /* it is compared only because A lost no leader */
     bool without_churn;     /* another comparison judges deposed leaders and rising terms */
+    uint32_t rivals; /* the other criteria, each of which is another chance of a false alarm */
+    /* A significant change counts, but the runs need not prove that there is none. */
+    bool secondary;
 };
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the
@@ -39,8 +42,10 @@ struct change {
     bool bounded;                    /* there are enough samples for intervals */
     struct confidence paired, apart; /* 95 %; apart: had the seeds not been the same */
     enum rating rating;              /* by the paired 95 % interval */
-    enum rating sure;                /* by that of 99 % */
-    enum rating judged;              /* `sure`, if the change is above the tolerance */
+    enum rating sure;                /* by the 99 % interval */
+    enum rating judged; /* `sure`, if it is above the tolerance and survives the correction for many
+                           tests */
+    bool suspect;       /* it is worse at 99 % and above the tolerance, but does not survive that */
 };
 enum change_row { CHANGE_P50, CHANGE_P90, CHANGE_P99, CHANGE_P999, CHANGE_MEAN, CHANGE_SEED };
 enum { CHANGES = CHANGE_SEED + 1, CHANGE_QUANTILES = CHANGE_P999 + 1 };

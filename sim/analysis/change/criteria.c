@@ -15,83 +15,77 @@ static const struct criterion table[] = {
 };
 _Static_assert(countof(table) < CRITERIA_MAX, "the table and a named metric fit");
 
-#define COLD_START "startup.total_ms"
+/* ---- causes ---- */
 
-/* ---- the most common cause of failover ---- */
-
-/* Returns the cause of the most elections, because the criteria time elections. For partitions, a
- * fault comes before any move of a healthy leader. Among equals, the slowest comes first. */
-static const char *cause_to_compare(const struct leader_results *leaders, bool of_partitions)
+static struct cause_weight weigh_cause(const struct side *side, const char *metric, uint32_t cause)
 {
-    const struct result_cause *best = leaders->failover;
-    bool best_is_fault = false;
-    for (const struct result_cause *one = best; one < leaders->failover + leaders->cause_count;
-         one++) {
-        bool is_fault = of_partitions && one->convergence.count &&
-                        partition_cause_is_fault((enum partition_cause)one->id);
-        if (is_fault != best_is_fault ? is_fault
-                                      : one->convergence.count > best->convergence.count) {
-            best = one;
-            best_is_fault = is_fault;
+    struct metric_ref ref = metric_named(metric);
+    ref.one_cause = true;
+    ref.cause = cause;
+    return pool_weigh(side->measured, &ref);
+}
+
+/* Returns the slowest cause by this metric among those that occur in at least one run of eight. */
+static uint32_t slowest_usual_cause(const struct side *side, const char *metric, bool must_end)
+{
+    enum { ONE_IN = 8 };
+    uint32_t slowest = CAUSE_START;
+    uint64_t most_us = 0;
+    for (uint32_t cause = CAUSE_START + 1; cause < CAUSES_MAX; cause++) {
+        struct cause_weight weight = weigh_cause(side, metric, cause);
+        if (weight.runs && weight.runs * ONE_IN >= side->measured->runs &&
+            (!must_end || 2 * weight.unended < weight.outages) &&
+            (!slowest || weight.slowness_us > most_us)) {
+            slowest = cause;
+            most_us = weight.slowness_us;
         }
     }
-    return best->name;
+    return slowest;
 }
 
-/* Does a few runs to find the most common cause of leader loss, and returns the names of the
- * metrics that measure such failovers. */
-struct typical_failover_metrics typical_failover_metrics_find(const struct scenario *scenario,
-                                                              uint64_t seed)
+static uint32_t leading_cause(const struct side *side, const char *of_elections, const char *of_all)
 {
-    enum { TRIES = 8 };
-    struct columns columns;
-    columns_open(&columns, scenario);
-    struct pool *pool = pool_new(&columns);
-    struct run *run = run_new();
-    for (uint64_t i = 0; i < TRIES; i++) {
-        run_execute(run, scenario, seed + i, NULL);
-        pool_add_run(pool, run);
+    uint32_t cause = slowest_usual_cause(side, of_elections, true);
+    return cause ? cause : slowest_usual_cause(side, of_all, false);
+}
+
+struct leading_causes leading_causes_of(const struct side *side)
+{
+    return (struct leading_causes){
+        leading_cause(side, "failover.total_ms", "failover.outage_ms"),
+        leading_cause(side, "partition.convergence_ms", "partition.failover_ms")};
+}
+
+/* Returns true if two of the sides that ran, or the only one, have enough runs with a value for
+ * intervals. Outages that resumed need a criterion of their own only if there are any. */
+static bool can_compare_cause(const struct criterion *row, const struct runs *runs, uint32_t cause)
+{
+    uint32_t ran = 0, enough = 0;
+    bool is_needed = !row->secondary;
+    for (const struct side *side = runs->sides; side < runs->sides + runs->side_count; side++) {
+        if (!side->plan)
+            continue;
+        struct cause_weight weight = weigh_cause(side, row->metric, cause);
+        ran++;
+        enough += weight.runs >= min_u64(BOOTSTRAP_CLUSTERS_LEAST, runs->done / 2 + 1);
+        is_needed =
+            is_needed || weight.outages > weigh_cause(side, "failover.total_ms", cause).outages;
     }
-    run_free(run);
-    const struct results results = results_of_pool(pool, NULL);
-    pool_free(pool);
-    columns_close(&columns);
-    struct typical_failover_metrics usual = {0};
-    if (results.raft.cause_count)
-        text_add(&usual.raft, "failover[%s].total_ms", cause_to_compare(&results.raft, false));
+    return is_needed && enough >= min_u64(ran, 2);
+}
+
+void add_metric_name_for_cause(const char *metric, uint32_t cause, struct text *name)
+{
+    const char *dot = strchr(metric, '.');
+    if (starts_with(metric, "partition"))
+        text_add(name, "partition[%s]%s", partition_cause_name((enum partition_cause)cause), dot);
+    else if (cause == CAUSE_START)
+        text_add(name, "startup%s", dot);
     else
-        text_add(&usual.raft, COLD_START);
-    if (results.partitions.cause_count)
-        text_add(&usual.partitions, "partition[%s].total_ms",
-                 cause_to_compare(&results.partitions, true));
-    return usual;
+        text_add(name, "failover[%s]%s", cause_name((enum cause)cause), dot);
 }
 
-void typical_failover_metrics_close(struct typical_failover_metrics *usual)
-{
-    text_close(&usual->raft);
-    text_close(&usual->partitions);
-}
-
-/* ---- before the runs ---- */
-
-static void add_criterion(struct criteria *criteria, const struct criterion *row, uint32_t metric)
-{
-    must(criteria->count < CRITERIA_MAX);
-    criteria->items[criteria->count++] = (struct chosen_criterion){.row = row, .metric = metric};
-}
-
-void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
-{
-    add_criterion(criteria, NULL, compare_ask(runs, metric));
-}
-
-/* Returns true if the trial runs lost no leader, so that startup is measured instead of
- * failover. */
-static bool is_cold_start(const struct typical_failover_metrics *usual)
-{
-    return strcmp(text_of(&usual->raft), COLD_START) == 0;
-}
+/* ---- which rows apply ---- */
 
 static bool all_have_topics(const struct runs *runs)
 {
@@ -155,81 +149,90 @@ static bool is_criterion_comparable(const struct criterion *row, const struct ru
     return true;
 }
 
-/* Appends the criterion's metric name, narrowed to the most common cause of failover:
- * "partition.convergence_ms" may become "partition[crash].convergence_ms". Appends nothing if the
- * criterion does not apply. */
-static void append_metric_name_for_cause(const struct criterion *row,
-                                         const struct typical_failover_metrics *usual,
-                                         struct text *name)
+static uint32_t leading_cause_for(const struct criterion *row, struct leading_causes leading)
 {
-    if (row->episodes == OUTAGES_NONE) {
-        text_add(name, "%s", row->metric);
-        return;
-    }
-    bool of_partitions = row->episodes == OUTAGES_OF_PARTITIONS;
-    if (of_partitions ? !usual->partitions.count
-                      : is_cold_start(usual) != (row->episodes == OUTAGES_OF_START))
-        return;
-    const char *total = text_of(of_partitions ? &usual->partitions : &usual->raft);
-    text_add(name, "%.*s%s", (int)(strrchr(total, '.') - total), total, strrchr(row->metric, '.'));
+    return row->episodes == OUTAGES_OF_PARTITIONS ? leading.partitions : leading.raft;
 }
 
-/* Adds the criterion's metric to those that the runs will measure. Stores the metric's index in
- * runs->metrics in `*metric`. Returns false if the criterion does not apply. */
-static bool request_metric(const struct criterion *row, struct runs *runs,
-                           const struct typical_failover_metrics *usual, uint32_t *metric)
+static bool is_primary(const struct criterion *row, const struct runs *runs,
+                       struct leading_causes leading)
+{
+    bool has_cause = leading_cause_for(row, leading) != CAUSE_START;
+    return !row->secondary && (!row->of_topics || all_have_topics(runs)) &&
+           (row->episodes == OUTAGES_NONE || has_cause != (row->episodes == OUTAGES_OF_START));
+}
+
+/* Returns the position of the row's metric in runs->metrics. */
+static uint32_t ask_for(const struct criterion *row, struct runs *runs, uint32_t cause)
 {
     struct text name = {0};
-    append_metric_name_for_cause(row, usual, &name);
-    bool applies = name.count && (!row->of_topics || all_have_topics(runs));
-    if (applies)
-        *metric = compare_ask(runs, text_of(&name));
+    if (row->episodes != OUTAGES_NONE)
+        add_metric_name_for_cause(row->metric, cause, &name);
+    uint32_t metric = compare_ask(runs, name.count ? text_of(&name) : row->metric);
     text_close(&name);
-    return applies;
+    return metric;
 }
 
-void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *runs,
-                                     const struct typical_failover_metrics *usual)
+static void add_criterion(struct criteria *criteria, struct runs *runs,
+                          struct chosen_criterion chosen)
+{
+    must(criteria->count < CRITERIA_MAX);
+    criteria->items[criteria->count++] = chosen;
+    if (chosen.listed)
+        runs_note_compared(runs, chosen.metric);
+}
+
+void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric)
+{
+    add_criterion(criteria, runs,
+                  (struct chosen_criterion){.metric = compare_ask(runs, metric), .listed = 1});
+}
+
+static void add_secondary(struct criteria *criteria, struct runs *runs, const struct criterion *row,
+                          uint32_t leading)
+{
+    for (uint32_t cause = 0; cause < CAUSES_MAX; cause++) {
+        bool applies = row->episodes == OUTAGES_NONE
+                           ? row->secondary && !cause
+                           : cause && (row->secondary || cause != leading) &&
+                                 can_compare_cause(row, runs, cause);
+        if (applies)
+            add_criterion(
+                criteria, runs,
+                (struct chosen_criterion){row, ask_for(row, runs, cause), .secondary = true});
+    }
+}
+
+void criteria_add_defaults(struct criteria *criteria, struct runs *runs,
+                           struct leading_causes leading)
 {
     const struct criterion *end = table + countof(table);
-    uint32_t metric = 0;
+    bool any_listed = false;
     /* The order of the requests determines the order of the CSV columns. */
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (const struct criterion *row = table; row < end; row++)
-            if (row->listed == place)
-                request_metric(row, runs, usual, &metric);
-    for (const struct criterion *row = table; row < end; row++)
-        if (request_metric(row, runs, usual, &metric) && is_criterion_comparable(row, runs))
-            add_criterion(criteria, row, metric);
-}
-
-void criteria_add_defaults(struct criteria *criteria, struct runs *runs)
-{
-    struct typical_failover_metrics usual =
-        typical_failover_metrics_find(runs->sides[0].plan, runs->first);
-    criteria_add_defaults_for_cause(criteria, runs, &usual);
-    typical_failover_metrics_close(&usual);
-}
-
-/* ---- after the runs ---- */
-
-void criteria_choose_printed(struct criteria *criteria, struct runs *runs)
-{
-    bool any = false;
-    for (uint32_t i = 0; i < criteria->count; i++) {
-        struct chosen_criterion *chosen = &criteria->items[i];
-        const struct criterion *row = chosen->row;
-        if (!row)
-            chosen->listed = 1;
-        else if (row->episodes == OUTAGES_OF_START)
-            chosen->listed = any ? 0 : row->listed;
-        else if (row->episodes != OUTAGES_NONE || runs_largest(runs, row->metric) > row->usual_ms)
-            chosen->listed = row->listed;
-        any = any || (row && chosen->listed);
-        if (chosen->listed)
-            runs_note_compared(runs, chosen->metric);
+            if (row->listed == place && is_primary(row, runs, leading))
+                ask_for(row, runs, leading_cause_for(row, leading));
+    for (const struct criterion *row = table; row < end; row++) {
+        if (!is_primary(row, runs, leading))
+            continue;
+        uint32_t metric = ask_for(row, runs, leading_cause_for(row, leading));
+        if (!is_criterion_comparable(row, runs))
+            continue;
+        bool shown = row->episodes == OUTAGES_NONE
+                         ? runs_largest(runs, row->metric) > row->usual_ms
+                         : row->episodes != OUTAGES_OF_START || !any_listed;
+        add_criterion(criteria, runs,
+                      (struct chosen_criterion){row, metric, .listed = shown ? row->listed : 0});
+        any_listed |= shown && row->listed;
     }
+    criteria->primary_metrics = runs->metric_count;
+    for (const struct criterion *row = table; row < end; row++)
+        if (row->episodes != OUTAGES_OF_START)
+            add_secondary(criteria, runs, row, leading_cause_for(row, leading));
 }
+
+/* ---- tolerances ---- */
 
 static double shortest_timeout_ms(const struct runs *runs)
 {
@@ -246,6 +249,8 @@ static double shortest_timeout_ms(const struct runs *runs)
 static double cold_start_threshold_ms(const struct criteria *criteria, const struct runs *runs)
 {
     const struct chosen_criterion *start = &criteria->items[criteria->count - 1];
+    while (start->secondary)
+        start--;
     must(start->row->episodes == OUTAGES_OF_START);
     return start->listed ? shortest_timeout_ms(runs) / 10 : (double)INFINITY;
 }
@@ -285,21 +290,28 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     double share)
 {
     const struct criterion *row = chosen->row;
-    struct tolerance tolerance = {.share = share, .least_share = MIN_RELATIVE_CHANGE};
+    struct tolerance tolerance = {.share = share,
+                                  .least_share = MIN_RELATIVE_CHANGE,
+                                  .rivals = criteria->count - 1,
+                                  .secondary = chosen->secondary};
     if (!row)
         return tolerance;
     const struct scenario *scenario = runs->sides[runs->side_count - 1].plan;
     bool of_controller = row->episodes == OUTAGES_OF_FAILOVER && row->with_churn &&
                          scenario->elector && scenario->elector->controller;
     tolerance.title = of_controller ? "controller failover" : row->title;
+    if (chosen->secondary && row->episodes != OUTAGES_NONE)
+        tolerance.title = runs->metrics[chosen->metric].name;
     /* Ignore outages that differ by under 10 ms, or by under 1 % of the election timeout if that
      * is less. */
     tolerance.least_outage_ms = fmin(10, shortest_timeout_ms(runs) / 100);
     tolerance.least_ms = fmax(row->least_ms, tolerance.least_outage_ms);
+    if (chosen->secondary) /* such as a planned transfer that takes a round trip more */
+        tolerance.least_ms = fmax(tolerance.least_ms, fmin(100, shortest_timeout_ms(runs) / 10));
     if (is_sum_over_partitions(row->metric))
         tolerance.least_ms *= data_partition_count(scenario);
     tolerance.of_cold_start = row->episodes == OUTAGES_OF_START;
-    tolerance.without_churn = !row->with_churn;
+    tolerance.without_churn = !row->with_churn || chosen->secondary;
     if (tolerance.of_cold_start)
         tolerance.least_ms = fmax(row->least_ms, cold_start_threshold_ms(criteria, runs));
     return tolerance;

@@ -8,7 +8,7 @@
 /* Relative changes below this fraction are ignored, whatever the tolerance. */
 #define MIN_RELATIVE_CHANGE .01
 
-enum { CRITERIA_MAX = 12, CRITERIA_LISTED_MAX = 5 };
+enum { CRITERIA_MAX = 12 + 5 * CAUSES_MAX, CRITERIA_LISTED_MAX = 5 };
 
 /* The outages that a metric is measured over: none in particular (it has one value per run),
  * partition failovers, Raft failovers, or the first election after startup. */
@@ -25,7 +25,7 @@ struct criterion {
     bool counts_consumers;
     bool needs_acks;            /* a producer with acks=0 does not wait, so it cannot be compared */
     bool needs_same_partitions; /* the metric depends on each partition's write rate */
-    enum outage_set episodes;   /* restricts the metric to the outages with the most common cause */
+    enum outage_set episodes;   /* the metric is compared for each cause of these outages */
     /* True if a rise in term churn is judged together with this metric. */
     bool with_churn;
     /* The position of this metric's table in the output of `compare`, counting from 1. For a metric
@@ -33,42 +33,38 @@ struct criterion {
      * `listed` is 0, the table is printed only if the metric affects the verdict. */
     uint32_t listed;
     double usual_ms;
+    bool secondary; /* as in struct tolerance */
 };
 
 struct criteria {
     struct chosen_criterion {
         const struct criterion *row; /* NULL if the user named the metric */
         uint32_t metric;             /* index into runs->metrics */
-        uint32_t listed;             /* the row's `listed`, or 0; set by criteria_choose_printed */
+        uint32_t listed;             /* the row's `listed`, or 0 */
+        bool secondary;              /* as in struct tolerance */
     } items[CRITERIA_MAX];
     uint32_t count;
+    uint32_t primary_metrics; /* later entries of runs->metrics are only for secondary criteria */
     bool ignores_start_times; /* only the time after a fault is judged */
 };
 
-/* The names of the metrics that measure a scenario's typical failover. Each name includes the most
- * common cause of leader loss, such as "crash", which is found by running a few seeds. */
-struct typical_failover_metrics {
-    struct text raft;       /* such as "failover[crash].total_ms" or "startup.total_ms" */
-    struct text partitions; /* such as "partition[crash].total_ms"; empty if no leader changed */
+/* The causes of outages that a comparison leads with, for the Raft leader and for partitions.
+ * CAUSE_START means that there is none. */
+struct leading_causes {
+    uint32_t raft, partitions;
 };
-struct typical_failover_metrics typical_failover_metrics_find(const struct scenario *scenario,
-                                                              uint64_t seed);
-void typical_failover_metrics_close(struct typical_failover_metrics *usual);
+/* Returns the slowest causes that are not rare on this side, preferring those that end in
+ * elections. */
+struct leading_causes leading_causes_of(const struct side *side);
+/* Appends a name such as "failover[crash].total_ms" for "failover.total_ms". */
+void add_metric_name_for_cause(const char *metric, uint32_t cause, struct text *name);
 
-/* Adds one metric that the user named. Call this and the next two functions after adding all
- * scenarios and before the runs. */
+/* Adds a metric that the user named. Call it before the runs. */
 void criteria_add_named(struct criteria *criteria, struct runs *runs, const char *metric);
-/* Adds all default metrics (criteria.def) that apply. The failover metrics count only the cause of
- * leader loss that `usual` names, such as crashes. */
-void criteria_add_defaults_for_cause(struct criteria *criteria, struct runs *runs,
-                                     const struct typical_failover_metrics *usual);
-/* Like criteria_add_defaults_for_cause, but finds the most common cause of leader loss itself, by
- * running a few seeds of the first scenario. */
-void criteria_add_defaults(struct criteria *criteria, struct runs *runs);
-/* Decides which metrics `compare` prints a table for. Also passes those metrics to
- * runs_note_compared, which the search for untested settings (exercise.c) relies on. Call it after
- * the runs. */
-void criteria_choose_printed(struct criteria *criteria, struct runs *runs);
+/* Adds the rows of criteria.def that apply to the finished runs, for every cause that is not too
+ * rare to compare. */
+void criteria_add_defaults(struct criteria *criteria, struct runs *runs,
+                           struct leading_causes leading);
 /* Returns the tolerance for one criterion. `share` is the user's tolerance as a fraction. */
 struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,

@@ -46,6 +46,14 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
+/* Returns how much of a harm one run has: its size if it has one, or else its metric. */
+static float amount_in(const struct pair *pair, int side, enum harm_id id)
+{
+    bool sized = pair->accounts[0]->amounts[id].size > 0 && pair->accounts[1]->amounts[id].size > 0;
+    return sized ? pair->accounts[side]->amounts[id].size
+                 : pair->accounts[side]->amounts[id].metric;
+}
+
 /* Returns which run is worse when only one run reports the harm: 0 for the original scenario, 1 for
  * the changed one, or NEITHER. `has` is the index of the run that reports the harm. That run is
  * worse, unless the harm is an excess of something normal (HARM_EXCESS). The threshold of such a
@@ -72,15 +80,15 @@ static int worse_run_if_only_one_has_harm(const struct pair *pair, enum harm_id 
  * scenarios have the same timeouts. */
 static int worse_run_if_both_have_harm(const struct pair *pair, enum harm_id id)
 {
-    float first = pair->accounts[0]->amounts[id].metric;
-    float second = pair->accounts[1]->amounts[id].metric;
     bool by_timeouts = harm_at(id)->kind == HARM_EXCESS && id != HARM_records_dropped;
     if (!pair->scenarios[0] || (by_timeouts && !pair->same_timeouts) ||
         !sums_are_comparable(harm_at(id)->metric, pair->scenarios[0], pair->scenarios[1]))
         return NEITHER;
-    if (exceeds_by_fraction(second, first, pair->tolerance))
-        return 1;
-    return exceeds_by_fraction(first, second, pair->tolerance) ? 0 : NEITHER;
+    for (int side = 1; side >= 0; side--)
+        if (exceeds_by_fraction(amount_in(pair, side, id), amount_in(pair, !side, id),
+                                pair->tolerance))
+            return side;
+    return NEITHER;
 }
 
 /* Returns true if harm `id` may only reflect how long the runs waited for the `unended` harms. */
@@ -210,8 +218,8 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
             worse = NEITHER;
         }
         if (worse != NEITHER && has[worse] &&
-            (!has[!worse] || exceeds_by_fraction(pair->accounts[worse]->amounts[id].metric,
-                                                 pair->accounts[!worse]->amounts[id].metric, 1)))
+            (!has[!worse] ||
+             exceeds_by_fraction(amount_in(pair, worse, id), amount_in(pair, !worse, id), 1)))
             excused[!worse] = true;
         tally_harm(&comparison->rows[id], has, worse, seed);
         comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);
@@ -250,10 +258,10 @@ static void pair_identical_checks(struct pair *pair)
  * normally gives UNSURE. For an excess of something normal (HARM_EXCESS) it gives SAME, because any
  * cluster has such a harm now and then by chance. */
 static enum rating sign_test_verdict(const struct harm_change *change, uint32_t row,
-                                     bool same_seeds)
+                                     bool same_seeds, uint32_t look)
 {
     const uint64_t *against = change->against;
-    double tail = same_seeds ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS;
+    double tail = same_seeds ? tail_at_look(TAIL_SAME_SEEDS, look) : TAIL_OTHER_SEEDS;
     if (sign_test_rejects(against[0], against[1], tail))
         return RATING_WORSE;
     if (sign_test_rejects(against[1], against[0], tail))
@@ -278,13 +286,13 @@ static bool stopped_early(const struct side *side, uint64_t job)
  * compare. It rates the harm a second time, assuming that the changed scenario was worse on those
  * seeds. If that second rating is WORSE or UNSURE, the result is at best UNSURE. */
 static enum rating rate_allowing_for_early_stops(const struct harm_change *change, uint32_t row,
-                                                 bool same_seeds)
+                                                 bool same_seeds, uint32_t look)
 {
     struct harm_change at_worst = *change;
     at_worst.against[1] += change->unseen;
-    enum rating rating = sign_test_verdict(change, row, same_seeds);
-    bool may_be_worse =
-        rating_rank(sign_test_verdict(&at_worst, row, same_seeds)) <= rating_rank(RATING_UNSURE);
+    enum rating rating = sign_test_verdict(change, row, same_seeds, look);
+    bool may_be_worse = rating_rank(sign_test_verdict(&at_worst, row, same_seeds, look)) <=
+                        rating_rank(RATING_UNSURE);
     return may_be_worse ? rating_worst(rating, RATING_UNSURE) : rating;
 }
 
@@ -321,11 +329,12 @@ struct harm_comparison harms_compare(const struct runs *runs, uint32_t before, u
     free(pair.clients);
     for (uint32_t row = 0; row < HARM_ROWS; row++) {
         struct harm_change *change = &comparison.rows[row];
-        change->rating = rate_allowing_for_early_stops(change, row, first->shift == second->shift);
+        change->rating =
+            rate_allowing_for_early_stops(change, row, first->shift == second->shift, runs->look);
         comparison.verdict = rating_worst(comparison.verdict, change->rating);
     }
-    comparison.acks.rating =
-        sign_test_verdict(&comparison.acks, HARM_data_lost, first->shift == second->shift);
+    comparison.acks.rating = sign_test_verdict(&comparison.acks, HARM_data_lost,
+                                               first->shift == second->shift, runs->look);
     if (first->plan &&
         sign_test_rejects(comparison.undecided.against[0], comparison.undecided.against[1],
                           first->shift == second->shift ? TAIL_SAME_SEEDS : TAIL_OTHER_SEEDS))

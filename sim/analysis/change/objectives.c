@@ -13,8 +13,8 @@ static bool same_limit(const struct objective_answer *one, const struct objectiv
            one->limit->op == other->limit->op && one->limit->number == other->limit->number;
 }
 
-/* Describes the first objective that flipped between met and missed and is now in `state`. Returns
- * false if there is none. */
+/* Describes the first objective that clearly flipped between met and missed and is now in `state`.
+ * Returns false if there is none. */
 static bool describe_flipped_objective(const struct objective_answers *before,
                                        const struct objective_answers *after,
                                        enum objective_state state, struct text *text)
@@ -24,7 +24,7 @@ static bool describe_flipped_objective(const struct objective_answers *before,
             const struct objective_answer *now = &after->items[i];
             const struct objective_answer *old = &before->items[j];
             if (now->state != state || old->state == state || old->state == OBJECTIVE_UNDECIDED ||
-                !same_limit(now, old))
+                now->too_close || old->too_close || !same_limit(now, old))
                 continue;
             text_add(text, "%sthe objective ", text->count ? "; but " : "");
             objective_name_text(now, text);
@@ -66,30 +66,31 @@ static enum rating verdict_if_objective_gained(const struct change_verdict *verd
     return unsure ? RATING_UNSURE : RATING_BETTER;
 }
 
-void change_weigh_objectives(struct change_verdict *verdict, const struct objective_answers *before,
+enum rating weigh_objectives(struct change_verdict *verdict, enum rating so_far,
+                             const struct objective_answers *before,
                              const struct objective_answers *after)
 {
     enum rating data = data_safety_verdict(&verdict->harms);
     if (data == RATING_WORSE || verdict->harms.acks.rating != RATING_SAME ||
         verdict->deciding->rates[RATE_BROKEN].sides[1].hits)
-        return;
+        return so_far;
     struct text words = {0};
     bool gained = describe_flipped_objective(before, after, OBJECTIVE_MET, &words);
     bool lost = describe_flipped_objective(before, after, OBJECTIVE_MISSED, &words);
     enum rating rating = RATING_UNSURE;
     if (lost && (gained || data == RATING_BETTER))
         rating = RATING_MIXED;
-    else if (lost && verdict->rating != RATING_WORSE)
+    else if (lost && so_far != RATING_WORSE)
         rating = RATING_WORSE;
     else if (gained && meets_all_objectives(after) && verdict->reason != REASON_NEEDLESS)
         rating = verdict_if_objective_gained(verdict);
     if (rating != RATING_UNSURE) {
-        verdict->rating = rating;
         verdict->reason = REASON_OBJECTIVE;
         text_clear(&verdict->reason_words);
         text_add(&verdict->reason_words, "%s", text_of(&words));
     }
     text_close(&words);
+    return rating == RATING_UNSURE ? so_far : rating;
 }
 
 void add_objectives_as_setting(const struct scenario *scenario, struct text *setting)

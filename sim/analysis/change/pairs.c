@@ -45,7 +45,7 @@ uint32_t compare_ask(struct runs *runs, const char *metric)
 static uint32_t find_beside(const struct runs *runs, uint32_t metric, const char *other)
 {
     for (uint32_t i = 0; i < runs->metric_count; i++)
-        if (runs->metrics[i].table == runs->metrics[metric].table &&
+        if (runs->metrics[i].group == runs->metrics[metric].group &&
             strcmp(runs->metrics[i].ref.metric->name, other) == 0)
             return i;
     return UINT32_MAX;
@@ -261,7 +261,8 @@ bool compare_outages(struct comparison *outages, const struct comparison *compar
     compare_pairs(outages, comparison->runs, comparison->outages, comparison->sides[0],
                   comparison->sides[1]);
     outages->tolerance = (struct tolerance){.share = comparison->tolerance.share,
-                                            .least_share = comparison->tolerance.least_share};
+                                            .least_share = comparison->tolerance.least_share,
+                                            .rivals = comparison->tolerance.rivals};
     double episodes = (double)min_u64(comparison->samples[0].count, comparison->samples[1].count);
     outages->tolerance.least_ms = comparison->tolerance.least_outage_ms *
                                   fmax(1, episodes / (double)max_u64(comparison->seeds, 1));

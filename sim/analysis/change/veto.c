@@ -5,29 +5,29 @@
 #include "sim/analysis/batch/shorter.h"
 #include "sim/analysis/change/change.h"
 
-void downgrade_if_timeout_too_short(struct change_verdict *verdict,
-                                    const struct scenario *const plans[2])
+enum rating weigh_timeout_margin(struct change_verdict *verdict, enum rating rating,
+                                 const struct scenario *const plans[2])
 {
     /* A timeout that is too short causes needless elections, which are too rare to show in these
      * runs. */
-    bool faster = verdict->rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
-    if ((verdict->rating != RATING_BETTER && verdict->rating != RATING_WORSE) ||
-        verdict->harms.verdict == verdict->rating || !verdict->deciding->tolerance.title ||
+    bool faster = rating == RATING_BETTER; /* 1 if B is faster, 0 if A is */
+    if ((rating != RATING_BETTER && rating != RATING_WORSE) || verdict->harms.verdict == rating ||
+        !verdict->deciding->tolerance.title ||
         isinf(faster ? verdict->deciding->gain : verdict->deciding->loss))
-        return;
+        return rating;
     if (tightens_timers(plans[!faster], plans[faster]) &&
         timers_are_too_tight(plans[faster], plans[!faster], &verdict->too_short))
-        verdict->rating = RATING_MIXED;
+        return RATING_MIXED;
+    return rating;
 }
 
-/* Sets the verdict to `rating`, and gives as the reason how the rate of needless elections changes.
+/* Returns `rating`, and gives as the reason how the rate of needless elections changes.
  * `limit` is the allowed number of such elections per day. */
-static void set_needless_election_verdict(struct change_verdict *verdict, enum rating rating,
-                                          const struct needless *before,
-                                          const struct needless *after, double limit)
+static enum rating rated_by_needless_elections(struct change_verdict *verdict, enum rating rating,
+                                               const struct needless *before,
+                                               const struct needless *after, double limit)
 {
     struct text *words = &verdict->reason_words;
-    verdict->rating = rating;
     verdict->reason = REASON_NEEDLESS;
     verdict->needless[0] = *before;
     verdict->needless[1] = *after;
@@ -47,30 +47,31 @@ static void set_needless_election_verdict(struct change_verdict *verdict, enum r
     text_add(words, " (limit: %s)", per_month(limit).text);
     if (rating == RATING_WORSE && *after->cause)
         text_add(words, ", mostly due to %s", after->cause);
+    return rating;
 }
 
 /* Returns true if scenario `after` may have a drawback other than slower failover from a longer
  * timeout. Slower failover is a fair price for replacing healthy leaders less often, but other
  * drawbacks are not. */
-static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict,
+static bool has_cost_beyond_longer_timeout(const struct change_verdict *verdict, enum rating rating,
                                            const struct scenario *before,
                                            const struct scenario *after)
 {
     const struct comparison *deciding = verdict->deciding;
     return verdict->reason || verdict->harms.verdict != RATING_SAME || !deciding->tolerance.title ||
            isinf(deciding->loss) || deciding->rates[RATE_UNENDED].sure == RATING_WORSE ||
-           (verdict->rating != RATING_SAME && !tightens_timers(after, before));
+           (rating != RATING_SAME && !tightens_timers(after, before));
 }
 
 /* Returns true if scenario `after` is slower than it must be to stop replacing healthy leaders.
  * That is so if its timeout is far longer than necessary, or if it is still slower when `before` is
  * given the same timers. */
-static bool is_slower_than_needed(const struct change_verdict *verdict,
+static bool is_slower_than_needed(const struct change_verdict *verdict, enum rating rating,
                                   const struct scenario *before, const struct scenario *after)
 {
     if (timeouts_are_excessive(before, after))
         return true;
-    if (verdict->rating == RATING_SAME)
+    if (rating == RATING_SAME)
         return false;
     const struct runs *runs = verdict->harms.runs;
     struct scenario retimed;
@@ -90,43 +91,42 @@ static bool is_slower_than_needed(const struct change_verdict *verdict,
  * election). A rise above the allowed rate makes the verdict WORSE. A fall from above that rate
  * makes it BETTER, unless `after` has another drawback or is slower than necessary. A verdict that
  * is already WORSE is not changed. */
-static void weigh_needless_elections(struct change_verdict *verdict, const struct scenario *before,
-                                     const struct scenario *after)
+static enum rating weigh_needless_elections(struct change_verdict *verdict, enum rating rating,
+                                            const struct scenario *before,
+                                            const struct scenario *after)
 {
-    if (verdict->rating == RATING_WORSE)
-        return;
+    if (rating == RATING_WORSE)
+        return rating;
     struct needless rates[2];
     bool may_gain =
-        verdict->rating != RATING_BETTER && !has_cost_beyond_longer_timeout(verdict, before, after);
+        rating != RATING_BETTER && !has_cost_beyond_longer_timeout(verdict, rating, before, after);
     enum needless_trend trend = compare_needless_elections(before, after, may_gain, rates);
-    if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE) {
-        set_needless_election_verdict(verdict,
-                                      trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
-                                      &rates[0], &rates[1], needless_limit(after));
-        return;
-    }
+    if (trend == NEEDLESS_RISE || trend == NEEDLESS_MAY_RISE)
+        return rated_by_needless_elections(verdict,
+                                           trend == NEEDLESS_RISE ? RATING_WORSE : RATING_UNSURE,
+                                           &rates[0], &rates[1], needless_limit(after));
     bool gains =
         trend == NEEDLESS_FALL || (may_gain && verdict->too_short.count && timeouts_suffice(after));
-    if (!gains || is_slower_than_needed(verdict, before, after))
-        return;
-    if (trend == NEEDLESS_FALL) {
-        set_needless_election_verdict(verdict, RATING_BETTER, &rates[0], &rates[1],
-                                      needless_limit(after));
-    } else {
-        verdict->reason = REASON_NEEDLESS;
-        text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
-                 (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
-    }
+    if (!gains || is_slower_than_needed(verdict, rating, before, after))
+        return rating;
+    if (trend == NEEDLESS_FALL)
+        return rated_by_needless_elections(verdict, RATING_BETTER, &rates[0], &rates[1],
+                                           needless_limit(after));
+    verdict->reason = REASON_NEEDLESS;
+    text_add(&verdict->reason_words, "the old timers leave too little margin. %.*s",
+             (int)verdict->too_short.count - 1, text_of(&verdict->too_short));
+    return rating;
 }
 
-void weigh_timeout_risk(struct change_verdict *verdict, const struct scenario *before,
-                        const struct scenario *after)
+enum rating weigh_timeout_risk(struct change_verdict *verdict, enum rating rating,
+                               const struct scenario *before, const struct scenario *after)
 {
     if (!shorter_is_vetoed(before, after, &verdict->veto) && verdict->of_criteria == RATING_BETTER)
         text_add(&verdict->veto, "%s", text_of(&verdict->too_short));
     const struct rate *broken = &verdict->deciding->rates[RATE_BROKEN];
-    if (!broken->sides[0].hits && !broken->sides[1].hits)
-        weigh_needless_elections(verdict, before, after);
+    return broken->sides[0].hits || broken->sides[1].hits
+               ? rating
+               : weigh_needless_elections(verdict, rating, before, after);
 }
 
 const char *risky_timeout_headline(const struct change_verdict *verdict)

@@ -230,8 +230,10 @@ static void add_same(struct text *text, const struct comparison *c)
     if (c->seeds_needed)
         text_add(text, "; about %s seeds are needed to confirm or rule out a change of more than",
                  short_count(c->seeds_needed).text);
-    else if (c->verdict == RATING_SAME && shown->bounded && isfinite(c->tolerance.least_ms))
-        text_add(text, "; typical values change by at most");
+    else if (c->verdict == RATING_SAME && shown->bounded && isfinite(c->tolerance.least_ms) &&
+             !c->tolerance.secondary)
+        text_add(text, "; typical values %s by at most",
+                 c->tolerance.share > 0 && c->worse == WORSE_HIGHER ? "rise" : "change");
     else
         return;
     double share = compare_margin(c);

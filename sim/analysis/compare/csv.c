@@ -2,14 +2,16 @@
 #include "sim/base/csv.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "sim/analysis/compare/report.h"
 
+static const char *const extras[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
+
 void compare_csv_request_metrics(struct runs *runs)
 {
-    static const char *const metrics[] = {"terms.begun", "terms.failed", "outage.longest_ms"};
-    for (size_t i = 0; i < countof(metrics); i++)
-        runs_ask(runs, metrics[i]);
+    for (size_t i = 0; i < countof(extras); i++)
+        runs_ask(runs, extras[i]);
 }
 
 static bool is_per_outage_metric(const struct asked_metric *metric)
@@ -19,9 +21,9 @@ static bool is_per_outage_metric(const struct asked_metric *metric)
 
 /* Returns true if a ".count" column must precede this metric. A run may have several outages, so
  * the CSV gives their number once, followed by the maximum of each per-outage metric. */
-static bool needs_count_column(const struct asked_metric *metric)
+static bool needs_count_column(const struct runs *runs, uint32_t metric)
 {
-    return is_per_outage_metric(metric) && metric->column == 0;
+    return is_per_outage_metric(&runs->metrics[metric]) && runs->metrics[metric].group == metric;
 }
 
 /* Returns true if this is a default metric of the comparison (criteria.def) for which the report
@@ -38,11 +40,25 @@ static bool is_unlisted_default_metric(const struct compare_report *report, uint
 
 /* Fills `order` with the indices of all metrics, in the order of the CSV columns. Default metrics
  * that the report normally does not print come last. */
+enum { PLACE_FIRST, PLACE_EXTRA, PLACE_UNLISTED = PLACE_EXTRA + countof(extras), PLACE_SECONDARY };
+
+static size_t place_of(const struct compare_report *report, uint32_t metric)
+{
+    uint32_t primary = report->criteria.primary_metrics;
+    if (!primary || metric < primary)
+        return is_unlisted_default_metric(report, metric) ? PLACE_UNLISTED : PLACE_FIRST;
+    for (size_t i = 0; i < countof(extras); i++)
+        if (strcmp(report->runs->metrics[metric].name, extras[i]) == 0)
+            return PLACE_EXTRA + i;
+    return PLACE_SECONDARY;
+}
+
+/* Fills `order` with the indices of all metrics, in the order of the CSV columns. */
 static void order_metrics(const struct compare_report *report, uint32_t *order)
 {
-    for (int late = 0; late < 2; late++)
+    for (size_t place = PLACE_FIRST; place <= PLACE_SECONDARY; place++)
         for (uint32_t metric = 0; metric < report->runs->metric_count; metric++)
-            if (is_unlisted_default_metric(report, metric) == late)
+            if (place_of(report, metric) == place)
                 *order++ = metric;
 }
 
@@ -58,7 +74,7 @@ static void write_header(const struct compare_report *report, const uint32_t *or
         const struct asked_metric *metric = &runs->metrics[order[i]];
         text_clear(&name);
         text_add(&name, "%s.count", metric->name);
-        if (needs_count_column(metric))
+        if (needs_count_column(runs, order[i]))
             csv_write_text(csv, text_of(&name));
         text_clear(&name);
         text_add(&name, "%s%s", metric->name, is_per_outage_metric(metric) ? ".max" : "");
@@ -82,7 +98,7 @@ static void write_metrics(const struct runs *runs, const uint32_t *order, uint32
         double largest = NAN;
         for (uint32_t row = 0; row < rows; row++)
             largest = fmax(largest, runs_value(runs, side, metric, seed, row));
-        if (needs_count_column(&runs->metrics[metric]))
+        if (needs_count_column(runs, metric))
             csv_write_count(csv, rows);
         csv_write_number(csv, largest);
     }

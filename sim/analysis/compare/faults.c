@@ -8,7 +8,6 @@
 #include "sim/base/interrupt.h"
 #include "sim/scenario/edits.h"
 
-enum { SECOND_TRY_FACTOR = 4 };
 #define TOLERANCE_FOR_FIX .25
 
 /* ---- the scenarios ---- */
@@ -168,32 +167,24 @@ static bool seems_slower(const struct change_verdict *change)
          c++) {
         const struct change *mean = c->unsettled_outages ? &c->outage : &c->changes[CHANGE_MEAN];
         double margin = fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms);
-        if (c->verdict == RATING_UNSURE && (!mean->gap.known || mean->gap.number > margin / 2))
+        if (c->verdict == RATING_UNSURE &&
+            (c->unsettled.suspect || !mean->gap.known || mean->gap.number > margin / 2))
             return true;
     }
     return false;
 }
 
-/* Repeats a comparison that did not pass, on more seeds. Among a dozen faults, one often looks
- * significantly worse by chance. The new seeds normally replace the old seeds. The old seeds are
- * kept if they showed a rare harm or a missed objective or check, because that finding might not
- * recur on the new seeds. */
-static void confirm_with_more_seeds(const struct fault_comparison *all,
-                                    struct compare_report *report,
-                                    struct comparison_request request)
+/* Times under some faults vary too much to be proved equal, so these get more seeds only if they
+ * look worse. */
+static bool fault_needs_seeds(const struct change_request *request)
 {
-    const struct change_verdict *change = &report->variants[1].change;
-    if (all->seeds_given || all->gate < VERDICT_UNDECIDED || interrupt_signal() ||
-        report->runs->lost || change_gate(change) == VERDICT_PASS ||
-        change->harms.verdict == RATING_WORSE || change->reason ||
-        compare_is_unsafe(report->runs) ||
-        (is_unsure_from_variance(all, change) && !seems_slower(change)))
-        return;
-    uint64_t count = max_u64(request.last, SECOND_TRY_FACTOR * default_seed_count(all));
-    if (change->harms.verdict != RATING_UNSURE && !*report->variants[1].missed.name)
-        request.first = request.last + 1;
-    request.last = request.first + count - 1;
-    run_and_judge_scenarios(report, &request);
+    if (!change_needs_seeds(request))
+        return false;
+    struct change_verdict change = judge_change(request);
+    bool needed = change.harms.verdict == RATING_UNSURE || seems_slower(&change) ||
+                  runs_objectives_need_seeds(request->runs, request->after);
+    change_close(&change);
+    return needed;
 }
 
 /* Returns true if the changed cluster's worse results could be the normal cost of more replicas.
@@ -224,8 +215,7 @@ static bool passes_rerun_at_equal_size(const struct fault_comparison *all,
     bool passes = build_pair_with_same_topology(&report, all, fault, &ignored);
     const struct variant *a = &report.variants[0], *b = &report.variants[1];
     if (passes && a->scenario.digest != b->scenario.digest) {
-        run_and_judge_scenarios(&report, request);
-        confirm_with_more_seeds(all, &report, *request);
+        run_compared_scenarios(&report, request);
         passes =
             change_gate(&b->change) == VERDICT_PASS || is_unsure_from_variance(all, &b->change);
     }
@@ -234,23 +224,22 @@ static bool passes_rerun_at_equal_size(const struct fault_comparison *all,
 }
 
 /* Runs and judges both clusters under one fault, and stores the rating and gate verdict in `fault`.
- * A result that does not pass may be rerun, or excused as noise or as the cost of more
+ * A result that does not pass may be excused as noise or as the cost of more
  * redundancy. */
 static void compare_under_fault(const struct fault_comparison *all, struct compared_fault *fault)
 {
     const struct variant *b = &fault->report.variants[1];
     struct comparison_request request = all->request;
     if (!all->seeds_given) {
+        request.needs_seeds = all->gate < VERDICT_UNDECIDED ? NULL : fault_needs_seeds;
         request.first = 1;
         request.last = objectives_default_runs(&b->scenario, default_seed_count(all));
     }
-    run_and_judge_scenarios(&fault->report, &request);
+    run_compared_scenarios(&fault->report, &request);
     if (change_gate(&b->change) != VERDICT_PASS &&
         has_more_redundancy(all->clusters[0], all->clusters[1]) &&
         may_be_replication_cost(&b->change) && passes_rerun_at_equal_size(all, fault, &request))
         fault->excuse = EXCUSE_GROWTH;
-    else
-        confirm_with_more_seeds(all, &fault->report, request);
     if (is_unsure_from_variance(all, &b->change))
         fault->excuse = EXCUSE_NOISE;
     fault->rating = fault->excuse ? RATING_SAME : b->change.rating;
@@ -315,8 +304,8 @@ static void accept_small_cost_of_fix(struct fault_comparison *all)
         if (!report->runs || fault->gate == VERDICT_PASS || fault->gate == VERDICT_SAFETY ||
             report->variants[1].change.reason || report->variants[1].change.undecided)
             continue;
-        struct change_verdict lenient =
-            judge_study_combinations(report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX);
+        struct change_verdict lenient = judge_change(&(struct change_request){
+            report->runs, &report->criteria, 0, 1, TOLERANCE_FOR_FIX, .depth = JUDGE_RUNS});
         if (change_gate(&lenient) == VERDICT_PASS || is_unsure_from_variance(all, &lenient)) {
             fault->excuse = EXCUSE_FIX;
             fault->rating = RATING_SAME;

@@ -122,10 +122,14 @@ void judge_compared_scenarios(struct compare_report *report, double tolerance)
     const struct criteria *criteria = &report->criteria;
     for (uint32_t side = 1; side < report->runs->side_count; side++) {
         struct variant *variant = &report->variants[side];
-        variant->change = (report->is_part ? judge_change_under_fault : judge_change)(
-            report->runs, criteria, 0, side, tolerance);
-        change_weigh_objectives(&variant->change, &report->variants[0].objectives,
-                                &variant->objectives);
+        variant->change = judge_change(
+            &(struct change_request){report->runs,
+                                     criteria,
+                                     0,
+                                     side,
+                                     tolerance,
+                                     report->is_part ? JUDGE_RISKS : JUDGE_SETTINGS,
+                                     {&report->variants[0].objectives, &variant->objectives}});
     }
     for (uint32_t place = 1; place <= CRITERIA_LISTED_MAX; place++)
         for (uint32_t i = 0; i < criteria->count; i++)

@@ -141,7 +141,7 @@ void compare_settings(const struct compare_report *report, struct doc *doc)
         text_close(&words);
     }
     text_add(doc_paragraph(doc, "", 0),
-             report->added_seeds ? "Seeds were added to judge this change: A and B ran the same %s."
+             report->runs->added ? "Seeds were added to judge this change: A and B ran the same %s."
                                  : "A and B ran the same %s, so their runs are compared in pairs.",
              short_counted(first->seeds, "seed").text);
     compare_caveat(report, doc_paragraph(doc, "", 0));

@@ -33,7 +33,6 @@ struct compare_report {
     bool is_part;         /* it compares one of the standard faults (faults.h) */
     bool verbose, colour; /* of the terminal; other formats are always complete */
     struct runs *runs;
-    uint64_t added_seeds; /* by a gate that had too few */
     struct variant *variants;
     uint32_t side_count;
     uint32_t both; /* changes that all sides have */
@@ -71,21 +70,19 @@ bool read_all_compared_scenarios(struct compare_report *report, const struct sid
                                  struct error *error);
 /* Returns the scenario whose errors made read_all_compared_scenarios fail, or NULL. */
 const struct scenario *first_invalid_scenario(const struct compare_report *report);
-/* Sets up report->runs for seeds `first` to `last`. The caller may then request metrics in the
- * returned runs. */
-struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last);
-/* Runs the seeds, and judges each side by its own objectives and checks. */
-void run_compared_scenarios(struct compare_report *report, uint32_t jobs);
 struct comparison_request {
     uint64_t first, last;    /* seeds */
     struct settings metrics; /* these replace the table of criteria */
     double tolerance;
     uint32_t jobs;
     bool for_csv;
+    /* Seeds are added while this returns true for any changed side. NULL fixes their number. */
+    bool (*needs_seeds)(const struct change_request *request);
 };
-/* Runs the seeds and judges the sides, replacing any earlier results. */
-void run_and_judge_scenarios(struct compare_report *report,
-                             const struct comparison_request *request);
+/* Runs the seeds, and judges each side by its own objectives and checks, and against A if `judged`.
+ */
+void run_compared_scenarios(struct compare_report *report,
+                            const struct comparison_request *request);
 /* How many seeds to run by default: enough for the objectives of every side. */
 uint64_t default_comparison_seed_count(const struct compare_report *report);
 void close_compared_scenarios(struct compare_report *report);
@@ -184,7 +181,7 @@ struct cJSON *compare_tree(const struct compare_report *report);
 /* Prints the comparison as Markdown for a comment on a pull request, with the details in a
  * collapsed section. */
 void print_comparison_markdown(const struct compare_report *report, FILE *out);
-/* Before the runs: asks for the metrics that only the CSV has. */
+/* Asks for the metrics that only the CSV has. */
 void compare_csv_request_metrics(struct runs *runs);
 /* A row for each run. */
 void print_comparison_csv(const struct compare_report *report, FILE *out);

@@ -169,7 +169,8 @@ bool read_all_compared_scenarios(struct compare_report *report, const struct sid
     return true;
 }
 
-struct runs *open_comparison_runs(struct compare_report *report, uint64_t first, uint64_t last)
+static struct runs *open_comparison_runs(struct compare_report *report, uint64_t first,
+                                         uint64_t last)
 {
     struct runs *runs = allocate(1, sizeof *runs);
     runs_open(runs, first, last);
@@ -190,14 +191,44 @@ uint64_t default_comparison_seed_count(const struct compare_report *report)
     return runs;
 }
 
-void run_compared_scenarios(struct compare_report *report, uint32_t jobs)
+/* A study has no original scenario, so its first row that loses a leader stands in for one. */
+static struct leading_causes leading_causes_in(const struct compare_report *report)
 {
-    struct runs *runs = report->runs;
+    struct leading_causes leading = leading_causes_of(report->runs->sides);
+    for (uint32_t side = 1;
+         !report->judged && side < report->side_count && !leading.raft && !leading.partitions;
+         side++)
+        leading = leading_causes_of(&report->runs->sides[side]);
+    return leading;
+}
+
+static bool any_side_needs_seeds(const struct compare_report *report,
+                                 const struct comparison_request *request)
+{
+    for (uint32_t side = 1; request->needs_seeds && side < report->side_count; side++)
+        if (request->needs_seeds(&(struct change_request){report->runs, &report->criteria, 0, side,
+                                                          .tolerance = request->tolerance}))
+            return true;
+    return false;
+}
+
+void run_compared_scenarios(struct compare_report *report, const struct comparison_request *request)
+{
+    struct runs *runs = open_comparison_runs(report, request->first, request->last);
     struct missed_limit checks[SIDES_MAX] = {0};
     if (!report->is_part)
         objectives_warn_of_too_few_runs(runs->sides[runs->side_count - 1].plan,
                                         runs->last - runs->first + 1);
-    sweep_checks_execute(runs, jobs, checks);
+    report->criteria.ignores_start_times = report->is_part;
+    for (uint32_t i = 0; i < request->metrics.count; i++)
+        criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
+    sweep_checks_execute(runs, request->jobs, checks);
+    if (!report->criteria.count)
+        criteria_add_defaults(&report->criteria, runs, leading_causes_in(report));
+    if (request->for_csv)
+        compare_csv_request_metrics(runs);
+    while (any_side_needs_seeds(report, request) && runs_add_seeds(runs))
+        continue;
     for (uint32_t side = 0; side < report->side_count; side++) {
         struct variant *variant = &report->variants[side];
         variant->objectives = runs_objectives(runs, side);
@@ -209,40 +240,18 @@ void run_compared_scenarios(struct compare_report *report, uint32_t jobs)
         if (!*variant->missed.name)
             variant->missed = checks[side];
     }
+    if (report->judged)
+        judge_compared_scenarios(report, request->tolerance);
 }
 
-/* Frees the runs and verdicts and resets the chosen metrics, but keeps the scenarios. */
-static void close_results(struct compare_report *report)
+/* Frees the compared scenarios and their results. */
+void close_compared_scenarios(struct compare_report *report)
 {
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         change_close(&report->variants[side].change);
     if (report->runs)
         runs_close(report->runs);
     free(report->runs);
-    report->criteria = (struct criteria){.ignores_start_times = report->is_part};
-    report->metric_count = 0;
-}
-
-void run_and_judge_scenarios(struct compare_report *report,
-                             const struct comparison_request *request)
-{
-    close_results(report);
-    struct runs *runs = open_comparison_runs(report, request->first, request->last);
-    for (uint32_t i = 0; i < request->metrics.count; i++)
-        criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
-    if (!report->criteria.count)
-        criteria_add_defaults(&report->criteria, runs);
-    if (request->for_csv)
-        compare_csv_request_metrics(runs);
-    run_compared_scenarios(report, request->jobs);
-    criteria_choose_printed(&report->criteria, runs);
-    judge_compared_scenarios(report, request->tolerance);
-}
-
-/* Frees the compared scenarios and their results. */
-void close_compared_scenarios(struct compare_report *report)
-{
-    close_results(report);
     for (uint32_t side = 0; report->variants && side < report->side_count; side++)
         scenario_close(&report->variants[side].scenario);
     for (uint32_t i = 0; i < report->axis_count; i++)

@@ -54,9 +54,11 @@ void sweep_checks_execute(struct runs *runs, uint32_t jobs, struct missed_limit 
         totals_omit_startup_elections(side->listener.context);
     }
     runs_execute(runs, jobs, "seeds");
-    for (uint32_t i = 0; i < runs->side_count; i++)
+    for (uint32_t i = 0; i < runs->side_count; i++) {
         if (runs->sides[i].listener.add)
             missed[i] = first_failed_check(runs->sides[i].listener.context);
+        runs->sides[i].listener = (struct run_listener){0}; /* added seeds do not count */
+    }
 }
 
 struct missed_limit describe_first_missed_objective(const struct objective_answers *answers)

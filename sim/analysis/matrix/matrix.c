@@ -205,24 +205,6 @@ static struct scale parameter_scale(const struct parameter *axis)
 
 /* ---- all combinations ---- */
 
-void matrix_select_metrics(struct compare_report *report, const char *const *metrics,
-                           uint32_t count)
-{
-    /* The default metrics measure failovers of one cause, such as a crash. That cause is taken from
-     * the first combination that loses a leader, so that it matches the table. */
-    struct runs *runs = report->runs;
-    for (uint32_t i = 0; i < count; i++)
-        criteria_add_named(&report->criteria, runs, metrics[i]);
-    for (uint32_t side = 0; !report->criteria.count; side++) {
-        struct typical_failover_metrics usual =
-            typical_failover_metrics_find(runs->sides[side].plan, runs->first);
-        if (usual.partitions.count || starts_with(text_of(&usual.raft), "failover") ||
-            side + 1 == runs->side_count)
-            criteria_add_defaults_for_cause(&report->criteria, runs, &usual);
-        typical_failover_metrics_close(&usual);
-    }
-}
-
 /* Tests the best parameter combinations for timeouts so short that healthy leaders may be replaced,
  * even if the user's scenario already had those timeouts. Marks each combination that fails the
  * test, and returns true if any did. `checked` holds the combinations to skip because an earlier

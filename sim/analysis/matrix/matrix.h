@@ -139,11 +139,6 @@ struct matrix {
     struct text timeout_warning;
 };
 
-/* Selects the metrics to record in each run and to compare the combinations by: `metrics`, or the
- * defaults if `count` is 0. Call it before the runs. `raftsim compare` does not call it, because
- * that command selects its own metrics. */
-void matrix_select_metrics(struct compare_report *report, const char *const *metrics,
-                           uint32_t count);
 /* Analyses the finished runs of all parameter combinations. `base` is the original scenario without
  * the varied parameters. `base` must be NULL if report->judged is set: the first scenario in
  * `report` is then the reference (A) that the others are compared with. */

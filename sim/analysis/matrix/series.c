@@ -112,6 +112,19 @@ static enum quantity table_column_of_criterion(const struct matrix *matrix,
     return quantity;
 }
 
+/* The table's failover includes outages that ended without an election. If there are any, returns
+ * the criterion that covers them too. Otherwise returns `index`. */
+static uint32_t criterion_of_all_outages(const struct compare_report *report, uint32_t index)
+{
+    const struct chosen_criterion *items = report->criteria.items;
+    const struct asked_metric *metrics = report->runs->metrics;
+    for (uint32_t i = index; items[index].row->with_churn && i < report->criteria.count; i++)
+        if (items[i].secondary &&
+            metrics[items[i].metric].group == metrics[items[index].metric].group)
+            return i;
+    return index;
+}
+
 /* Adds the series for the compared metric at `index` in report->criteria. */
 static void add_criterion_series(struct matrix *matrix, uint32_t index)
 {
@@ -120,7 +133,7 @@ static void add_criterion_series(struct matrix *matrix, uint32_t index)
     const char *title = criteria_tolerance(&report->criteria, chosen, report->runs, 0).title;
     if (table_column_of_criterion(matrix, chosen->row) < QUANTITIES) {
         add_column_series(matrix, table_column_of_criterion(matrix, chosen->row),
-                          JUDGED_BY_CRITERION, index);
+                          JUDGED_BY_CRITERION, criterion_of_all_outages(report, index));
         return;
     }
     struct metric_series *metric =
@@ -155,7 +168,7 @@ static void add_all_criterion_series(struct matrix *matrix)
     for (size_t row = 0; row < matrix->table.count; row++)
         all_fail_over &= matrix->table.rows[row].cause != NULL;
     for (int late = 0; late < 2; late++)
-        for (uint32_t i = 0; i < criteria->count; i++) {
+        for (uint32_t i = 0; i < criteria->count && !criteria->items[i].secondary; i++) {
             const struct criterion *criterion = criteria->items[i].row;
             enum outage_set outages = criterion ? criterion->episodes : OUTAGES_NONE;
             if (late ==

@@ -120,18 +120,22 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
 static void print_objectives(const struct suite *suite, struct doc *doc)
 {
     for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
-        uint32_t met = 0;
+        uint32_t met = 0, close = 0;
         const struct objective_answer *cautioned = NULL;
         for (const struct suite_case *test_case = suite->cases;
              test_case < suite->cases + suite->count; test_case++) {
             if (test_case->objectives.items[i].caution)
                 cautioned = &test_case->objectives.items[i];
+            close += test_case->objectives.items[i].too_close;
             met += test_case->objectives.count &&
                    test_case->objectives.items[i].state == OBJECTIVE_MET;
         }
         struct text *text = begin_labelled_paragraph(doc, "Objective");
         objective_name_text(&suite->cases->objectives.items[i], text);
         text_add(text, " is met under %u of %u faults.", met, suite->count);
+        if (close)
+            text_add(text, " It is too close to call under %s.",
+                     short_counted(close, "fault").text);
         if (cautioned)
             text_add(text, " It %s; use %s.", cautioned->caution, cautioned->suggested_metric);
     }

@@ -20,7 +20,8 @@ enum light standard_faults_traffic_light(const struct standard *standard)
 {
     bool cautioned = false;
     for (uint32_t i = 0; i < standard->suite->count; i++)
-        cautioned |= objectives_find_caution(&standard->suite->cases[i].objectives) != NULL;
+        cautioned |= objectives_find_caution(&standard->suite->cases[i].objectives) ||
+                     objectives_are_too_close(&standard->suite->cases[i].objectives);
     return light_of(!count_faults_with_verdict(standard, STANDARD_FAILED) &&
                         !count_faults_with_verdict(standard, STANDARD_UNDECIDED),
                     cautioned || count_faults_with_verdict(standard, STANDARD_WEAKNESS));

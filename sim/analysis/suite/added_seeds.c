@@ -35,7 +35,7 @@ static void report_missed_objective(const struct suite *suite, struct suite_case
 {
     const struct objective_answers *answers = &one->baseline->objectives;
     const struct objective_answer *missed = objectives_find(answers, OBJECTIVE_MISSED);
-    if (!missed || objectives_find(&one->objectives, OBJECTIVE_MISSED))
+    if (!missed || missed->too_close || objectives_find(&one->objectives, OBJECTIVE_MISSED))
         return;
     one->objectives = *answers;
     add_failure_once_per_kind(suite, one, SUITE_OBJECTIVE, missed->objective->text,
@@ -76,10 +76,10 @@ static void report_added_seed(const struct suite *suite, struct suite_case *one,
 void suite_added_seeds_finish(const struct suite *suite, struct suite_case *one)
 {
     const struct runs *runs = one->baseline->runs;
-    one->added_seeds = one->baseline->added_seeds;
-    if (!one->added_seeds)
+    one->added_seeds += runs->added;
+    if (!runs->added)
         return;
     report_missed_objective(suite, one);
-    for (uint64_t job = runs->done - one->added_seeds; job < runs->done; job++)
+    for (uint64_t job = runs->last - runs->first + 1 - runs->added; job < runs->done; job++)
         report_added_seed(suite, one, runs->first + job);
 }

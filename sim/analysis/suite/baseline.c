@@ -140,6 +140,7 @@ bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
         suite_baseline_close(one);
         return true;
     }
+    runs_finish(check->runs);
     baseline_check_judge(check, suite->tolerance);
     return !check->change.unexercised.count;
 }
@@ -151,10 +152,11 @@ void suite_baseline_finish(struct suite *suite, struct suite_case *one)
         return;
     baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
-    suite->jobs += one->added_seeds;
-    suite->ended += one->added_seeds;
+    suite->jobs += check->runs->added;
+    suite->ended += check->runs->added;
     describe_change_from_baseline(one);
     baseline_veto_text(check, &one->veto);
+    text_add(&one->upgrade, "%s", text_of(&check->upgrade));
     if (check->verdict != VERDICT_PASS) {
         struct text key = {0};
         enum suite_kind kind =

@@ -25,6 +25,7 @@
     X(AMBER, "passed, but with a harm", 0, PASSED)                                                 \
     X(UNCONFIRMED, "passed, objective open", 0, PASSED)                                            \
     X(VETOED, "passed, but not advised", 0, PASSED)                                                \
+    X(UPGRADED, "passed, baseline outdated", 0, PASSED)                                            \
     X(AS_EXPECTED, "fails as expected", 0, PASSED)                                                 \
     X(PASSED, "passed", 0, PASSED)                                                                 \
     X(SKIPPED, "skipped", 0, SKIPPED)                                                              \
@@ -105,7 +106,8 @@ struct suite_case {
     uint64_t seeds; /* the number of seeds in the sweep, or 0 */
     /* The first of the sweep's seeds that the baseline check also uses, and how many there are. */
     uint64_t first_shared, shared;
-    uint64_t added_seeds; /* seeds that the baseline check added because it had too few */
+    struct text upgrade;  /* see baseline_check.upgrade */
+    uint64_t added_seeds; /* seeds that were added to decide a baseline check or an objective */
     struct baseline_check *baseline; /* NULL without a baseline, or after its check */
     /* A copy of the scenario for the baseline check, parsed without --strict. */
     struct scenario *gated;

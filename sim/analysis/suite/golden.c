@@ -82,6 +82,18 @@ static void write_commands(const struct suite *suite, const struct report *repor
     text_shell(text, path);
 }
 
+/* Goldens name their version from 0.7.0 on. */
+static void note_other_version(const char *accepted, struct doc *doc)
+{
+    char version[32] = "0.6.0 or earlier";
+    if (sscanf(accepted, "seed %*s trace %*s hash %*s raftsim %31[-.0-9a-z]", version) < 1 ||
+        strcmp(version, RAFTSIM_VERSION) != 0)
+        text_add(doc_paragraph(doc, "", 4),
+                 "That run was accepted with raftsim %s, and this is " RAFTSIM_VERSION
+                 ". The upgrade may have changed it; see the changelog.",
+                 version);
+}
+
 void suite_write_change(const struct suite *suite, const struct report *report, struct doc *doc)
 {
     char *path = golden_path(report->run->scenario), *accepted = file_text(path), *now = NULL;
@@ -96,8 +108,10 @@ void suite_write_change(const struct suite *suite, const struct report *report, 
         "    All checks passed, but this run differs from the accepted run:\n    trace %016" PRIx64
         " does not match %s\n",
         report->run->trace_hash, path);
-    if (accepted)
+    if (accepted) {
+        note_other_version(accepted, doc);
         write_difference(accepted, now, doc);
+    }
     write_commands(suite, report, path, doc);
     free(now);
     free(accepted);

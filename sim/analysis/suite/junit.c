@@ -146,7 +146,8 @@ static void add_output(const struct suite *suite, struct text *lines)
     for (uint32_t i = 0; i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[order[i]];
         if (!suite_kind_passes(one->kind) ||
-            (!one->harms && !one->veto.count && !suite_scenario_with_notes(one)))
+            (!one->harms && !one->veto.count && !one->upgrade.count &&
+             !suite_scenario_with_notes(one)))
             continue;
         text_add(lines, "%s: %s\n", suite_name(one), suite_outcome_name(one));
         suite_detail(suite, one, lines);

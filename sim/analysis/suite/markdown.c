@@ -38,7 +38,7 @@ static void add_all_details(const struct overview *overview, struct text *text)
 {
     for (size_t i = 0; i < overview->noted && text->count < DETAILS_SIZE_MAX; i++) {
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
-        if (suite_kind_fails(one->kind) || one->veto.count)
+        if (suite_kind_fails(one->kind) || one->veto.count || one->upgrade.count)
             add_details(overview->suite, one, text);
     }
     if (text->count >= DETAILS_SIZE_MAX)
@@ -140,7 +140,9 @@ static void add_objectives(const struct overview *overview, struct doc *doc)
         const struct suite_case *one = &overview->suite->cases[overview->order[i]];
         for (uint32_t k = 0; k < one->objectives.count; k++) {
             const struct objective_answer *answer = &one->objectives.items[k];
-            struct text *list = answer->state == OBJECTIVE_MET && !answer->caution ? &met : &lines;
+            struct text *list =
+                answer->state == OBJECTIVE_MET && !answer->caution && !answer->too_close ? &met
+                                                                                         : &lines;
             text_add(list, "%s: ", suite_name(one));
             pr_comment_add_objective(answer, NULL, list);
         }

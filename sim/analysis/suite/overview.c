@@ -78,7 +78,7 @@ struct overview overview_open(const struct suite *suite)
         .table = {.keys = {"scenario"}, .key_count = 1, .change_title = "baseline"}};
     for (uint32_t i = 0; i < suite->count; i++) {
         add_case_row(&overview, &suite->cases[overview.order[i]]);
-        if (suite->cases[overview.order[i]].kind <= SUITE_VETOED)
+        if (suite->cases[overview.order[i]].kind <= SUITE_UPGRADED)
             overview.noted = i + 1;
     }
     return overview;
@@ -139,8 +139,13 @@ void overview_title(const struct suite *suite, struct text *text)
     else if (expected && !failed)
         text_add(text, ", %u with expected harm", expected);
     if (suite_count(suite, SUITE_UNCONFIRMED))
-        text_add(text, ". In %s, an objective needs a full sweep or another metric",
-                 short_counted(suite_count(suite, SUITE_UNCONFIRMED), "scenario").text);
+        text_add(
+            text,
+            ". In %s, an objective needs a full sweep or another metric, or is too close to call",
+            short_counted(suite_count(suite, SUITE_UNCONFIRMED), "scenario").text);
+    if (suite_count(suite, SUITE_UPGRADED))
+        text_add(text, ". In %s, the upgrade of raftsim changed the results",
+                 short_counted(suite_count(suite, SUITE_UPGRADED), "scenario").text);
     if (vetoed)
         text_add(text, ". In %s, a shorter timeout is not advised",
                  short_counted(vetoed, "scenario").text);

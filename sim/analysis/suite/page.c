@@ -28,7 +28,7 @@ void suite_page_head(const struct suite *suite, uint32_t workers, bool all, FILE
 /* "SAFETY BROKEN", "PASS, but"; nothing for a green case. */
 static void add_headline(struct text *text, const struct suite_case *one)
 {
-    if (one->kind == SUITE_AMBER || one->kind == SUITE_UNCONFIRMED || one->kind == SUITE_VETOED)
+    if (one->kind >= SUITE_AMBER && one->kind < SUITE_AS_EXPECTED)
         text_add(text, "PASS, but");
     else if (one->kind == SUITE_AS_EXPECTED)
         text_add(text, "%s", suite_outcome_name(one));

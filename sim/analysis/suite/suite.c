@@ -83,6 +83,7 @@ static void conclude(struct suite_case *one)
                 : one->unexpected                           ? SUITE_AMBER
                 : objectives_amber_reason(&one->objectives) ? SUITE_UNCONFIRMED
                 : one->veto.count                           ? SUITE_VETOED
+                : one->upgrade.count                        ? SUITE_UPGRADED
                 : one->harms                                ? SUITE_AS_EXPECTED
                                                             : SUITE_PASSED;
     one->over = true;
@@ -454,6 +455,7 @@ static void close_case(struct suite_case *one)
     free(one->errors);
     text_close(&one->qualified);
     text_close(&one->veto);
+    text_close(&one->upgrade);
     text_close(&one->change_words);
     suite_baseline_close(one);
     if (one->gated)

@@ -65,9 +65,10 @@ void suite_add_replay_command(const struct suite *suite, const struct suite_case
         suite_seed_command(suite, one, failure->seed, text);
         return;
     }
-    enum suite_source source = failure                     ? failure->source
-                               : one->kind == SUITE_VETOED ? SUITE_OF_BASELINE
-                                                           : SUITE_OF_RUNS;
+    enum suite_source source = failure ? failure->source
+                               : one->kind == SUITE_VETOED || one->kind == SUITE_UPGRADED
+                                   ? SUITE_OF_BASELINE
+                                   : SUITE_OF_RUNS;
     suite_command(suite, one, commands[source], text);
     if (source == SUITE_OF_RUNS && one->harms)
         text_add(text, " --seed %" PRIu64,
@@ -140,7 +141,7 @@ void suite_describe_scope(const struct suite *suite, const char *before, struct 
     for (uint32_t i = 0; i < suite->count; i++)
         added += suite->cases[i].added_seeds;
     if (added)
-        text_add(text, "%sAdded %s where a baseline had too few to judge the change.", before,
+        text_add(text, "%sAdded %s where a change or an objective was too close to call.", before,
                  short_counted(added, "seed").text);
     for (uint32_t i = 0; suite->quick && i < suite->count; i++) {
         const struct suite_case *one = &suite->cases[i];
@@ -257,10 +258,11 @@ static void add_harms(const struct suite *suite, const struct suite_case *one, s
     free(lines);
 }
 
-static void add_veto(const struct suite_case *one, struct text *text)
+static void add_baseline_warnings(const struct suite_case *one, struct text *text)
 {
     struct doc doc = {.columns = COLUMNS_USUAL};
     text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&one->veto));
+    text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&one->upgrade));
     char *lines = doc_take(&doc);
     text_add(text, "%s", lines);
     free(lines);
@@ -306,8 +308,8 @@ void suite_detail(const struct suite *suite, const struct suite_case *one, struc
     free(lines);
     if (one->harms)
         add_harms(suite, one, text);
-    if (one->veto.count)
-        add_veto(one, text);
+    if (one->veto.count || one->upgrade.count)
+        add_baseline_warnings(one, text);
     for (const char *line = one->errors; line && *line; line += strcspn(line, "\n") + 1)
         text_add(text, "    %.*s\n", (int)strcspn(line, "\n"), line);
     if (one->refusal && !one->left_out && !one->errors)

@@ -206,14 +206,19 @@ static int save(struct job *job, cJSON *saved)
     struct baseline old;
     struct error ignored;
     bool replaces = baseline_open(&old, path, &ignored);
-    baseline_gates(&job->scenario, seeds.first, &baseline);
-    if (job->given->metric)
-        baseline.gated[baseline.gated_count++] = copy_text(job->given->metric);
     runs_open(runs, seeds.first, seeds.last);
     runs_add_side(runs, &job->scenario);
-    baseline_ask(&baseline, runs, metrics);
+    if (job->given->metric)
+        runs_ask(runs, job->given->metric);
     objectives_warn_of_too_few_runs(&job->scenario, seeds.last - seeds.first + 1);
     runs_execute(runs, (uint32_t)job->given->jobs, "seeds");
+    baseline_gates(runs->sides, &baseline);
+    if (job->given->metric)
+        baseline.gated[baseline.gated_count++] = copy_text(job->given->metric);
+    baseline_ask(&baseline, runs, metrics);
+    /* The next build of a user's code can be compared only with saved values, so save them all. */
+    if (baseline_runs_user_code(&job->scenario))
+        baseline_criteria(&baseline, runs, &(struct criteria){0});
     job->objectives = runs_objectives(runs, 0);
     enum verdict verdict = runs_verdict(runs, 0);
     int status = status_of(runs);
@@ -248,7 +253,8 @@ static void print_check(const struct job *job, const struct baseline_check *chec
 {
     const char *name = job->scenario.name;
     const struct change_verdict *change = &check->change;
-    const char *ok = change_has_caveat(change) || objectives_amber_reason(&check->objectives)
+    const char *ok = change_has_caveat(change) || check->upgrade.count ||
+                             objectives_amber_reason(&check->objectives)
                          ? "ok, with a warning "
                          : "ok     ";
     enum verdict verdict = objectives_verdict(&check->objectives, check->verdict);
@@ -265,6 +271,8 @@ static void print_check(const struct job *job, const struct baseline_check *chec
     else if (check->same_runs)
         printf("%s %s  identical to the baseline, %s\n", ok, name,
                short_counted(check->runs->done, "seed").text);
+    else if (check->upgrade.count && check->before == NOW)
+        printf("%s %s  the scenario is unchanged\n", ok, name);
     else if (change->rating == RATING_BETTER)
         printf("%s %s  better than the baseline, %s\n", ok, name,
                short_counted(check->runs->done, "seed").text);
@@ -275,15 +283,16 @@ static void print_check(const struct job *job, const struct baseline_check *chec
                short_number(100 * job->given->tolerance, 2).text,
                short_counted(check->runs->done, "seed").text);
     struct doc doc = doc_terminal();
-    if (check->added_seeds)
+    if (check->runs->added)
         doc_print(&doc, "    Added %s, as the baseline has too few to judge this change.\n",
-                  short_counted(check->added_seeds, "seed").text);
+                  short_counted(check->runs->added, "seed").text);
     objectives_write(&check->objectives, NULL, &doc);
     notes_print(&job->scenario, NULL, &doc);
     settings_caveat(&job->scenario, doc_paragraph(&doc, "", 4));
     baseline_veto_text(check, doc_paragraph(&doc, "", 4));
     if (!is_broken(check->verdict))
         baseline_write_changes(check, &doc);
+    text_add(doc_paragraph(&doc, "", 4), "%s", text_of(&check->upgrade));
     doc_write(&doc, stdout);
     if (!is_broken(check->verdict) && !objectives_find(&check->objectives, OBJECTIVE_MISSED) &&
         (check->verdict != VERDICT_PASS || change->rating == RATING_BETTER)) {
@@ -329,13 +338,15 @@ static int run_check(struct job *job, struct paths *exercised)
     if (!baseline_check_open(check, &job->error))
         return refused(job, STATUS_USAGE);
     runs_execute(check->runs, (uint32_t)job->given->jobs, "seeds");
-    baseline_check_objectives(check);
+    if (status_of(check->runs) == STATUS_HELD) {
+        baseline_check_judge(check, job->given->tolerance);
+        baseline_check_objectives(check);
+    }
     int status = status_of(check->runs);
     if (check->runs->lost)
         refuse(&job->error, "%s: not checked: raftsim crashed on a seed", job->file);
     if (status != STATUS_HELD)
         return check->runs->lost ? refused(job, status) : status;
-    baseline_check_judge(check, job->given->tolerance);
     job->is_judged = true;
     return status;
 }

@@ -201,24 +201,15 @@ static struct comparison_request request_of(const struct compare_flags *given,
         .for_csv = given->format == SWEEP_CSV};
 }
 
-/* A gate that lacks only seeds tries once more, unless the user chose them. */
 static void execute(struct compare_report *report, const struct compare_flags *given)
 {
     struct seeds_flag seeds = seeds_of(given, report);
     double usual = report->is_gate ? BASELINE_TOLERANCE : 0;
     struct comparison_request request = request_of(given, seeds, usual);
+    if (report->is_gate && !given->seeds.given)
+        request.needs_seeds = change_needs_seeds;
     interrupt_watch();
-    run_and_judge_scenarios(report, &request);
-    if (!report->is_gate || given->seeds.given || report->side_count != 2 || report->axis_count ||
-        report->runs->done <= seeds.last - seeds.first ||
-        scenario_gate_verdict(&report->variants[1]) != VERDICT_UNDECIDED)
-        return;
-    uint64_t more = change_seeds_for_retry(&report->variants[1].change);
-    if (more <= report->runs->done)
-        return;
-    report->added_seeds = more - report->runs->done;
-    request.last = seeds.first + more - 1;
-    run_and_judge_scenarios(report, &request);
+    run_compared_scenarios(report, &request);
 }
 
 /* ---- the result; `matrix` is NULL if there are just two sides ---- */

@@ -373,10 +373,11 @@ static int write_matrix(struct request *request, struct compare_report *report)
     struct seeds_flag seeds = seed_range_of(&given->seeds, base);
     struct doc doc = doc_terminal();
     interrupt_watch();
-    open_comparison_runs(report, seeds.first, seeds.last);
-    matrix_select_metrics(report, given->metrics.items, given->metrics.settings.count);
-    run_compared_scenarios(report, (uint32_t)given->jobs);
-    criteria_choose_printed(&report->criteria, report->runs);
+    run_compared_scenarios(
+        report, &(struct comparison_request){seeds.first,
+                                             seeds.last,
+                                             {given->metrics.settings.count, given->metrics.items},
+                                             .jobs = (uint32_t)given->jobs});
     if (interrupt_signal())
         return STATUS_SIGNAL + interrupt_signal();
     struct matrix *matrix = matrix_new(report, base);

@@ -36,7 +36,8 @@ void pool_add(struct pool *pool, const struct result *run)
                                         (double)run->simulated_ns, run->open};
     add_row(pool, METRIC_RUN, 0, of_run, run->values);
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
-        double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome};
+        double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome,
+                                      (double)(one - run->outages)};
         pool->has_unended |= one->open;
         if (one->open)
             fields[POOL_UNTIL_END_MS] = value_between(one->begin_ns, run->end_ns).number;
@@ -49,16 +50,6 @@ void pool_add(struct pool *pool, const struct result *run)
     pool->has_unended |= run->open != 0;
     pool->runs++;
     objectives_add_result(&pool->objectives, pool->columns, run);
-}
-
-void pool_add_run(struct pool *pool, const struct run *run)
-{
-    struct bytes packed = {0};
-    struct unpacking unpacking = {0};
-    columns_pack(pool->columns, run, &packed);
-    pool_add(pool, unpack_run(&unpacking, pool->columns, &packed));
-    unpack_close(&unpacking);
-    free(packed.data);
 }
 
 void pool_free(struct pool *pool)
@@ -136,6 +127,64 @@ uint64_t *pool_seeds(const struct pool *pool)
         free(items);
     }
     return seeds;
+}
+
+struct values_by_seed pool_by_seed(const struct pool *pool, const struct metric_ref *ref,
+                                   uint64_t first, size_t seeds)
+{
+    bool of_run = ref->metric->kind == METRIC_RUN;
+    size_t rows = pool_rows(pool, ref), *filled = allocate(seeds, sizeof *filled);
+    struct values_by_seed all = {room_for(rows), allocate(seeds + 1, sizeof *all.starts)};
+    uint64_t *seed_of = pool_seeds(pool);
+    double *values = pool_values(pool, ref), *runs = pool_field(pool, ref, POOL_RUN);
+    double *places = pool_field(pool, ref, POOL_PLACE);
+    size_t *order = allocate(rows + 1, sizeof *order);
+    for (size_t row = 0; row < rows; row++)
+        all.starts[seed_of[of_run ? row : (size_t)runs[row]] - first + 1]++;
+    for (size_t i = 0; i < seeds; i++)
+        all.starts[i + 1] += all.starts[i];
+    for (size_t row = 0; row < rows; row++) {
+        size_t job = (size_t)(seed_of[of_run ? row : (size_t)runs[row]] - first);
+        size_t at = all.starts[job] + filled[job]++;
+        /* The pool has a run's outages cause by cause. */
+        for (; at > all.starts[job] && places[order[at - 1]] > places[row]; at--)
+            order[at] = order[at - 1];
+        order[at] = row;
+    }
+    for (size_t i = 0; i < rows; i++)
+        all.items[i] = values[order[i]];
+    free(order);
+    free(places);
+    free(runs);
+    free(values);
+    free(seed_of);
+    free(filled);
+    return all;
+}
+
+struct cause_weight pool_weigh(const struct pool *pool, const struct metric_ref *ref)
+{
+    must(ref->one_cause);
+    double *runs = pool_field(pool, ref, POOL_RUN), *lengths = pool_values(pool, ref);
+    double *until_end = pool_field(pool, ref, POOL_UNTIL_END_MS), longest_ms = NAN;
+    struct cause_weight weight = {0};
+    for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++) {
+        weight.outages += !isnan(lengths[i]);
+        weight.unended += isinf(lengths[i]) != 0;
+        longest_ms = fmax(longest_ms, isinf(lengths[i]) ? until_end[i] : lengths[i]);
+        if (i + 1 < rows && runs[i + 1] == runs[i])
+            continue;
+        if (longest_ms >= 0 &&
+            longest_ms < (double)(NS_MAX / NS_PER_MS)) { /* stores are untrusted */
+            weight.runs++;
+            weight.slowness_us += (uint64_t)(longest_ms * 1000 + .5);
+        }
+        longest_ms = NAN;
+    }
+    free(runs);
+    free(lengths);
+    free(until_end);
+    return weight;
 }
 
 /* Most metrics are the same in all runs. */

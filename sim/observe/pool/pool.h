@@ -23,6 +23,7 @@ enum pool_field {
     POOL_FIELDS,
     POOL_RUN = 0, /* of an outage: the row of its run */
     POOL_OUTCOME,
+    POOL_PLACE,       /* its position in its run */
     POOL_UNTIL_END_MS /* the time from its start to the end of its run, if it never ended */
 };
 
@@ -44,8 +45,6 @@ struct pool {
 struct pool *pool_new(const struct columns *columns);
 /* Ignores a run on which raftsim crashed. */
 void pool_add(struct pool *pool, const struct result *run);
-/* Packs and adds a run of this process. */
-void pool_add_run(struct pool *pool, const struct run *run);
 void pool_free(struct pool *pool);
 
 /* Returns how many runs or outages the metric is about. */
@@ -57,6 +56,23 @@ double *pool_field(const struct pool *pool, const struct metric_ref *ref, enum p
 
 /* Returns the seed of each run. The caller frees the result. */
 uint64_t *pool_seeds(const struct pool *pool);
+
+/* A metric's values, ordered by seed and then by time. */
+struct values_by_seed {
+    double *items;
+    size_t
+        *starts; /* [seed - first]: the position of its first item; one more entry ends the last */
+};
+/* All pooled runs must be among the `seeds` seeds from `first` on. The caller frees both arrays. */
+struct values_by_seed pool_by_seed(const struct pool *pool, const struct metric_ref *ref,
+                                   uint64_t first, size_t seeds);
+
+/* How much one cause of outages matters, by a metric of that cause. */
+struct cause_weight {
+    uint64_t runs, outages, unended; /* that have a value */
+    uint64_t slowness_us;            /* the sum of each run's largest value */
+};
+struct cause_weight pool_weigh(const struct pool *pool, const struct metric_ref *ref);
 
 struct pooled {
     /* The `ended` samples in ascending order. Then, also ascending, lower bounds for the times that

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/sampling.h"
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/objective_samples.h"
@@ -22,6 +23,11 @@ struct objective_pool {
     struct time_counts requests; /* replaces them for a metric of requests */
     size_t count, least_room, most_room;
     struct extreme lowest, highest;
+    /* For each limit, the samples that violate it: in earlier runs, and in the latest run. */
+    struct violations {
+        struct run_hits earlier;
+        uint64_t run, hits, count;
+    } violations[countof((struct expectation){0}.bounds)];
     bool cut_off, unmeasured, not_stored;
 };
 
@@ -33,6 +39,16 @@ static void count_unfired_fault(struct objective_tally *tally, double action_ind
     if (!tally->unfired)
         tally->unfired = allocate(tally->scenario->item_count, sizeof *tally->unfired);
     tally->unfired[(size_t)action_index]++;
+}
+
+static void count_violations(struct violations *sums, uint64_t run, bool violates, uint64_t samples)
+{
+    if (sums->run != run) {
+        run_hits_add(&sums->earlier, sums->hits, sums->count);
+        *sums = (struct violations){sums->earlier, run, 0, 0};
+    }
+    sums->hits += violates ? samples : 0;
+    sums->count += samples;
 }
 
 void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
@@ -61,6 +77,11 @@ void objectives_add_sample(struct objective_tally *tally, uint64_t seed,
     if (first || value > pool->highest.value ||
         (value == pool->highest.value && seed < pool->highest.seed))
         pool->highest = (struct extreme){value, seed};
+    const struct expectation *objective = &tally->scenario->objectives.items[sample.expectation];
+    for (uint32_t i = 0; objective->statistic && i < objective->bound_count; i++)
+        count_violations(&pool->violations[i], tally->runs,
+                         !bound_holds(&objective->bounds[i], value_of(value)),
+                         max_u64(sample.requests, 1));
     if (sample.requests) {
         time_counts_add_ms(&pool->requests, sample.value, sample.requests);
         return;
@@ -270,6 +291,22 @@ static void caution_if_misleading(struct objective_answer *result, const struct 
     }
 }
 
+/* Returns true if the share of samples beyond the limit may be just what the percentile allows.
+ * Without any such sample, objective_runs_needed decides whether the runs suffice. */
+static bool is_too_close(const struct objective_answer *result, const struct objective_tally *tally,
+                         const struct objective_pool *pool)
+{
+    const struct expectation *objective = result->objective;
+    const struct violations *latest = &pool->violations[result->limit - objective->bounds];
+    struct run_hits all = latest->earlier;
+    uint64_t share, of;
+    run_hits_add(&all, latest->hits, latest->count);
+    if (tally->runs < 2 || !all.hits || !percentile_parse(objective->statistic, &share, &of))
+        return false;
+    double allowed = (double)(is_lower_bound(result->limit) ? share : of - share) / (double)of;
+    return hit_rate_may_be(&all, allowed, normal_deviations(tail_at_look(TAIL_95, tally->look)));
+}
+
 /* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
 static void judge_objective_limit(struct objective_answer *result,
                                   const struct objective_tally *tally,
@@ -321,6 +358,9 @@ static void judge_objective_limit(struct objective_answer *result,
         result->runs_needed = needed;
         snprintf(result->reason, sizeof result->reason, "needs %.20s runs",
                  short_count(needed).text);
+    } else if (result->state != OBJECTIVE_UNDECIDED && is_too_close(result, tally, pool)) {
+        result->too_close = true;
+        snprintf(result->reason, sizeof result->reason, "too close to call");
     }
 }
 
@@ -450,6 +490,26 @@ const struct objective_answer *objectives_find_caution(const struct objective_an
         if (results->items[i].caution)
             return &results->items[i];
     return NULL;
+}
+
+bool objectives_are_too_close(const struct objective_answers *results)
+{
+    for (uint32_t i = 0; i < results->count; i++)
+        if (results->items[i].too_close)
+            return true;
+    return false;
+}
+
+bool objectives_need_seeds(const struct objective_answers *results)
+{
+    bool needed = false;
+    for (const struct objective_answer *one = results->items; one < results->items + results->count;
+         one++) {
+        if (one->state == OBJECTIVE_MISSED && !one->too_close)
+            return false;
+        needed |= one->too_close;
+    }
+    return needed;
 }
 
 enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict)

@@ -20,12 +20,13 @@ struct objective_answer {
     /* The objective cannot be decided from these runs, but needs a sweep: many runs, each simulated
      * to its end. Such a result does not affect the verdict. */
     bool needs_sweep;
-    bool untested; /* undecided, because a random fault fired in no run */
+    bool untested;  /* undecided, because a random fault fired in no run */
+    bool too_close; /* met or missed, but the interval of its percentile spans the limit */
     bool has_seed;
     uint64_t seed;        /* the seed of the run with the worst value */
     uint64_t runs_needed; /* runs needed to judge the percentile, if there were too few; or 0 */
     char value_text[48];  /* for example "3.39 s", "at least 9 s" or "no failover" */
-    char reason[64];      /* why it is undecided, or "" */
+    char reason[64];      /* why it is undecided or too close to call, or "" */
     /* What the statistic was taken over, such as 400 of "run". NULL without a statistic or samples.
      */
     const char *sample_unit;
@@ -48,6 +49,7 @@ struct objective_answers {
 struct objective_tally {
     const struct scenario *scenario;
     uint64_t runs;
+    uint32_t look;                /* how often seeds were added; see seeds_after_look */
     struct objective_pool *pools; /* one per objective; NULL until the first sample */
     /* For each random fault, the number of runs in which it never began. Indexed like the
      * scenario's actions. May be NULL. */
@@ -108,6 +110,9 @@ const struct objective_answer *
 objectives_find_beyond_limit(const struct objective_answers *results);
 /* Returns the first result that has a `caution`, or NULL. */
 const struct objective_answer *objectives_find_caution(const struct objective_answers *results);
+bool objectives_are_too_close(const struct objective_answers *results);
+/* Returns true if an objective is too close to call, and none is clearly missed. */
+bool objectives_need_seeds(const struct objective_answers *results);
 /* Returns the more serious of `verdict` and the objectives' own verdict. A missed objective gives
  * VERDICT_EXPECTATION, like a missed expectation. An undecided one gives VERDICT_UNDECIDED. */
 enum verdict objectives_verdict(const struct objective_answers *results, enum verdict verdict);

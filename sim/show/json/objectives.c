@@ -21,6 +21,8 @@ void objectives_add_json(cJSON *object, const struct objective_answers *answers)
             tree_add_count(item, "samples", answer->samples);
             tree_add_text(item, "sample_unit", answer->sample_unit);
         }
+        if (answer->too_close)
+            cJSON_AddTrueToObject(item, "too_close");
         if (answer->caution) {
             tree_add_text(item, "caution", answer->caution);
             tree_add_text(item, "suggested_metric", answer->suggested_metric);

@@ -42,8 +42,8 @@ static void write_terms(const struct report *report, FILE *out)
 static void write_golden(const struct report *report, FILE *out)
 {
     const struct run *run = report->run;
-    fprintf(out, "seed %" PRIu64 " trace %016" PRIx64 " hash %d\n", run->seed, run->trace_hash,
-            TRACE_HASH_VERSION);
+    fprintf(out, "seed %" PRIu64 " trace %016" PRIx64 " hash %d raftsim " RAFTSIM_VERSION "\n",
+            run->seed, run->trace_hash, TRACE_HASH_VERSION);
     fprintf(out, "%s, %" PRIu64 " events in %s\n", verdict_name(run->verdict), run->events,
             short_instant(run->duration_ns).text);
     if (run->cluster->stream->judge.broken)

@@ -7,10 +7,15 @@
 static struct harm_sign detect_long_outage(const struct harm_view *view)
 {
     struct harm_sign result = {0};
+    uint64_t longest_of_partition_ns = 0; /* a sum would grow with the number of partitions */
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_LEADERS, &one);) {
         uint64_t length_ns = long_downtime_ns(view, &one);
-        if (one.ending != ENDED_NEVER)
-            result.size_ns += one.to_ns - outage_downtime(view, &one).from_ns;
+        uint64_t ended_ns =
+            one.ending == ENDED_NEVER ? 0 : one.to_ns - outage_downtime(view, &one).from_ns;
+        if (one.subject == OUTAGE_OF_LEADER)
+            result.size_ns += ended_ns;
+        else
+            longest_of_partition_ns = max_u64(longest_of_partition_ns, ended_ns);
         result.count += length_ns > 0;
         if (one.subject == OUTAGE_OF_LEADER)
             result.cost_ns += length_ns;
@@ -19,6 +24,7 @@ static struct harm_sign detect_long_outage(const struct harm_view *view)
             result.subject = one.subject == OUTAGE_OF_LEADER ? 0 : 1 + one.who.number;
         }
     }
+    result.size_ns += longest_of_partition_ns;
     if (!result.count && short_outages_add_up(view))
         result = (struct harm_sign){
             .count = 1, .length_ns = harm_leaderless_ns(view), .size_ns = result.size_ns};
