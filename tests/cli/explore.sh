@@ -116,3 +116,16 @@ expect "a snapshot that its follower did not need is no harm" 0 "$program" run "
 expect "a fault that waits for a record can miss the heal" 0 \
     "$program" run tests/cli/schedules/fault-after-heal.json --format json
 holds "  and leaves no leader" jq -e '.metrics["leaders.count"] == 1 and any(.harms[]; .name == "no-leader")' "$folder/out"
+
+# ---- a smaller schedule may be invalid ----
+
+plan consumed '{"cluster": {"nodes": 3}, "elector": {"rules": "kraft"},
+  "topics": [{"name": "t", "partitions": 1, "replication_factor": 3}, {"name": "__consumer_offsets", "partitions": 1}],
+  "clients": [{"consume": {"topic": "t", "group": "g", "until": "3s"}}, {"produce": {"topic": "t", "every": "500ms", "acks": 1, "from": "2s"}}]}'
+expect "a consumer's only producer is not removed" 0 "$program" explore "$folder/consumed.json" --runs 6 --out "$folder/consumed"
+for file in "$folder"/consumed/*.json; do
+    expect "  and the finding replays" 0 "$program" run "$file"
+done
+plan late '{"cluster": {"nodes": 3}, "clients": [{"propose": {"every": "1s", "from": "30m"}}]}'
+refused "a client that would start after a schedule's end is refused" "before the run ends" explore "$folder/late.json" --runs 2
+refused "  also in a systematic search" "before the run ends" explore "$folder/late.json" --systematic --runs 2

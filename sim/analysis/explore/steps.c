@@ -114,6 +114,30 @@ static uint64_t least_timeout_ns(const struct scenario *scenario)
     return least_ns;
 }
 
+static void replace_text(cJSON *object, const char *name, const char *text)
+{
+    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
+    cJSON_AddStringToObject(object, name, text);
+}
+
+/* The plan's own faults stay; what it expects of them does not. */
+static cJSON *copy_plan(const struct steps *steps)
+{
+    static const char *const gone[] = {"until",   "windows",  "expect",      "sweep",
+                                       "$schema", STRICT_KEY, OBJECTIVES_KEY};
+    cJSON *copy = cJSON_Duplicate(steps->plan, true);
+    for (size_t i = 0; i < countof(gone); i++)
+        cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);
+    if (!steps->scenario.duration_given || steps->scenario.duration_ns < steps->duration_ns)
+        replace_text(copy, "duration", duration_write(steps->duration_ns).text);
+    cJSON *expect = cJSON_AddObjectToObject(copy, "expect");
+    cJSON_AddStringToObject(expect, "safety", "holds");
+    cJSON_AddStringToObject(expect, "liveness", "holds:outsiders");
+    if (!json_member(copy, "timeline"))
+        cJSON_AddArrayToObject(copy, "timeline");
+    return copy;
+}
+
 struct steps *steps_open(const char *file, const cJSON *plan, bool pairs, struct error *error)
 {
     struct steps *steps = allocate(1, sizeof *steps);
@@ -128,7 +152,14 @@ struct steps *steps_open(const char *file, const cJSON *plan, bool pairs, struct
     }
     steps->duration_ns =
         steps->end_ns + 2 * steps->brief_ns + 2 * liveness_longest_ns(&steps->scenario);
-    return steps;
+    struct scenario copy;
+    cJSON *schedule = copy_plan(steps);
+    bool fits = scenario_build(&copy, file, schedule, error); /* a client may start too late */
+    scenario_close(&copy);
+    cJSON_Delete(schedule);
+    if (!fits)
+        steps_close(steps);
+    return fits ? steps : NULL;
 }
 
 void steps_close(struct steps *steps)
@@ -233,30 +264,6 @@ static void name_items(cJSON *timeline)
         cJSON_DeleteItemFromObjectCaseSensitive(item, "optional");
         cJSON_AddTrueToObject(item, "optional");
     }
-}
-
-static void replace_text(cJSON *object, const char *name, const char *text)
-{
-    cJSON_DeleteItemFromObjectCaseSensitive(object, name);
-    cJSON_AddStringToObject(object, name, text);
-}
-
-/* The plan's own faults stay; what it expects of them does not. */
-static cJSON *copy_plan(const struct steps *steps)
-{
-    static const char *const gone[] = {"until",   "windows",  "expect",      "sweep",
-                                       "$schema", STRICT_KEY, OBJECTIVES_KEY};
-    cJSON *copy = cJSON_Duplicate(steps->plan, true);
-    for (size_t i = 0; i < countof(gone); i++)
-        cJSON_DeleteItemFromObjectCaseSensitive(copy, gone[i]);
-    if (!steps->scenario.duration_given || steps->scenario.duration_ns < steps->duration_ns)
-        replace_text(copy, "duration", duration_write(steps->duration_ns).text);
-    cJSON *expect = cJSON_AddObjectToObject(copy, "expect");
-    cJSON_AddStringToObject(expect, "safety", "holds");
-    cJSON_AddStringToObject(expect, "liveness", "holds:outsiders");
-    if (!json_member(copy, "timeline"))
-        cJSON_AddArrayToObject(copy, "timeline");
-    return copy;
 }
 
 cJSON *steps_schedule(const struct steps *steps, uint64_t number)

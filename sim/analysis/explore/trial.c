@@ -6,6 +6,7 @@
 #include "sim/analysis/schedule/draw.h"
 #include "sim/analysis/schedule/excuse.h"
 #include "sim/analysis/schedule/random_scenario.h"
+#include "sim/analysis/shrink/shrink.h"
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/base/text.h"
@@ -247,27 +248,32 @@ static void judge(struct testbed *bed, struct trial *trial)
     text_close(&detail);
 }
 
-static void run_once(struct testbed *bed, const cJSON *schedule, struct trial *trial)
+static void run_scenario(struct testbed *bed, const struct scenario *scenario, struct trial *trial)
 {
-    struct scenario scenario;
     struct run_options options = {.event_limit = bed->event_limit,
                                   .subscribe = bed->style == STYLE_SCATTERED ? subscribe : NULL,
                                   .context = &bed->watch};
-    swarm_read(bed->file, schedule, &scenario);
     *trial = (struct trial){.end = EXPLORE_HELD};
     if (bed->style == STYLE_RECOVERY) {
-        run_execute(bed->run, &scenario, scenario.seed, &options);
+        run_execute(bed->run, scenario, scenario->seed, &options);
     } else {
-        run_prepare(bed->run, &scenario, scenario.seed, &options);
-        uint32_t fresh_count = run_as_needed(bed, &scenario);
+        run_prepare(bed->run, scenario, scenario->seed, &options);
+        uint32_t fresh_count = run_as_needed(bed, scenario);
         trial->fresh_count = bed->style == STYLE_SCATTERED ? fresh_count : 0;
         run_judge(bed->run);
     }
     judge(bed, trial);
+}
+
+static void run_once(struct testbed *bed, const cJSON *schedule, struct trial *trial)
+{
+    struct scenario scenario;
+    swarm_read(bed->file, schedule, &scenario);
+    run_scenario(bed, &scenario, trial);
     scenario_close(&scenario);
 }
 
-/* ---- what it does not need ---- */
+/* ---- the goal for shrinking ---- */
 
 bool trials_are_alike(const struct trial *a, const struct trial *b)
 {
@@ -275,75 +281,48 @@ bool trials_are_alike(const struct trial *a, const struct trial *b)
            failure_equals(&a->failure, &b->failure);
 }
 
-static bool fails_alike(struct testbed *bed, const cJSON *schedule, const struct trial *wanted,
-                        struct trial *trial)
+static bool fails_alike(const struct testbed *bed, const struct trial *wanted,
+                        const struct trial *trial)
 {
-    run_once(bed, schedule, trial);
     return trials_are_alike(trial, wanted) &&
            (bed->aim == HARM_COUNT ||
             harms_have(trial->harms & ~harms_implied(trial->harms), bed->aim));
 }
 
-/* What can be left out: items, clients, what is special about nodes. */
-enum list { LIST_TIMELINE, LIST_CHAOS, LIST_CLIENTS, LIST_OVERRIDES, LISTS };
+struct reduction {
+    struct testbed *bed;
+    struct trial *trial; /* the result of the smallest schedule so far */
+};
 
-static cJSON *list_of(const cJSON *schedule, enum list list)
+static bool still_fails(void *context, const struct scenario *candidate)
 {
-    const cJSON *cluster = json_member(schedule, "cluster");
-    switch (list) {
-    case LIST_TIMELINE:
-        return json_member(schedule, "timeline");
-    case LIST_CHAOS:
-        return json_member(schedule, "chaos");
-    case LIST_CLIENTS:
-        return json_member(schedule, "clients");
-    case LIST_OVERRIDES:
-        return json_member(cluster, "overrides");
-    case LISTS:
-        break;
-    }
-    return NULL;
+    const struct reduction *reduction = context;
+    struct trial trial;
+    run_scenario(reduction->bed, candidate, &trial);
+    if (!fails_alike(reduction->bed, reduction->trial, &trial))
+        return false;
+    *reduction->trial = trial;
+    return true;
 }
 
-/* A harm is one because it outlasts the heal, so that stays. */
-static bool must_stay(const struct testbed *bed, const cJSON *schedule, const cJSON *member,
-                      const struct trial *trial)
+/* A harm counts because it outlasts the repairs, so these must stay. */
+static bool may_remove(void *context, const cJSON *schedule, const cJSON *entry)
 {
-    if (trial->end == EXPLORE_EXPECTATION ||
-        (bed->style == STYLE_RECOVERY && bed->aim < HARM_COUNT))
-        return !is_self_ending_fault(member);
-    return bed->aim < HARM_COUNT && member == swarm_heal(schedule);
-}
-
-/* Leaves out each member of the list alone, the last first. True: some could be. */
-static bool reduce_list(struct testbed *bed, cJSON **schedule, enum list list, struct trial *trial)
-{
-    struct trial another;
-    bool reduced = false;
-    for (int i = cJSON_GetArraySize(list_of(*schedule, list)); i-- > 0;) {
-        if (must_stay(bed, *schedule, cJSON_GetArrayItem(list_of(*schedule, list), i), trial))
-            continue;
-        cJSON *copy = cJSON_Duplicate(*schedule, true);
-        cJSON_DeleteItemFromArray(list_of(copy, list), i);
-        bool alike = fails_alike(bed, copy, trial, &another);
-        cJSON_Delete(alike ? *schedule : copy);
-        *schedule = alike ? copy : *schedule;
-        *trial = alike ? another : *trial;
-        reduced = reduced || alike;
-    }
-    return reduced;
+    const struct reduction *reduction = context;
+    bool is_harm = reduction->bed->aim < HARM_COUNT;
+    if (reduction->trial->end == EXPLORE_EXPECTATION ||
+        (is_harm && reduction->bed->style == STYLE_RECOVERY))
+        return is_self_ending_fault(entry);
+    return !is_harm || !json_member(schedule, "timeline") || entry != swarm_heal(schedule);
 }
 
 /* ---- cause ---- */
 
-static uint32_t count_of(const cJSON *schedule, const char *action)
+static uint32_t count_of(const cJSON *items, const char *action)
 {
     uint32_t count = 0;
-    for (enum list list = LIST_TIMELINE; list <= LIST_CHAOS; list++) {
-        const cJSON *items = list_of(schedule, list);
-        for (const cJSON *item = items ? items->child : NULL; item; item = item->next)
-            count += strcmp(json_member(item, "do")->valuestring, action) == 0;
-    }
+    for (const cJSON *item = items ? items->child : NULL; item; item = item->next)
+        count += strcmp(json_member(item, "do")->valuestring, action) == 0;
     return count;
 }
 
@@ -352,7 +331,7 @@ static bool has_hazard(const cJSON *schedule, const struct hazard *hazard)
     bool has = false;
     cJSON *value = unsafe_option_value(hazard);
     const cJSON *node;
-    cJSON_ArrayForEach(node, list_of(schedule, LIST_OVERRIDES))
+    cJSON_ArrayForEach(node, json_member(json_member(schedule, "cluster"), "overrides"))
     {
         has = has || cJSON_Compare(json_member(node, hazard->option), value, true);
     }
@@ -370,7 +349,8 @@ static void name_cause(const cJSON *schedule, struct trial *trial)
 {
     struct text text = {0};
     for (size_t i = 0; i < action_count(); i++) {
-        uint32_t count = count_of(schedule, action_at(i)->name);
+        uint32_t count = count_of(json_member(schedule, "timeline"), action_at(i)->name) +
+                         count_of(json_member(schedule, "chaos"), action_at(i)->name);
         if (count == 0 || strcmp(action_at(i)->name, "heal") == 0)
             continue;
         add_cause(&text, action_at(i)->name);
@@ -404,33 +384,16 @@ static void expect_it(cJSON *schedule, const struct trial *trial)
     cJSON_AddStringToObject(expect, safety ? "safety" : "liveness", word);
 }
 
-/* An empty list says nothing. */
-static void drop_empty(cJSON *schedule)
-{
-    if (!cJSON_GetArraySize(list_of(schedule, LIST_TIMELINE)))
-        cJSON_DeleteItemFromObjectCaseSensitive(schedule, "timeline");
-    if (!cJSON_GetArraySize(list_of(schedule, LIST_CHAOS)))
-        cJSON_DeleteItemFromObjectCaseSensitive(schedule, "chaos");
-    if (!cJSON_GetArraySize(list_of(schedule, LIST_CLIENTS)))
-        cJSON_DeleteItemFromObjectCaseSensitive(schedule, "clients");
-}
-
 static char *reduce(struct testbed *bed, const cJSON *schedule, struct trial *trial)
 {
-    cJSON *left = cJSON_Duplicate(schedule, true);
-    if (bed->style != STYLE_SCATTERED)
-        schedule_write_ids(left);
-    while (reduce_list(bed, &left, LIST_CHAOS, trial) ||
-           reduce_list(bed, &left, LIST_TIMELINE, trial))
-        ;
-    for (enum list list = LIST_CLIENTS; list < LISTS; list++)
-        reduce_list(bed, &left, list, trial);
+    struct reduction reduction = {bed, trial};
+    cJSON *left = shrink_schedule(bed->file, schedule,
+                                  (struct shrink_goal){may_remove, still_fails, &reduction});
     name_cause(left, trial);
     if (trial->end == EXPLORE_HARMED)
         tree_expect_harms(left, trial->harms);
     else if (trial->end != EXPLORE_EXPECTATION)
         expect_it(left, trial);
-    drop_empty(left);
     char *text = json_text(left);
     cJSON_Delete(left);
     return text;
@@ -442,7 +405,8 @@ char *testbed_reduce_harm(struct testbed *bed, const cJSON *schedule, enum harm_
                           struct trial *trial)
 {
     bed->aim = harm;
-    bool again = fails_alike(bed, schedule, &(struct trial){.end = EXPLORE_HARMED}, trial);
+    run_once(bed, schedule, trial);
+    bool again = fails_alike(bed, &(struct trial){.end = EXPLORE_HARMED}, trial);
     char *text = again ? reduce(bed, schedule, trial) : NULL;
     bed->aim = HARM_COUNT;
     snprintf(trial->rule, sizeof trial->rule, "%s", harm_at(harm)->name);
@@ -489,8 +453,8 @@ char *testbed_reduce_storm(struct testbed *bed, const cJSON *storm, struct trial
 {
     if (trial->end > EXPLORE_UNDECIDED)
         return reduce(bed, storm, trial);
-    trial->faults = (uint32_t)(cJSON_GetArraySize(list_of(storm, LIST_TIMELINE)) +
-                               cJSON_GetArraySize(list_of(storm, LIST_CHAOS)));
+    trial->faults = (uint32_t)(cJSON_GetArraySize(json_member(storm, "timeline")) +
+                               cJSON_GetArraySize(json_member(storm, "chaos")));
     return json_text(storm);
 }
 
@@ -508,7 +472,7 @@ void testbed_try(struct testbed *bed, const cJSON *schedule, struct bytes *resul
     else if (trial.end == EXPLORE_UNDECIDED)
         text = json_text(schedule);
     else
-        trial.faults = (uint32_t)cJSON_GetArraySize(list_of(schedule, LIST_TIMELINE));
+        trial.faults = (uint32_t)cJSON_GetArraySize(json_member(schedule, "timeline"));
     trial.fresh_count = count;
     trial.text_size = text ? (uint32_t)strlen(text) + 1 : 0;
     bytes_add(result, &trial, sizeof trial);

@@ -21,6 +21,8 @@ enum { FAULTS_MAX = 64, WEIGHTS = 6, CHANGES_MAX = 4 };
 
 /* ---- plans ---- */
 
+enum { SPAN_TIMEOUTS_MIN = 1 }; /* the shortest time of faults, in election timeouts */
+
 void swarm_read(const char *file, const cJSON *schedule, struct scenario *scenario)
 {
     struct error error = {{0}};
@@ -107,7 +109,7 @@ uint64_t swarm_timeout_ns(const struct scenario *cluster)
 
 static void draw_open(struct draw *draw, const struct scenario *cluster, uint64_t key)
 {
-    static const uint64_t spans[] = {1, 2, 4, 8};
+    static const uint64_t spans[] = {SPAN_TIMEOUTS_MIN, 2, 4, 8};
     *draw = (struct draw){.dice = {key, 0}, .cluster = cluster, .storm_ns = NS_MAX};
     draw->timeout_ns = swarm_timeout_ns(cluster);
     draw->span_ns = draw->timeout_ns * spans[dice_between(&draw->dice, 0, countof(spans) - 1)];
@@ -242,13 +244,40 @@ static void end_clients(cJSON *plan, uint64_t until_ns)
             cJSON_ReplaceItemInObjectCaseSensitive(client->child, "until", time_value(until_ns));
 }
 
+static void put_duration(cJSON *plan, const struct scenario *cluster, uint64_t span_ns)
+{
+    put_time(plan, "duration",
+             span_ns + liveness_longest_ns(cluster) + 8 * swarm_timeout_ns(cluster));
+}
+
+bool swarm_check_base(const struct swarm *swarm, struct error *error)
+{
+    struct scenario cluster, shortest;
+    struct error why;
+    if (!scenario_build(&cluster, swarm->file, swarm->base, &why)) {
+        scenario_close(&cluster);
+        return refuse(error, "%.150s is invalid without its own faults: %.250s", swarm->file,
+                      why.text);
+    }
+    cJSON *plan = cJSON_Duplicate(swarm->base, true);
+    put_duration(plan, &cluster, SPAN_TIMEOUTS_MIN * swarm_timeout_ns(&cluster));
+    bool fits =
+        scenario_build(&shortest, swarm->file, plan, &why) ||
+        refuse(error, "%.150s: explore replaces \"duration\", and may end a run after %s: %.250s",
+               swarm->file, json_member(plan, "duration")->valuestring, why.text);
+    scenario_close(&shortest);
+    scenario_close(&cluster);
+    cJSON_Delete(plan);
+    return fits;
+}
+
 static void add_schedule(const struct swarm *swarm, cJSON *plan, const struct scenario *cluster,
                          uint64_t seed)
 {
     struct draw draw;
     draw_open(&draw, cluster, chance_draw(seed, 2));
     tree_add_count(plan, "seed", seed);
-    put_time(plan, "duration", draw.span_ns + liveness_longest_ns(cluster) + 8 * draw.timeout_ns);
+    put_duration(plan, cluster, draw.span_ns);
     cJSON *timeline = cJSON_AddArrayToObject(plan, "timeline");
     add_faults(swarm, &draw, timeline);
     /* A drawn partition may have all its replicas outside a quorum. */

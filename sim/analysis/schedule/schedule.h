@@ -34,6 +34,8 @@ cJSON *swarm_change(const struct swarm *swarm, const cJSON *schedule,
                     const struct scenario *cluster, uint64_t seed);
 /* A plan's cluster, network, disks, clocks, topics and clients: what happens there is left out. */
 cJSON *swarm_base(const cJSON *plan);
+/* Refuses a base that does not fit the shortest schedule, such as one whose client starts later. */
+bool swarm_check_base(const struct swarm *swarm, struct error *error);
 /* Gives each item the id that it has by its position. An id keys the item's chance, which then
  * stays the same when items before it are left out. */
 void schedule_write_ids(cJSON *plan);

@@ -6,11 +6,18 @@
 
 /* ---- items ---- */
 
-static cJSON *without_items(const cJSON *plan, size_t first, size_t end)
+static bool may_remove(const struct shrink *shrink, const cJSON *plan, const cJSON *entry)
 {
-    cJSON *copy = cJSON_Duplicate(plan, true);
+    const struct shrink_goal *goal = &shrink->state->goal;
+    return !goal->may_remove || goal->may_remove(goal->context, plan, entry);
+}
+
+static cJSON *without_items(const struct shrink *shrink, size_t first, size_t end)
+{
+    cJSON *copy = cJSON_Duplicate(shrink->plan, true);
     while (end-- > first)
-        items_remove(copy, end);
+        if (may_remove(shrink, copy, items_at(copy, end)))
+            items_remove(copy, end);
     return copy;
 }
 
@@ -23,8 +30,7 @@ static void leave_out(struct shrink *shrink, size_t size)
         size_t ends[BATCH];
         for (; end > 0 && batch.count<BATCH; end = end> size ? end - size : 0) {
             ends[batch.count] = end;
-            batch.plans[batch.count++] =
-                without_items(shrink->plan, end > size ? end - size : 0, end);
+            batch.plans[batch.count++] = without_items(shrink, end > size ? end - size : 0, end);
         }
         uint32_t good = shrink_take(shrink, &batch);
         if (good < BATCH)
@@ -56,6 +62,30 @@ void shrink_ids(struct shrink *shrink)
         cJSON_DeleteItemFromObjectCaseSensitive(items_at(batch.plans[0], i), "id");
         shrink_take(shrink, &batch);
     }
+}
+
+/* ---- clients and overrides ---- */
+
+/* Also removes an empty list, such as "chaos": []. */
+static bool remove_client_or_override(const struct shrink *shrink, struct walk *copy, size_t number,
+                                      size_t variant)
+{
+    (void)variant;
+    const struct tree_spot *spot = &copy->spots[number];
+    const cJSON *plan = copy->spots[0].value;
+    bool is_empty = spot->parent == plan && cJSON_IsArray(spot->value) && !spot->value->child;
+    bool is_entry =
+        spot->parent && (spot->parent == json_member(plan, "clients") ||
+                         spot->parent == json_member(json_member(plan, "cluster"), "overrides"));
+    if (!is_empty && !(is_entry && may_remove(shrink, plan, spot->value)))
+        return false;
+    spot_remove(copy, number);
+    return true;
+}
+
+void shrink_clients_and_overrides(struct shrink *shrink)
+{
+    shrink_pass(shrink, &(struct pass){.variants = 1, .edit = remove_client_or_override});
 }
 
 /* ---- topics ---- */

@@ -13,6 +13,7 @@ struct shrink_state {
     uint32_t patience;    /* how many other seeds are tried when an edit fails with its own */
     uint64_t edits;       /* that were kept */
     uint64_t event_limit; /* of a candidate; 0: that of every run */
+    struct shrink_goal goal;
 };
 
 /* ---- candidates (sim/analysis/shrink/try.c) ---- */
@@ -80,6 +81,7 @@ void shrink_pass(struct shrink *shrink, const struct pass *pass);
 
 void shrink_items(struct shrink *shrink);    /* leaves out items */
 void shrink_happened(struct shrink *shrink); /* chaos becomes what happened */
+void shrink_clients_and_overrides(struct shrink *shrink);
 void shrink_nodes(struct shrink *shrink);
 void shrink_topics(struct shrink *shrink);
 void shrink_duration(struct shrink *shrink);

@@ -267,15 +267,39 @@ void shrink_run(struct shrink *shrink)
     shrink_ids(shrink);
 }
 
+static void repeat_until_stable(struct shrink *shrink, void (*pass)(struct shrink *))
+{
+    uint64_t edits;
+    do {
+        edits = shrink->state->edits;
+        pass(shrink);
+    } while (shrink->state->edits != edits);
+}
+
+static bool ends_by_itself(void *context, const cJSON *plan, const cJSON *entry)
+{
+    (void)context, (void)plan;
+    return is_self_ending_fault(entry);
+}
+
 void shrink_run_gently(struct shrink *shrink)
 {
-    for (size_t i = items_count(shrink->plan); i-- > 0 && !shrink->keeps;) {
-        if (!is_self_ending_fault(items_at(shrink->plan, i)))
-            continue;
-        cJSON *copy = cJSON_Duplicate(shrink->plan, true);
-        items_remove(copy, i);
-        shrink_try(shrink, copy, false);
-    }
+    shrink->state->goal.may_remove = ends_by_itself;
+    if (!shrink->keeps)
+        shrink_items(shrink);
+}
+
+cJSON *shrink_schedule(const char *file, const cJSON *schedule, struct shrink_goal goal)
+{
+    struct shrink_state state = {.goal = goal};
+    struct shrink shrink = {
+        .file = copy_text(file), .plan = cJSON_Duplicate(schedule, true), .state = &state};
+    schedule_write_ids(shrink.plan);
+    repeat_until_stable(&shrink, shrink_items);
+    repeat_until_stable(&shrink, shrink_clients_and_overrides);
+    map_close(&state.tried);
+    free(shrink.file);
+    return shrink.plan;
 }
 
 /* ---- what came of it ---- */

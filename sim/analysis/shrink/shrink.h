@@ -37,4 +37,8 @@ char *shrink_failing_text(const struct shrink *shrink);
 bool shrink_finish(struct shrink *shrink);
 void shrink_close(struct shrink *shrink);
 
+/* Returns a copy of the schedule without the faults, clients and overrides that `goal.still_fails`
+ * does not need. The cluster and all times stay as they are. The caller deletes the copy. */
+cJSON *shrink_schedule(const char *file, const cJSON *schedule, struct shrink_goal goal);
+
 #endif

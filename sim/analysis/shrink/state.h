@@ -50,6 +50,16 @@ struct shrink_size {
     uint64_t faults, nodes, events, simulated_ns, bytes;
 };
 
+/* Replaces parts of the usual goal, which is to fail like the original run. Each callback may be
+ * NULL. */
+struct shrink_goal {
+    /* May this fault, client or override of `plan` be removed? */
+    bool (*may_remove)(void *context, const cJSON *plan, const cJSON *entry);
+    /* Runs a valid candidate in this process. If it returns true, the candidate is kept. */
+    bool (*still_fails)(void *context, const struct scenario *candidate);
+    void *context;
+};
+
 struct shrink {
     char *file;            /* the scenario's path, for messages and to find sample files */
     struct scenario given; /* as the user wrote it */

@@ -158,6 +158,15 @@ static bool meets_original(const struct trials *trials, const char *text, struct
            (had_no_leader && !harms_have(run->account.open, HARM_no_leader));
 }
 
+/* An edit can make a scenario invalid, for example by removing a consumer's only producer. The
+ * caller closes `scenario` in either case. */
+static bool read_candidate(const struct shrink *shrink, const char *text, struct scenario *scenario)
+{
+    struct error error;
+    return scenario_parse(scenario, shrink->file, text, strlen(text), &error) &&
+           expectations_check(scenario, &error);
+}
+
 static void work(void *context, void *state, uint64_t job, struct bytes *result)
 {
     const struct trials *trials = context;
@@ -165,9 +174,7 @@ static void work(void *context, void *state, uint64_t job, struct bytes *result)
     struct run *run = state;
     struct shrink_trial outcome = {.refused = true};
     struct scenario scenario;
-    struct error error;
-    if (scenario_parse(&scenario, trials->shrink->file, text, strlen(text), &error) &&
-        expectations_check(&scenario, &error)) {
+    if (read_candidate(trials->shrink, text, &scenario)) {
         struct run_options options = {.event_limit = trials->shrink->state->event_limit};
         run_execute(run, &scenario, scenario.seed, &options);
         outcome.refused = options.event_limit && run->cluster->popped >= options.event_limit;
@@ -276,6 +283,23 @@ static uint32_t run_batch(struct shrink *shrink, const struct batch *batch)
     return good;
 }
 
+/* Like run_batch, for a goal that runs the candidates itself. */
+static uint32_t ask_goal(struct shrink *shrink, const struct batch *batch)
+{
+    const struct shrink_goal *goal = &shrink->state->goal;
+    for (uint32_t i = 0; i < batch->count; i++) {
+        struct scenario scenario = {0};
+        char *text = json_text(batch->plans[i]);
+        bool fails = is_new(shrink, text) && read_candidate(shrink, text, &scenario) &&
+                     goal->still_fails(goal->context, &scenario);
+        scenario_close(&scenario);
+        free(text);
+        if (fails)
+            return i;
+    }
+    return batch->count;
+}
+
 static void keep(struct shrink *shrink, cJSON **plan)
 {
     cJSON_Delete(shrink->plan);
@@ -315,7 +339,7 @@ uint32_t shrink_take(struct shrink *shrink, struct batch *batch)
 {
     uint32_t good = batch->count, count = batch->count;
     if (shrink_goes_on(shrink))
-        good = run_batch(shrink, batch);
+        good = shrink->state->goal.still_fails ? ask_goal(shrink, batch) : run_batch(shrink, batch);
     if (good < count)
         keep(shrink, &batch->plans[good]);
     else if (batch->reseeds && shrink->state->patience > 0)

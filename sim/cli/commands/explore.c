@@ -308,7 +308,8 @@ static int search(struct explore *explore, const struct explore_flags *given,
     report->flags = text_of(&words);
     report->backends = text_of(&backends);
     report->searched = searched;
-    if (explore->mode == EXPLORE_DRAWN || explore->steps)
+    if (explore->mode == EXPLORE_DRAWN ? !base || swarm_check_base(&explore->swarm, &error)
+                                       : explore->steps != NULL)
         status = explore_and_print(explore, given, report);
     else
         fprintf(stderr, "%s\n", error.text);
