@@ -14,7 +14,7 @@ import sys
 LAYERS = """
     raft/must.* raft/room.* raft/varint.* raft/chance.* raft/raft.* raft/membership.*
     raft/ledger.* raft/log.* raft/progress.* raft/quorum.* raft raft/kraft raft/electors
-    sim/base sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
+    sim/base sim/ownership sim/config/syntax sim/config/lookup sim/logs sim/logs/formats sim sim/backends
     sim/scenario/systems sim/scenario
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions
     sim/live/lab sim/live/member sim/live/member/io sim/live/servers sim/live/driver

@@ -45,7 +45,7 @@ tests    := $(unit) $(conform) $(replay) $(call objects,tests/fuzz/*.c)
 # for every event, `warm` code for every run or log line, and `cold` code once per command. `setup` code starts and ends
 # a run, or calls a user's library.
 warm     := $(call folders,logs observe/timeline $(addprefix analysis/,batch change compare store sweep))
-setup    := $(call folders,backends config scenario cluster/actions observe/harms analysis/baseline) \
+setup    := $(call folders,backends config ownership scenario cluster/actions observe/harms analysis/baseline) \
             $(call objects,$(patsubst %,sim/base/%.c,json* scan quantity workers))
 cold     := $(filter-out $(warm) $(setup),$(rest))
 hot      := $(filter-out $(warm) $(setup) $(cold),$(call below,raft sim))

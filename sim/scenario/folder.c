@@ -1,13 +1,11 @@
 #include "sim/scenario/folder.h"
 
-#include <ctype.h>
-#include <fnmatch.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "sim/base/input.h"
+#include "sim/ownership/recognise.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/settings.h"
@@ -84,43 +82,6 @@ struct error scenario_rename_hint(const char *path)
 
 /* ---- files that are not scenarios ---- */
 
-/* Returns true if the file begins like raftsim's output. Reads only the beginning, because results
- * can exceed the parser's size limit. */
-static bool begins_like_raftsim_output(const char *path)
-{
-    static const char *const patterns[] = {
-        "{\"schema\":\"raftsim-*",
-        "{\"at_ns\":*,\"record\":*",                                   /* a trace file */
-        "{\"displayTimeUnit\":\"ms\",\"otherData\":{\"scenario\":*",   /* a Perfetto trace */
-        "{\"type\":\"object\",\"properties\":{\"$schema\":{*raftsim*", /* `raftsim schema` */
-        "\\[{\"name\":\"*\",\"help\":*", /* output of `raftsim list` */
-        "{\"name\":\"*\",\"help\":*",
-    };
-    char head[256] = "";
-    size_t size = 0;
-    FILE *file = fopen(path, "r");
-    if (!file)
-        return false;
-    for (int byte; size + 1 < sizeof head && (byte = fgetc(file)) != EOF;)
-        if (!isspace(byte))
-            head[size++] = (char)byte;
-    fclose(file);
-    for (size_t i = 0; i < countof(patterns); i++)
-        if (fnmatch(patterns[i], head, 0) == 0)
-            return !strstr(head, "\"cluster\":{");
-    return false;
-}
-
-/* Returns true if the file holds raftsim's output, or if stdout is redirected to it (it may still
- * be empty). `root` is the parsed file, or NULL if it cannot be parsed. */
-static bool is_raftsim_output(const char *path, const cJSON *root)
-{
-    const char *schema = cJSON_GetStringValue(json_member(root, "schema"));
-    return !json_member(root, "cluster") &&
-           ((schema && starts_with(schema, "raftsim-")) || begins_like_raftsim_output(path) ||
-            path_is_same(path, "/dev/stdout"));
-}
-
 /* Searches the JSON value `parent` recursively for names of settings files and sample files, and
  * adds the existing files to `inputs`. `names_files` is true inside a key that takes a file
  * name. */
@@ -148,6 +109,7 @@ void scenario_add_inputs(struct paths *inputs, const char *path, const cJSON *ro
 
 /* Holds a folder's files, classified by their content. */
 struct survey {
+    const char *folder;
     struct paths others;  /* raftsim's output, and the files that scenarios read */
     struct paths certain; /* files with cluster.nodes, which are scenarios even if used as inputs */
 };
@@ -162,11 +124,12 @@ static void classify_files(struct survey *survey, const struct paths *files)
         if (!path_is_regular(path))
             continue;
         const cJSON *root = scenario_open_file(&json, path, &(struct error){""}) ? json.root : NULL;
-        if (is_raftsim_output(path, root))
+        bool is_output = is_raftsim_output(survey->folder, path, root);
+        if (is_output)
             paths_add(&survey->others, path);
         else if (root)
             scenario_add_inputs(&survey->others, path, root);
-        if (json_member(json_member(root, "cluster"), "nodes"))
+        if (!is_output && json_member(json_member(root, "cluster"), "nodes"))
             paths_add(&survey->certain, path);
         json_close(&json);
     }
@@ -190,7 +153,7 @@ static void remove_non_scenarios(struct paths *files, const struct survey *surve
 bool list_folder_scenarios(const char *folder, const struct settings *settings,
                            struct paths *scenarios, struct paths *misnamed, struct error *error)
 {
-    struct survey survey = {0};
+    struct survey survey = {.folder = folder};
     if (!list_scenarios_below(scenarios, folder, error) ||
         !paths_add_recursively(misnamed, folder, is_misnamed_scenario, error))
         return false;

@@ -33,7 +33,6 @@ static void add_scenario_identity(const struct scenario *scenario, const char *f
     } else {
         text_add(owner, "digest %016" PRIx64, scenario->digest);
     }
-    text_add(owner, "\n");
     free(to);
     free(from);
 }
@@ -63,9 +62,11 @@ static bool claim_name(FILE *names, const char *name, const char *owner, const c
     rewind(names);
     while (!taken && getline(&line, &room, names) > 0)
         taken = starts_with(line, name) && line[size] == ' ';
+    if (taken)
+        line[strcspn(line, "\r\n")] = '\0';
     bool own = taken ? strcmp(line + size + 1, owner) == 0 : !is_name_of_other_scenario(name, file);
     if (own && !taken)
-        fprintf(names, "%s %s", name, owner);
+        fprintf(names, "%s %s\n", name, owner);
     free(line);
     return own;
 }
@@ -79,7 +80,7 @@ static bool init_or_check_names_file(FILE *names)
     char line[PATH_MAX];
     if (!fgets(line, sizeof line, names))
         return fprintf(names, "%s\n", header) > 0;
-    line[strcspn(line, "\n")] = '\0';
+    line[strcspn(line, "\r\n")] = '\0';
     const char *owner = strchr(line, ' ');
     return strcmp(line, header) == 0 ||
            (owner && (starts_with(owner, " digest ") || starts_with(owner, " ../") ||

@@ -8,7 +8,7 @@ plan bad '{"duration": "3s", "cluster": {"nodes": 3}, "expect": {"leaders.count"
 # Prints the checksums of a folder's files, except .raftsim-stage and .raftsim-names.
 file_checksums() { (cd "$1" && find . -type f ! -path './.raftsim-stage/*' ! -name .raftsim-names -exec cksum {} + | sort -k 3); }
 # Prints the checksums of a folder's files, except the manifest and runs.db, which is updated in place.
-output_checksums() { file_checksums "$1" | grep -v -e /runs.db -e /.raftsim-files; }
+output_checksums() { file_checksums "$1" | grep -v -e /runs.db -e /raftsim-files.txt; }
 # Runs raftsim with a PATH in which it finds no programs, and so no gnuplot.
 run_without_gnuplot() { PATH=/none "$program" "$@"; }
 # Creates a folder with a fake gnuplot. Arguments: folder, the shell commands that the fake runs.
@@ -56,7 +56,7 @@ while read -r status line; do
     expect "$line writes its folder" "$status" env LC_ALL=C "$program" "${words[@]}" --out o
     holds "  without a warning from gnuplot in the C locale" test "$(grep -c 'line [0-9]*: warning' err)" = 0
     output_checksums o >before
-    cp -r o unlisted && rm unlisted/.raftsim-files
+    cp -r o unlisted && rm unlisted/raftsim-files.txt
     holds "  a file of the user's under any of its names is refused before the runs" never_overwrites_user_files o "${words[@]}"
     holds "  also without a manifest, as in the folders of 0.5.0" never_overwrites_user_files unlisted "${words[@]}"
     expect "  whose own files are replaced" "$status" run_without_gnuplot "${words[@]}" --out unlisted
@@ -94,7 +94,7 @@ refused "  also if it was copied to another folder" "copied/runs.gp" "${report[@
 rm copied/* && cp paper/terms.gp copied/tail.gp
 run_without_gnuplot "${report[@]}" --out copied &>/dev/null
 holds "a copy under the name of a former chart is kept" test -s copied/index.html -a -s copied/tail.gp
-sed -i 1d copied/*.gp && rm copied/.raftsim-files
+sed -i 1d copied/*.gp && rm copied/raftsim-files.txt
 sed -i 's/^name = "terms"/name = "tail"/; 1s/.*/# gnuplot, called with this file in this folder, draws what is in the data beside it./' copied/tail.gp
 expect "scripts of earlier versions, which have no checksum, are replaced" 0 run_without_gnuplot "${report[@]}" --out copied
 holds "  or deleted" test ! -e copied/tail.gp
@@ -138,7 +138,7 @@ expect "  but is used for the same scenario" 0 run_without_gnuplot "${report[@]}
 refused "  and is still the user's afterwards" "another command stored" "${report[@]}" --out swept
 PATH=$PWD/kills "$program" "${report[@]}" --out cached
 expect "a report replaces a store that a killed report left" 0 run_without_gnuplot "${report[@]}" --set network.loss=2% --out cached
-rm cached/.raftsim-files
+rm cached/raftsim-files.txt
 expect "  and one that an unlisted page describes" 0 run_without_gnuplot "${report[@]}" --out cached
 run_without_gnuplot "${report[@]}" --set network.loss=3% --out cached &>/dev/null
 run_without_gnuplot "${report[@]}" --out cached &>/dev/null
@@ -146,7 +146,7 @@ holds "  it keeps those two, but none that is certainly its own" test "$(echo ca
 refused "it does not replace a store that it compares with" "also uses" "${report[@]}" --set network.loss=2% --with cached/runs.db --out cached
 "$program" sweep a.json --runs 9 --store cached/runs.db >/dev/null
 refused "  or that a sweep has added to" "another command stored" "${report[@]}" --set network.loss=2% --out cached
-rm cached/.raftsim-files
+rm cached/raftsim-files.txt
 refused "  with or without a manifest" "another command stored" "${report[@]}" --set network.loss=2% --out cached
 echo mine >cached/runs.db-journal
 refused "a file with the name of its journal is kept" "runs.db-journal" "${report[@]}" --out cached
@@ -168,16 +168,54 @@ expect "test replaces the schedule that it saved" 0 "$program" test --schedule 3
 echo >>swarm-3.json
 refused "  unless it was edited" "swarm-3.json, which was changed" test --schedule 3
 
+# ---- folders that were copied, or checked out of git ----
+
+faults=(test --preset etcd --nodes 3 --runs 1)
+run_without_gnuplot "${faults[@]}" --out original &>/dev/null
+# Succeeds if `test` runs this many scenarios. Arguments: count, folder.
+tests_scenarios() { "$program" test --quick "$2" --format json | jq -e ".rows | length == $1"; }
+while IFS=: read -r change script; do
+    rm -rf gate && mkdir -p gate/page && cp a.json gate && cp -r original/* gate/page
+    find gate/page -type f -exec sed -i "$script" {} +
+    holds "test skips a page with $change" tests_scenarios 1 gate
+    expect "  which can be written again" 0 run_without_gnuplot "${faults[@]}" --out gate/page
+done <<'CHANGES'
+no hidden files:
+Unix line ends:s/\r$//
+Windows line ends:s/\r*$/\r/
+trimmed lines:s/[ \t\r]*$//
+CHANGES
+holds "a page's scenarios are tested if their folder is named" tests_scenarios "$(find original/runs -name '*.json' | wc -l)" gate/page/runs
+sed -i 's/"seed": 1/"seed": 2/' gate/page/runs/fault-pause.json
+cp a.json gate/page/runs/mine.json
+holds "an edited scenario and the user's own are not skipped" tests_scenarios 3 gate/
+refused "  or replaced" "fault-pause.json, which was changed" "${faults[@]}" --out gate/page
+rm "${found[0]}"
+holds "a finding of explore is a test" tests_scenarios 1 found
+
+# Version 0.6.0 kept a hidden manifest, with hashes of the exact bytes: here "page \n" and "a,b\r\n".
+for end in '\n' '\r\n'; do
+    rm -rf older && mkdir older
+    printf "page %b" "$end" >older/index.html && printf "a,b%b" "$end" >older/results.csv
+    printf "%s$end" "$(head -n 1 original/raftsim-files.txt)" "33e41047396047e7 index.html" "735d52d1c1cad5a1 results.csv" >older/.raftsim-files
+    expect "a folder of 0.6.0 whose lines end in $end is replaced" 0 "$program" test a.json --out older
+    holds "  and has only the visible manifest afterwards" test -s older/raftsim-files.txt -a ! -e older/.raftsim-files
+done
+run_without_gnuplot plot a.json --out names &>/dev/null
+sed -i 's/$/\r/' names/.raftsim-names
+for file in a.json gate/a.json; do run_without_gnuplot plot $file --out names &>/dev/null; done
+holds "Windows line ends do not mix up scenarios with one name" test "$(echo names/*.html)" = "names/a-2-seed1.html names/a-seed1.html"
+
 # ---- several commands, and nothing to draw ----
 
 for seed in 1 2 3 4 5 6; do run_without_gnuplot plot a.json --seed $seed --out shared &>/dev/null & done
 for nodes in 4 5 6; do run_without_gnuplot "${report[@]}" --matrix cluster.nodes=3,$nodes --out shared &>/dev/null & done
 wait
-holds "parallel commands list all their files" diff <(cd shared && printf '%s\n' * | sort) <(sed 1d shared/.raftsim-files | cut -c 18- | sort)
+holds "parallel commands list all their files" diff <(cd shared && printf '%s\n' * | grep -vx raftsim-files.txt | sort) <(sed 1d shared/raftsim-files.txt | cut -c 18- | sort)
 holds "  and lose none" test "$(find shared -name '*.html' | wc -l)" = 7
 nodes=$(tail -n 1 shared/results.csv | cut -d , -f 1)
 run_without_gnuplot "${report[@]}" --matrix "cluster.nodes=3,$nodes" --out alone &>/dev/null
-holds "  the files of a page come from one command" diff -r -x '.*' -x '*-seed*' alone shared
+holds "  the files of a page come from one command" diff -r -x '.*' -x raftsim-files.txt -x '*-seed*' alone shared
 expect "a comparison without a failover to draw still succeeds" 0 \
     "$program" compare a.json --both cluster.nodes=2 --set network.loss=1% --runs 3 --out none
 holds "  and has a page" test -s none/index.html

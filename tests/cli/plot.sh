@@ -14,7 +14,7 @@ left() # folder, ending ...: those files, none of them empty, are all that is in
     for ending in "${@:2}"; do
         [ "$(find "$1" -name "*.$ending" -size +0 | wc -l)" -eq 1 ] || return 1
     done
-    [ "$(find "$1" -type f ! -name '.raftsim-*' | wc -l)" -eq $(($# - 1)) ]
+    [ "$(find "$1" -type f ! -name '.raftsim-*' ! -name raftsim-files.txt | wc -l)" -eq $(($# - 1)) ]
 }
 is_said() { grep -qF -- "$1" "$folder/$2"; }
 sentences() { [ "$(wc -l <"$folder/err")" -eq "$1" ]; }
@@ -42,7 +42,7 @@ holds "without gnuplot it is no failure" env PATH=/nowhere "$BASH" -c '
     "$0" plot "$1" --out "$2/bare" >"$2/out" 2>"$2/err"' "$program" $plan "$folder"
 holds "data and script are left" left "$folder/bare" html dat gp
 holds "and it says what to do" is_said "gnuplot is not installed" out
-holds "they are the same as with gnuplot" diff -r -x .raftsim-files -x '*.svg' -x '*.png' -x '*.pdf' "$folder/all" "$folder/bare"
+holds "they are the same as with gnuplot" diff -r -x raftsim-files.txt -x '*.svg' -x '*.png' -x '*.pdf' "$folder/all" "$folder/bare"
 
 mkdir "$folder/bin"
 printf '#!/bin/sh\nexit 3\n' >"$folder/bin/gnuplot"

@@ -32,11 +32,10 @@ static enum store_owner find_store_owner(const char *folder, const char *path)
 {
     struct store_plan plan;
     struct manifest listed = {0};
-    uint64_t hash;
     enum store_owner owner = OWNED_BY_USER;
     if (store_plan_read(&plan, path, &(struct error){""}) && manifest_read(&listed, folder) &&
-        manifest_hash_file(path, &hash)) {
-        if (manifest_has(&listed, RUN_CACHE_NAME, hash))
+        S_ISREG(file_mode(path))) {
+        if (manifest_matches_file(&listed, folder, RUN_CACHE_NAME))
             owner = OWNED_BY_REPORT;
         else if (manifest_has(&listed, RUN_CACHE_NAME, strtoull(plan.kind, NULL, 16)) ||
                  (!manifest_has_name(&listed, "index.html") &&

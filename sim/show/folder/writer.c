@@ -8,7 +8,7 @@
 
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
-#include "sim/show/folder/recognise.h"
+#include "sim/ownership/recognise.h"
 
 static struct joined_path final_path(const struct out_folder *folder, const char *name)
 {
@@ -47,8 +47,6 @@ void out_folder_declare(struct out_folder *folder, const char *format, ...)
 
 /* ---- who owns a file ---- */
 
-enum owner { OWNER_NONE, OWNER_RAFTSIM, OWNER_USER, OWNER_EDITOR, OWNER_COMMAND_LINE };
-
 bool out_folder_is_name_reserved(const struct out_folder *folder, const char *name)
 {
     const struct joined_path path = final_path(folder, name);
@@ -58,33 +56,17 @@ bool out_folder_is_name_reserved(const struct out_folder *folder, const char *na
     return false;
 }
 
-/* Classifies a file of the output folder: used by the command line, absent, raftsim's own, edited
- * since raftsim wrote it (OWNER_EDITOR), or the user's. */
-static enum owner owner_of(const struct out_folder *folder, const char *name)
-{
-    const struct joined_path path = final_path(folder, name);
-    uint64_t hash;
-    if (out_folder_is_name_reserved(folder, name))
-        return OWNER_COMMAND_LINE;
-    if (!file_mode(path.text))
-        return OWNER_NONE;
-    if (!manifest_hash_file(path.text, &hash))
-        return OWNER_USER;
-    if (manifest_has_name(&folder->manifest, name))
-        return manifest_has(&folder->manifest, name, hash) ? OWNER_RAFTSIM : OWNER_EDITOR;
-    return is_raftsim_output(path.text) ? OWNER_RAFTSIM : OWNER_USER;
-}
-
 /* Returns true if the command line does not use the file, and it is absent or raftsim's own. */
 static bool may_replace(const struct out_folder *folder, const char *name)
 {
-    enum owner owner = owner_of(folder, name);
-    return owner == OWNER_NONE || owner == OWNER_RAFTSIM;
+    enum owner owner = owner_of_file(&folder->manifest, folder->path, name);
+    return (owner == OWNER_NONE || owner == OWNER_RAFTSIM) &&
+           !out_folder_is_name_reserved(folder, name);
 }
 
 bool out_folder_accepts(const struct out_folder *folder, const char *name)
 {
-    /* Even a file that raftsim does not own may be replaced by identical bytes, because nothing is
+    /* Even a file that raftsim does not own may be replaced by the same content, because nothing is
      * lost. */
     uint64_t old_hash, new_hash;
     return may_replace(folder, name) ||
@@ -96,12 +78,12 @@ bool out_folder_accepts(const struct out_folder *folder, const char *name)
 static bool refuse_to_overwrite(const struct out_folder *folder, const char *name,
                                 struct error *error)
 {
-    enum owner owner = owner_of(folder, name);
+    enum owner owner = owner_of_file(&folder->manifest, folder->path, name);
     return refuse(error, "cannot replace %.300s, which %s; move it or use another folder",
                   final_path(folder, name).text,
-                  owner == OWNER_COMMAND_LINE ? "this command also uses"
-                  : owner == OWNER_EDITOR     ? "was changed after raftsim wrote it"
-                                              : "raftsim does not recognise as its own");
+                  out_folder_is_name_reserved(folder, name) ? "this command also uses"
+                  : owner == OWNER_EDITOR                   ? "was changed after raftsim wrote it"
+                                          : "raftsim does not recognise as its own");
 }
 
 /* ---- before the runs ---- */
@@ -166,7 +148,7 @@ static enum folder_check lock_and_read_manifest(struct out_folder *folder, struc
     manifest_close(&folder->manifest);
     if (manifest_read(&folder->manifest, folder->path))
         return FOLDER_READY;
-    refuse_to_overwrite(folder, MANIFEST_NAME, error);
+    refuse_to_overwrite(folder, folder->manifest.file, error);
     staging_close(&folder->stage);
     return FOLDER_CLASH;
 }
@@ -236,7 +218,7 @@ static void list_old_files(const struct out_folder *folder, const struct paths *
             const char *name = names.items[k];
             uint64_t hash;
             if ((!is_pattern(patterns->items[i]) || manifest_has_name(&folder->manifest, name)) &&
-                owner_of(folder, name) == OWNER_RAFTSIM &&
+                may_replace(folder, name) &&
                 manifest_hash_file(final_path(folder, name).text, &hash))
                 manifest_add(old_files, name, hash);
         }
@@ -250,10 +232,29 @@ static bool move_into_place(const struct out_folder *folder, const char *name, s
            report_write_error(folder, name, error);
 }
 
+/* Only the commands that write scenarios declare no names. */
+static const char *manifest_name(const struct out_folder *folder)
+{
+    if (folder->declared.count)
+        return MANIFEST_NAME;
+    return folder->manifest.file ? folder->manifest.file : HIDDEN_MANIFEST_NAME;
+}
+
+/* A visible manifest has taken over the entries of a hidden one, which is deleted. */
+static bool move_manifest_into_place(const struct out_folder *folder, struct error *error)
+{
+    if (!move_into_place(folder, manifest_name(folder), error))
+        return false;
+    if (strcmp(manifest_name(folder), MANIFEST_NAME) == 0)
+        unlink(final_path(folder, HIDDEN_MANIFEST_NAME).text);
+    return true;
+}
+
 /* Writes the manifest into the staging folder, from where it can be moved into place. */
 static bool stage_manifest(const struct out_folder *folder, struct error *error)
 {
-    return manifest_write(&folder->manifest, staged_path(folder, MANIFEST_NAME).text, error);
+    return manifest_write(&folder->manifest, staged_path(folder, manifest_name(folder)).text,
+                          error);
 }
 
 static void add_entries(struct manifest *manifest, const struct manifest *entries)
@@ -276,7 +277,7 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old_
 {
     add_entries(&folder->manifest, old_files);
     add_entries(&folder->manifest, new_files);
-    if (!stage_manifest(folder, error) || !move_into_place(folder, MANIFEST_NAME, error))
+    if (!stage_manifest(folder, error) || !move_manifest_into_place(folder, error))
         return false;
     remove_entries(&folder->manifest, old_files);
     remove_entries(&folder->manifest, new_files);
@@ -287,7 +288,7 @@ static bool replace_files(struct out_folder *folder, const struct manifest *old_
     for (size_t i = 0; i < old_files->count && ok; i++)
         if (!manifest_has_name(new_files, old_files->items[i].name))
             unlink(final_path(folder, old_files->items[i].name).text);
-    return ok && move_into_place(folder, MANIFEST_NAME, error);
+    return ok && move_manifest_into_place(folder, error);
 }
 
 const char *out_folder_begin(struct out_folder *folder, struct error *error)
@@ -340,7 +341,7 @@ bool out_folder_add_to_manifest(struct out_folder *folder, const char *name, uin
         return false;
     manifest_remove(&folder->manifest, name);
     manifest_add(&folder->manifest, name, hash);
-    bool ok = stage_manifest(folder, error) && move_into_place(folder, MANIFEST_NAME, error);
+    bool ok = stage_manifest(folder, error) && move_manifest_into_place(folder, error);
     return unlock_and_fix_error_path(folder, ok, error);
 }
 

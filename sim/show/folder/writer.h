@@ -8,7 +8,7 @@
 #define SIM_SHOW_FOLDER_WRITER_H
 
 #include "sim/base/paths.h"
-#include "sim/show/folder/manifest.h"
+#include "sim/ownership/manifest.h"
 #include "sim/show/folder/stage.h"
 
 /* An output folder. Initialise it with {.path = ...}. */

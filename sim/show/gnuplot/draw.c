@@ -8,7 +8,7 @@
 #include "sim/base/html.h"
 #include "sim/base/interrupt.h"
 #include "sim/base/terminal.h"
-#include "sim/show/folder/recognise.h"
+#include "sim/ownership/recognise.h"
 #include "sim/show/gnuplot/process.h"
 
 /* ---- words ---- */

@@ -1,11 +1,13 @@
 /* The patterns in this file must keep matching what released versions wrote, so add new patterns
  * but never change an existing one. */
-#include "sim/show/folder/recognise.h"
+#include "sim/ownership/recognise.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <zlib.h>
 
 #include "sim/base/file.h"
@@ -14,7 +16,7 @@
 /* The start of a file. */
 struct file_head {
     struct text bytes;
-    char *text; /* a copy of `bytes` with NUL bytes replaced by spaces */
+    char *text; /* a copy of `bytes` without carriage returns, and with spaces for NUL bytes */
 };
 
 static struct file_head read_file_head(const char *path)
@@ -26,9 +28,13 @@ static struct file_head read_file_head(const char *path)
         return head;
     text_bytes(&head.bytes, head.text, fread(head.text, 1, SIZE, file));
     fclose(file);
+    char *to = head.text;
     for (size_t i = 0; i < head.bytes.count; i++)
         if (!head.text[i])
-            head.text[i] = ' ';
+            *to++ = ' ';
+        else if (head.text[i] != '\r')
+            *to++ = head.text[i];
+    *to = '\0';
     return head;
 }
 
@@ -221,7 +227,7 @@ static bool matches_companion_file(const char *path, const struct file_head *fil
     return fits;
 }
 
-bool is_raftsim_output(const char *path)
+static bool is_recognised_by_content(const char *path)
 {
     /* A file is recognised by its own signature, or by matching a signed file in the same
      * folder. */
@@ -232,4 +238,72 @@ bool is_raftsim_output(const char *path)
               matches_companion_file(path, &file, &dependants[i]);
     free_file_head(&file);
     return own;
+}
+
+enum owner owner_of_file(const struct manifest *manifest, const char *folder, const char *name)
+{
+    const struct joined_path path = path_join(folder, name);
+    if (!file_mode(path.text))
+        return OWNER_NONE;
+    if (!S_ISREG(file_mode(path.text)) || access(path.text, R_OK) != 0)
+        return OWNER_USER;
+    if (manifest_has_name(manifest, name))
+        return manifest_matches_file(manifest, folder, name) ? OWNER_RAFTSIM : OWNER_EDITOR;
+    return is_recognised_by_content(path.text) ? OWNER_RAFTSIM : OWNER_USER;
+}
+
+/* ---- output among scenarios ---- */
+
+/* Returns true if the file begins like raftsim's output. Reads only the beginning, because results
+ * can exceed the parser's size limit. */
+static bool begins_like_raftsim_output(const char *path)
+{
+    static const char *const patterns[] = {
+        "{\"schema\":\"raftsim-*",
+        "{\"at_ns\":*,\"record\":*",                                   /* a trace file */
+        "{\"displayTimeUnit\":\"ms\",\"otherData\":{\"scenario\":*",   /* a Perfetto trace */
+        "{\"type\":\"object\",\"properties\":{\"$schema\":{*raftsim*", /* `raftsim schema` */
+        "\\[{\"name\":\"*\",\"help\":*", /* output of `raftsim list` */
+        "{\"name\":\"*\",\"help\":*",
+    };
+    char head[256] = "";
+    size_t size = 0;
+    FILE *file = fopen(path, "r");
+    if (!file)
+        return false;
+    for (int byte; size + 1 < sizeof head && (byte = fgetc(file)) != EOF;)
+        if (!isspace(byte))
+            head[size++] = (char)byte;
+    fclose(file);
+    for (size_t i = 0; i < countof(patterns); i++)
+        if (fnmatch(patterns[i], head, 0) == 0)
+            return !strstr(head, "\"cluster\":{");
+    return false;
+}
+
+/* A page keeps its scenarios in the subfolder "runs". They count only if the page itself is within
+ * `folder`, so that a user can still test that subfolder by naming it. */
+static bool belongs_to_page(const char *folder, const char *path)
+{
+    const struct joined_path name = path_join("runs", path_basename(path));
+    if (!ends_with(path, name.text) || strlen(path) < strlen(folder) + strlen(name.text))
+        return false;
+    struct manifest manifest;
+    char *page = copy_text(path);
+    page[strlen(path) - strlen(name.text)] = '\0';
+    bool belongs = manifest_read(&manifest, page) && ends_with(page, "/") &&
+                   owner_of_file(&manifest, page, name.text) == OWNER_RAFTSIM;
+    manifest_close(&manifest);
+    free(page);
+    return belongs;
+}
+
+bool is_raftsim_output(const char *folder, const char *path, const cJSON *root)
+{
+    if (cJSON_IsObject(json_member(root, "cluster")))
+        return belongs_to_page(folder, path);
+    /* A file that stdout is redirected to may still be empty. */
+    const char *schema = cJSON_GetStringValue(json_member(root, "schema"));
+    return (schema && starts_with(schema, "raftsim-")) || begins_like_raftsim_output(path) ||
+           path_is_same(path, "/dev/stdout");
 }
