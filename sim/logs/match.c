@@ -228,6 +228,7 @@ static bool read_name(const char **at, const char *prefix, uint64_t *id, char la
     size_t size = **at == '[' ? 1 + strspn(*at + 1, "0123456789abcdefABCDEF:") : 0;
     bool is_ipv6 = size > 3 && strncmp(*at + size, "]:", 2) == 0;
     size = is_ipv6 ? size + 1 + word_size(*at + size + 1) : word_size(*at);
+    size -= size && (*at)[size - 1] == ':'; /* as in "to 10.0.0.1:8300: connection refused" */
     if (size >= LABEL_SIZE || !(is_ipv6 || is_alphanumeric(**at)))
         return false;
     memcpy(label, *at, size);

@@ -106,7 +106,7 @@ static void add_literal_of_pattern(struct prefilter *prefilter, const struct log
 }
 
 /* Creates the prefilter that finds the log lines worth decoding. It searches for parts of the log
- * patterns, for reboot markers and for known error phrases. */
+ * patterns, for reboot markers and for phrases about errors or elections. */
 struct prefilter *prefilter_new(void)
 {
     struct prefilter *prefilter = allocate(1, sizeof *prefilter);
@@ -119,6 +119,8 @@ struct prefilter *prefilter_new(void)
     size_t position = 0;
     for (const char *phrase; (phrase = reason_next_error_phrase(&position)) != NULL;)
         add_search_string(prefilter, phrase);
+    for (const char *const *phrase = election_phrases; *phrase; phrase++)
+        add_search_string(prefilter, *phrase);
     return prefilter;
 }
 

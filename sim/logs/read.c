@@ -462,6 +462,7 @@ static struct unrecognised *finish_warning_groups(const struct log_reader *reade
 {
     struct logs *logs = reader->logs;
     struct unrecognised *groups = warning_table_take_groups(table, count);
+    size_t kept = 0;
     for (size_t i = 0; i < *count; i++) {
         struct unrecognised *group = &groups[i];
         group->is_foreign = reader->origins.count > 0;
@@ -473,7 +474,14 @@ static struct unrecognised *finish_warning_groups(const struct log_reader *reade
                             : writer->node != 0)
                 group->is_foreign = false;
         }
+        if (only_mentions_election(group) && (group->is_foreign || !logs->format)) {
+            free(group->text); /* other programs hold elections too */
+            free(group->path);
+        } else {
+            groups[kept++] = *group;
+        }
     }
+    *count = kept;
     warning_groups_sort(groups, *count);
     return groups;
 }

@@ -109,3 +109,7 @@ const char *reason_next_error_phrase(size_t *position)
     }
     return NULL;
 }
+
+const char *const election_phrases[] = {
+    "andidate",    "CANDIDATE",    "campaign",     "Campaign",    "ing election",
+    "an election", "new election", "tepping down", "tepped down", NULL};

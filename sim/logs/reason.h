@@ -15,4 +15,7 @@ bool reason_is_specific(enum reason reason);
  * harmless lines do not contain. Start with `*position` at 0. Returns NULL at the end. */
 const char *reason_next_error_phrase(size_t *position);
 
+/* Phrases that suggest a campaign or a lost leadership, in any wording. NULL ends the list. */
+extern const char *const election_phrases[];
+
 #endif

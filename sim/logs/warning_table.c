@@ -33,7 +33,7 @@ struct warning_table {
     struct line_writer writer;
     uint64_t number, group_key, trace_count;
     struct text text, cause;
-    bool has_detail;
+    bool has_detail, is_about_election;
     struct line_classification result;
 };
 
@@ -273,6 +273,7 @@ static struct unrecognised *add_group_for_pending_message(struct warning_table *
     struct unrecognised group = {.group_key = table->group_key,
                                  .level = table->line.mark.level,
                                  .topic = topic_of(text),
+                                 .is_about_election = table->is_about_election,
                                  .reason = table->line.reason};
     if (group.level == LEVEL_ERROR && contains_any(text, fatal) && !strstr(text, "on-fatal"))
         group.level = LEVEL_FATAL;
@@ -299,6 +300,9 @@ static void count_line_in_group(struct unrecognised *group, const struct warning
         i++;
     if (i == group->writer_count && i < WRITERS_MAX)
         group->writers[group->writer_count++] = table->writer;
+    if (i < WRITERS_MAX)
+        group->writers[i].last_ns = max_u64(group->writers[i].last_ns, stamp->at_ns);
+    group->has_later_lines &= stamp->at_ns <= group->last_ns;
     group->last_ns = max_u64(group->last_ns, stamp->at_ns);
     if (group->count++ &&
         (!stamp->grain_ns || (group->first.grain_ns && stamp->at_ns >= group->first.at_ns)))
@@ -309,8 +313,10 @@ static void count_line_in_group(struct unrecognised *group, const struct warning
     group->path = copy_text(table->line.path);
     group->line = table->number;
     group->first = *stamp;
+    const uint64_t last_ns = i < WRITERS_MAX ? group->writers[i].last_ns : stamp->at_ns;
     group->writers[min_u64(i, WRITERS_MAX - 1)] = group->writers[0];
     group->writers[0] = table->writer;
+    group->writers[0].last_ns = last_ns;
 }
 
 /* Appends an excerpt of `detail` to the pending message, and mixes its words into the hash by which
@@ -335,7 +341,9 @@ struct line_classification warning_table_flush_pending(struct warning_table *tab
         group = group ? group : add_group_for_pending_message(table);
         if (group)
             count_line_in_group(group, table);
-        table->result.fate = group && !group->is_routine ? FATE_PROBLEM : FATE_ROUTINE;
+        table->result.fate = !group || group->is_routine     ? FATE_ROUTINE
+                             : only_mentions_election(group) ? FATE_UNKNOWN
+                                                             : FATE_PROBLEM;
         table->result.group_key = group ? group->group_key : 0;
         table->line.line_counts[table->result.fate]++;
     }
@@ -352,8 +360,10 @@ bool warning_table_accepts_continuation(const struct warning_table *table)
 void warning_table_count_repeat(struct warning_table *table, uint64_t group_key)
 {
     struct unrecognised *group = group_of(table, group_key);
-    if (group)
-        group->count++;
+    if (!group)
+        return;
+    group->count++;
+    group->has_later_lines = true;
 }
 
 /* ---- lines and their traces ---- */
@@ -466,8 +476,10 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
     const struct log_entry *entry = line->entry;
     const char *text = entry->line + strspn(entry->line, " \t");
     struct level_mark mark = line->mark;
-    bool has_reason = line->reason && !line->is_recognised;
-    if ((mark.level == LEVEL_INFO && !has_reason) ||
+    bool is_about_election =
+        !line->is_recognised && contains_any(text, election_phrases) && !is_routine_warning(text);
+    bool is_notable = is_about_election || (line->reason && !line->is_recognised);
+    if ((mark.level == LEVEL_INFO && !is_notable) ||
         (mark.level && (line->is_recognised || line->is_outside))) {
         warning_table_flush_pending(table);
         table->after = mark.level == LEVEL_INFO || line->is_outside ? AFTER_INFO : AFTER_RECOGNISED;
@@ -497,9 +509,10 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
     table->result = (struct line_classification){FATE_UNKNOWN, 0};
     if (is_exception(text))
         mark = (struct level_mark){LEVEL_ERROR, 0, 0};
-    if ((!mark.level && !has_reason) || line->is_outside)
+    if ((!mark.level && !is_notable) || line->is_outside)
         return false;
     table->after = AFTER_UNRECOGNISED;
+    table->is_about_election = is_about_election;
     begin_pending_message(table, line, mark);
     return true;
 }

@@ -1,7 +1,7 @@
 /* Groups the errors and warnings that match no known log pattern. Lines form one group if they have
  * the same words, ignoring numbers, ids, addresses and times. A stack trace belongs to the line
  * before it. If there are too many groups, the least important are dropped. A line that names a
- * known error (reason.h) is included whatever its log level.
+ * known error or an election (reason.h) is included at any log level.
  *
  * A second table summarises the warnings that did match a pattern, by subject and reason. */
 #ifndef SIM_LOGS_WARNING_TABLE_H
@@ -26,6 +26,7 @@ struct line_writer {
     uint32_t file;
     uint64_t label, unit; /* hashes of its pod or host, and of its container or program */
     uint64_t at_ns;       /* the time of its first line in the group */
+    uint64_t last_ns;     /* and of its last */
     uint64_t kafka_node;  /* the Kafka node that the line names, or 0 */
     uint64_t node;        /* the member's id, found once all files are read; 0 if unknown */
 };
@@ -42,6 +43,8 @@ struct unrecognised {
     /* The warning is normal after a failover, and is kept only because it shows a failed
      * connection. */
     bool is_routine;
+    bool is_about_election;
+    bool has_later_lines; /* lines after `last_ns` were counted without reading their times */
     /* The text, place and time of the group's earliest line. */
     char *text, *path;
     uint64_t line;
@@ -50,6 +53,13 @@ struct unrecognised {
     struct line_writer writers[WRITERS_MAX]; /* the earliest line's writer comes first */
     size_t writer_count;
 };
+
+/* Returns true if the group's lines report no problem, and are kept only because they mention an
+ * election. */
+static inline bool only_mentions_election(const struct unrecognised *group)
+{
+    return group->level <= LEVEL_INFO && !group->reason && group->is_about_election;
+}
 
 /* A decoded log line, recognised or not, to be checked for errors and warnings. */
 struct decoded_line {

@@ -50,6 +50,17 @@ log_hashicorp 30.000 "nomad: an idle line"
 check_diagnosis "a follower that stops campaigning probably has a leader" "probably follows a leader" "There is no leader|has no leader"
 log_hashicorp 31.000 "agent.server: New leader elected: payload=east-4"
 check_diagnosis "Consul's announcement names it" "east-4 is the leader" "show no new leader"
+for line in "[INFO]  nomad.raft: running as a candidate again" "[ERROR] nomad.raft: the ballot went astray"; do
+    log_nomad_leader_loss 3 10
+    echo "2026-12-17T09:20:40.000Z $line" >>"$log"
+    check_diagnosis "an unrecognised line is not silence: $line" "${line##*: }" "probably follows a leader"
+done
+clear_log
+for second in 10 50; do
+    log_hashicorp $second.000 "raft: Node at 10.0.0.3:1 [Candidate] entering Candidate state"
+    log_hashicorp $second.001 "raft: Failed to make RequestVote RPC to 10.0.0.2:1: no route to host"
+done
+check_diagnosis "old versions log a campaign without its term" "10.0.0.3 has no leader" "UNRECOGNISED"
 
 clear_log
 log_hashicorp 01.000 'nomad.raft: entering follower state: follower="Node at 10.0.0.3:1 [Follower]" leader-address=10.0.0.1:1'

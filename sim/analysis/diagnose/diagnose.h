@@ -45,8 +45,8 @@ bool write_replay_scenario_json(const struct incident *incident, struct text *te
 bool write_diagnosis_html(const struct incident *incident, const char *command, const char *path,
                           struct error *error);
 
-/* Returns true if an outage's cause or a partition's state is unknown, or no line shows a leader at
- * the end. */
+/* Returns true if an outage's cause or a partition's state is unknown, no line shows a leader at
+ * the end, or unrecognised lines cast doubt on that leader. */
 bool diagnosis_is_inconclusive(const struct incident *incident);
 
 #endif

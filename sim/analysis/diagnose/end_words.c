@@ -196,7 +196,7 @@ static void add_member_activity(const struct incident *incident, const struct me
         return;
     case ACTIVITY_QUIET:
         if (state->last_leaderless_ns)
-            text_add(text, "no campaign logged after %s",
+            text_add(text, "no campaign recognised after %s",
                      whole_second_text(incident->logs, state->last_leaderless_ns).text);
         else
             text_add(text, "no campaign logged");

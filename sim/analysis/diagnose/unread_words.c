@@ -4,9 +4,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/analysis/diagnose/broker_words.h"
 #include "sim/analysis/diagnose/dates.h"
+#include "sim/analysis/diagnose/infer/needs.h"
 
-enum { SHOWN_MAX = 5 };
+enum { SHOWN_MAX = 5, QUOTED_WORD_MAX = 60 };
 
 /* ---- errors that contradict a cause ---- */
 
@@ -72,7 +74,7 @@ static bool contradicts_unreachable_peer(const struct logs *logs, const struct u
            !mentions_network_error(group->text);
 }
 
-const struct unrecognised *find_errors_against_final_state(const struct incident *incident)
+static const struct unrecognised *find_errors_against_obstacle(const struct incident *incident)
 {
     const struct logs *logs = incident->logs;
     const struct end *end = &incident->end;
@@ -91,6 +93,80 @@ const struct unrecognised *find_errors_against_final_state(const struct incident
                 return &logs->unrecognised[i];
         }
     return NULL;
+}
+
+/* Returns true if the group's lines go on after the last election, and nothing shows that their
+ * cause has passed. An error has passed once its writer has been free of it for longer than it
+ * lasted. A crash or a change of role is logged only once, so silence after it shows nothing. */
+static bool is_unresolved(const struct incident *incident, const struct unrecognised *group)
+{
+    const struct end *end = &incident->end;
+    const uint64_t lasted_ns = group->last_ns - group->first.at_ns;
+    const uint64_t quiet_ns = persistence_threshold_ns(incident) +
+                              (group->has_later_lines ? lasted_ns : min_u64(lasted_ns, REPEAT_NS));
+    for (size_t i = 0; i < group->writer_count; i++) {
+        const struct line_writer *writer = &group->writers[i];
+        const struct member_state *state = member_state_of(end, incident->logs, writer->node);
+        const uint64_t last_ns = last_unread_ns(incident->logs, writer);
+        const uint64_t known_ns =
+            max_u64(end->elected_ns, state && state->since ? state->since->high_ns : 0);
+        if (last_ns <= known_ns + incident->election_ns ||
+            (state && state->activity == ACTIVITY_DOWN))
+            continue;
+        if (group->is_about_election || group->level == LEVEL_FATAL ||
+            last_ns + quiet_ns >= last_line_ns(end, incident->logs, writer->node))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the group only repeats the finding that a follower is unreachable. */
+static bool is_about_lost_follower(const struct incident *incident,
+                                   const struct unrecognised *group)
+{
+    const struct end *end = &incident->end;
+    for (size_t i = 0; i < end->link_count; i++)
+        if (end->links[i].peer != end->leader && mentions_network_error(group->text) &&
+            mentions_link_peer(incident->logs, group->text, &end->links[i]))
+            return true;
+    return false;
+}
+
+static bool mentions_leader(const struct incident *incident, const struct unrecognised *group)
+{
+    const struct member *leader = logs_member(incident->logs, incident->end.leader);
+    return leader &&
+           (has_word(group->text, leader->endpoint) || has_word(group->text, leader->name));
+}
+
+/* If the logs end with a leader, returns a group of unrecognised lines that may show that the
+ * cluster does not work anyway. Otherwise returns NULL. */
+static const struct unrecognised *find_errors_against_leader(const struct incident *incident)
+{
+    const struct logs *logs = incident->logs;
+    const struct unrecognised *found = NULL;
+    struct unrecognised all = {0}; /* one problem may be logged in several wordings */
+    for (size_t i = 0; incident->end.leading == LEADING_YES && i < logs->unrecognised_count; i++) {
+        const struct unrecognised *group = &logs->unrecognised[i];
+        if (group->is_foreign || group->is_routine || !is_unresolved(incident, group) ||
+            is_about_lost_follower(incident, group))
+            continue;
+        if (group->is_about_election || group->level == LEVEL_FATAL)
+            return group;
+        if (group->level == LEVEL_INFO)
+            continue;
+        all.count += group->count;
+        all.level = group->level > all.level ? group->level : all.level;
+        if (!found || (mentions_leader(incident, group) && !mentions_leader(incident, found)))
+            found = group;
+    }
+    return is_recurring_problem(&all) ? found : NULL;
+}
+
+const struct unrecognised *find_errors_against_final_state(const struct incident *incident)
+{
+    const struct unrecognised *group = find_errors_against_leader(incident);
+    return group ? group : find_errors_against_obstacle(incident);
 }
 
 /* Returns a group of unrecognised errors that casts doubt on the outage's cause, or NULL. Some
@@ -134,6 +210,16 @@ bool is_diagnosis_uncertain(const struct incident *incident)
                             ? incident->end.leading == LEADING_YES
                             : reason_specificity(obstacle.reason) >= SPECIFICITY_CONFIG_ERROR;
     return !is_explained;
+}
+
+bool diagnosis_is_inconclusive(const struct incident *incident)
+{
+    for (size_t i = 0; i < incident->outage_count; i++)
+        if (incident->outages[i].before &&
+            outage_sole_possible_cause(&incident->outages[i]) == LOST_COUNT)
+            return true;
+    return incident->end.leading != LEADING_YES || find_errors_against_leader(incident) ||
+           brokers_need_more_logs(incident->brokers);
 }
 
 /* ---- the opening summary ---- */
@@ -290,6 +376,55 @@ void warn_if_members_are_mixed_up(const struct logs *logs, struct text *text)
     text_add(text, "). If the prefixes are member names, use one file per member.");
 }
 
+/* Appends ", also on" and the members, other than the first, that logged lines of this group. */
+static void add_other_affected_members(const struct logs *logs, const struct unrecognised *group,
+                                       struct text *text)
+{
+    const char *before = ", also on ";
+    for (size_t i = 1; i < group->writer_count; i++) {
+        uint64_t node = group->writers[i].node;
+        size_t first = 0;
+        while (group->writers[first].node != node)
+            first++;
+        if (node && first == i) {
+            text_add(text, "%s%s", before, name_text(logs, node).text);
+            before = ", ";
+        }
+    }
+}
+
+/* Appends the group's sample line. Words wider than `width` are split so that they can be
+ * wrapped. */
+static void add_sample_line(const struct unrecognised *group, size_t width, struct text *text)
+{
+    struct text quote = {0}, word = {0};
+    append_log_message(&(struct fact){.text = group->text}, &quote);
+    for (const char *at = text_of(&quote); *at; at += strspn(at, " ")) {
+        text_clear(&word);
+        text_bytes(&word, at, strcspn(at, " "));
+        size_t size = text_fitting(text_of(&word), width);
+        text_bytes(text, at, size);
+        at += size;
+        text_add(text, "%s", *at ? " " : "");
+    }
+    text_close(&quote);
+    text_close(&word);
+}
+
+/* Appends that the cluster may not work although it has a leader, and quotes the evidence. */
+static void add_doubt_about_leader(const struct incident *incident,
+                                   const struct unrecognised *group, struct text *text)
+{
+    text_add(text, " However, the cluster's health is in doubt: raftsim does not recognise %s%s",
+             line_count_text(group->count, group->level).text,
+             mentions_leader(incident, group) ? " about the leader" : "");
+    add_file_and_line(group, text);
+    add_other_affected_members(incident->logs, group, text);
+    text_add(text, ", and no later line shows a recovery: \"");
+    add_sample_line(group, QUOTED_WORD_MAX, text);
+    text_add(text, "\".");
+}
+
 void append_summary_with_caveats(const struct incident *incident, struct text *text)
 {
     const struct unrecognised *against = find_errors_against_final_state(incident);
@@ -301,7 +436,9 @@ void append_summary_with_caveats(const struct incident *incident, struct text *t
         against = find_errors_against_outage_cause(incident, &incident->outages[i]);
         cause = "the cause of an outage";
     }
-    if (against)
+    if (against && against == find_errors_against_leader(incident))
+        add_doubt_about_leader(incident, against, text);
+    else if (against)
         add_contradiction_note(incident->logs, against, cause, text);
     else
         add_unrecognised_counts(incident, text);
@@ -331,23 +468,6 @@ static size_t choose_groups_to_show(const struct logs *logs, bool with_routine,
     return count;
 }
 
-/* Appends ", also on" and the members, other than the first, that logged lines of this group. */
-static void add_other_affected_members(const struct logs *logs, const struct unrecognised *group,
-                                       struct text *text)
-{
-    const char *before = ", also on ";
-    for (size_t i = 1; i < group->writer_count; i++) {
-        uint64_t node = group->writers[i].node;
-        size_t first = 0;
-        while (group->writers[first].node != node)
-            first++;
-        if (node && first == i) {
-            text_add(text, "%s%s", before, name_text(logs, node).text);
-            before = ", ";
-        }
-    }
-}
-
 /* Appends how many similar lines the group has, and when and where the first was logged. */
 static void add_group_heading(const struct logs *logs, const struct unrecognised *group,
                               struct text *text)
@@ -362,24 +482,6 @@ static void add_group_heading(const struct logs *logs, const struct unrecognised
     add_file_and_line(group, text);
     add_other_affected_members(logs, group, text);
     text_add(text, "%s:", group->is_foreign ? ", possibly from another program" : "");
-}
-
-/* Appends the group's sample line. Words wider than `width` are split so that they can be
- * wrapped. */
-static void add_sample_line(const struct unrecognised *group, size_t width, struct text *text)
-{
-    struct text quote = {0}, word = {0};
-    append_log_message(&(struct fact){.text = group->text}, &quote);
-    for (const char *at = text_of(&quote); *at; at += strspn(at, " ")) {
-        text_clear(&word);
-        text_bytes(&word, at, strcspn(at, " "));
-        size_t size = text_fitting(text_of(&word), width);
-        text_bytes(text, at, size);
-        at += size;
-        text_add(text, "%s", *at ? " " : "");
-    }
-    text_close(&quote);
-    text_close(&word);
 }
 
 static void print_title(struct doc *doc, const char *title)

@@ -621,15 +621,6 @@ void append_diagnosis_summary(const struct incident *incident, struct text *text
         append_brokers_summary(incident->brokers, text);
 }
 
-bool diagnosis_is_inconclusive(const struct incident *incident)
-{
-    for (size_t i = 0; i < incident->outage_count; i++)
-        if (incident->outages[i].before &&
-            outage_sole_possible_cause(&incident->outages[i]) == LOST_COUNT)
-            return true;
-    return incident->end.leading != LEADING_YES || brokers_need_more_logs(incident->brokers);
-}
-
 /* ---- lines of logs ---- */
 
 static const char *file_name(const char *path)

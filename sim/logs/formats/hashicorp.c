@@ -78,6 +78,7 @@ static const struct log_text texts[] = {
      * have only whole seconds. */
     {"Node at {node} [Candidate] entering Candidate state in term {term}", FACT_CANDIDATE, NULL,
      false},
+    {"Node at {node} [Candidate] entering Candidate state", FACT_TIMEOUT, NULL, false},
     {"Node at {node} [Leader] entering Leader state", FACT_LEADER, NULL, false},
     {"Node at {node} [Follower] entering Follower state (Leader: \"{peer}\")", FACT_FOLLOWS, NULL,
      false},

@@ -360,6 +360,8 @@ static const struct log_program programs[] = {
 };
 
 static const char *const routine[] = {
+    "Attempting durable transition to",
+    "Re-elect as candidate after election backoff",
     "Performing controller activation",
     "Renouncing the leadership",
     "NotControllerException",

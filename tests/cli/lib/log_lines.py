@@ -130,6 +130,25 @@ def check_errors_cast_doubt() -> None:
         report_check(f"errors {name} do not", not diagnose_json(files)["end"]["in_doubt"])
 
 
+def check_doubt_about_leader() -> None:
+    """Checks which unrecognised lines keep diagnose from reporting a healthy cluster."""
+    def failures(*seconds: int, level: str = "E") -> list[str]:
+        return [etcd_line(second, level, "gate: cannot forward the write") for second in seconds]
+
+    for name, lines, doubts in [
+            ("errors that last until the end", failures(200, 250, 290), True),
+            ("warnings that last until the end", failures(200, 230, 260, 290, level="W"), True),
+            ("errors in several wordings", failures(298) + [etcd_line(299, "E", "gate: gave up")], True),
+            ("a campaign in unknown words", [etcd_line(50, "I", "raft: a1 is now a candidate")], True),
+            ("errors that ended long ago", failures(20, 25, 30), False),
+            ("one error", failures(299), False)]:
+        ran = run_diagnose({"m1.log": LEADS + lines + [etcd_line(300, "I", "store: compacted")]}, "--format", "json")
+        report_check(f"a leader is {'' if doubts else 'not '}in doubt after {name}",
+                     (json.loads(ran.stdout)["end"]["in_doubt"], ran.returncode) == (doubts, 6 if doubts else 0), ran)
+    follower = [etcd_line(0.2, "I", "raft.node: b2 elected leader a1 at term 2"), etcd_line(50, "C", "gate: out of wits")]
+    report_check("a follower's fatal line casts doubt too", diagnose_json({"m1.log": LEADS, "m2.log": follower})["end"]["in_doubt"])
+
+
 def check_large_files() -> None:
     """Checks that diagnose finds rare errors among thousands of warnings, and counts them all."""
     rng = random.Random(1)
@@ -308,5 +327,5 @@ def check_kafka_ids() -> None:
 
 
 for part in (check_known_warnings, check_reasons_and_unicode_spaces, check_kafka_ids, check_line_grouping, check_how_errors_are_quoted,
-             check_errors_cast_doubt, check_large_files, check_line_counts, check_collector_formats, check_archives):
+             check_errors_cast_doubt, check_doubt_about_leader, check_large_files, check_line_counts, check_collector_formats, check_archives):
     part()

@@ -505,6 +505,20 @@ static void mark_killed_members(struct end *end, const struct incident *incident
     }
 }
 
+/* Returns the time of the member's last line that shows it without a leader, or that might show
+ * this if raftsim could read it. */
+static uint64_t silent_since_ns(const struct logs *logs, const struct member_state *state)
+{
+    uint64_t since_ns = state->last_leaderless_ns;
+    for (size_t i = 0; i < logs->unrecognised_count; i++) {
+        const struct unrecognised *group = &logs->unrecognised[i];
+        for (size_t k = 0; !group->is_foreign && !group->is_routine && k < group->writer_count; k++)
+            if (!group->writers[k].node || group->writers[k].node == state->id)
+                since_ns = max_u64(since_ns, last_unread_ns(logs, &group->writers[k]));
+    }
+    return since_ns;
+}
+
 /* Finds members that stopped campaigning and kept running. In systems that do not log when a
  * member follows a leader, such members are assumed to have found a leader. */
 static void mark_silent_followers(struct end *end, const struct incident *incident)
@@ -519,7 +533,7 @@ static void mark_silent_followers(struct end *end, const struct incident *incide
             state->activity = ACTIVITY_QUIET;
         state->has_settled = state->activity == ACTIVITY_QUIET && state->last_leaderless_ns &&
                              state->doubt &&
-                             state->last_leaderless_ns + 4 * incident->election_ns <
+                             silent_since_ns(logs, state) + 4 * incident->election_ns <
                                  last_line_ns(end, logs, state->id);
     }
 }

@@ -42,3 +42,11 @@ uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t i
                 max_u64(last_ns, logs->sources[i].last_ns - (uint64_t)logs->sources[i].ahead_ns);
     return min_u64(last_ns, end->at_ns);
 }
+
+uint64_t last_unread_ns(const struct logs *logs, const struct line_writer *writer)
+{
+    for (size_t i = 0; writer->last_ns && i < logs->source_count; i++)
+        if (logs->sources[i].node == writer->node)
+            return writer->last_ns - (uint64_t)logs->sources[i].ahead_ns;
+    return writer->last_ns;
+}

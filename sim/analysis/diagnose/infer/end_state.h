@@ -101,6 +101,9 @@ struct member_state *member_state_of(const struct end *end, const struct logs *l
  * returns the time of the last line of all logs. The time is corrected for clock skew and capped at
  * end->at_ns. */
 uint64_t last_line_ns(const struct end *end, const struct logs *logs, uint64_t id);
+/* Returns the time of the writer's last line in a group of unrecognised lines, corrected for clock
+ * skew. */
+uint64_t last_unread_ns(const struct logs *logs, const struct line_writer *writer);
 /* The highest result of reason_specificity: a configuration error, which does not go away by
  * itself. */
 enum { SPECIFICITY_CONFIG_ERROR = 4 };

@@ -7,8 +7,7 @@ enum { LASTING_TIMEOUTS = 3 };
 /* After these lines a member neither leads nor knows a leader. */
 #define RESTING (KIND(FOLLOWER) | KIND(HIGHER_TERM) | KIND(START) | KIND(BOOT))
 
-/* Returns how long a failure must last to count as persistent. */
-static uint64_t persistence_threshold_ns(const struct incident *incident)
+uint64_t persistence_threshold_ns(const struct incident *incident)
 {
     return LASTING_TIMEOUTS * incident->election_ns;
 }

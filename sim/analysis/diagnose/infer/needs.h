@@ -25,4 +25,7 @@ enum statement {
 
 bool logs_prove(const struct incident *incident, enum statement statement);
 
+/* Returns how long a failure must last to count as persistent. */
+uint64_t persistence_threshold_ns(const struct incident *incident);
+
 #endif
