@@ -63,7 +63,7 @@ for row in "fast 1 red" "checked 0 amber"; do
     check_json "it recommends nothing, and is $light" ".verdict == \"missed\" and .light == \"$light\""
     check_json "it names both requirements of $file.json" '.conflict | test("conflict.*client.wait_ms.p50.*--stall")'
 done
-expect_with_json "tune fixes a missed objective" 0 tune "$slow" --budget 100ms --runs 20 --objective 'needless_per_month<=3'
+expect_with_json "tune fixes a missed objective" 0 tune "$slow" --budget 300ms --runs 20 --objective 'needless_per_month<=3'
 check_json "it takes its limit from the objective" '.allowed_a_day == 0.1 and all(.objectives[]; .answer == "met")'
 read -ra advice < <(jq -r .recommended.flags "$folder/out")
 expect_with_json "a sweep passes that advice" 0 sweep "$slow" "${advice[@]}"

@@ -93,7 +93,7 @@ expect "a full disk exits 74" 74 sh -c "'$program' tune '$plan' --seeds 1..9 --b
 
 tune "a disk whose writes hold the leader for up to 2 s" 0 $plan "${quick[@]}" \
     --set 'clients=[{"propose": {"every": "100ms"}}]' \
-    --set 'disk={"fsync": {"mixture": [[0.99, "8ms"], [0.01, {"uniform": ["300ms", "2s"]}]]}, "blocks": "node"}'
+    --set 'disk={"fsync": {"mixture": [[0.97, "8ms"], [0.03, {"uniform": ["300ms", "2s"]}]]}, "blocks": "node"}'
 holds "asks for timeouts that outlast them" said "^CONFLICT WITH A CHECK; NEAREST: election timeout [2-5]-"
 holds "on the condition that hosts do not stall for longer" says "provided that no host stalls for"
 "$program" new --rtt 300ms --preset etcd-3.5 >"$folder/new.json"

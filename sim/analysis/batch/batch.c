@@ -37,7 +37,7 @@ uint64_t run_cost(const struct run *run)
     /* To reflect CPU time, the cost includes TCP packets that reach no Raft node, and a fixed
      * amount per node for setting up and judging the run. */
     enum { EVENTS_A_NODE = 50 };
-    uint64_t events = run->scenario->tcp ? run->cluster->popped : run->events;
+    uint64_t events = run->scenario->tcp ? run->cluster->popped : run->cluster->events;
     return events + (uint64_t)EVENTS_A_NODE * run->scenario->node_count;
 }
 

@@ -77,6 +77,8 @@ static cJSON *tree_of_candidate(const struct tune *tune, const struct candidate 
     cJSON_AddStringToObject(object, "flaw", flaw_name(candidate->flaw));
     tree_add_text(object, "veto", *candidate->veto ? candidate->veto : NULL);
     objectives_add_json(object, &candidate->objectives);
+    tree_add_count(object, "checked_seeds", candidate->checked_seeds);
+    tree_add_count(object, "test_seeds", candidate->test_seeds);
     if (*candidate->missed.name)
         tree_add_text(object, "misses", candidate->missed.name);
     cJSON *adds = cJSON_AddArrayToObject(object, "adds_harms");
@@ -132,6 +134,7 @@ enum light tune_light(const struct tune *tune)
     bool passed = !tune->broken && !tune->lost && flaw_passes(chosen->flaw) &&
                   !first_unmet_objective(&chosen->objectives);
     return light_of(passed, tune_harms(tune) || chosen->flaw == FLAW_CHECK ||
+                                is_partly_checked(chosen) ||
                                 objectives_amber_reason(&chosen->objectives));
 }
 

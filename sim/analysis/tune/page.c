@@ -110,6 +110,12 @@ void tune_objectives(const struct tune *tune, struct doc *doc)
     objectives_write(&chosen->objectives, now == chosen ? NULL : "new", doc);
     if (now && now != chosen)
         objectives_append_rows(&now->objectives, "now", doc);
+    if (is_partly_checked(chosen)) {
+        text_add(doc_paragraph(doc, "", 0),
+                 "Limits were checked on only %s of %s seeds (--budget); run raftsim test.",
+                 short_count(chosen->checked_seeds).text, short_count(chosen->test_seeds).text);
+        doc_paint(doc, PAINT_WARN);
+    }
     add_conflict(tune, doc_paragraph(doc, "", 0));
     doc_paint(doc, light_paint(tune_light(tune)));
 }

@@ -17,6 +17,8 @@
 /* Shares of the budget: the crashes, and the whole scenario under one setting. */
 #define CRASH_SHARE 0.45
 #define WHOLE_SHARE 0.05
+/* The objectives and sweep checks, under a setting that could be recommended. */
+#define LIMITS_SHARE 0.5
 /* Needless elections take next to nothing, unless delays have long tails. Then one setting may take
  * this share, and no longer timeouts are added once all have taken the second. */
 #define NEEDLESS_SHARE 0.5
@@ -133,30 +135,22 @@ static void run_crashes(struct tune *tune, uint32_t from)
 /* Seeds, and the events that they get however small the budget is: harm must not pass unseen. */
 enum { WHOLE_LEAST = 2, WHOLE_MOST = 400, WHOLE_EVENTS_LEAST = 100000 };
 
-/* As many as the budget allows, by what the first seed costs. */
-static uint64_t whole_seeds(const struct tune *tune, const struct scenario *plan)
+/* Returns the cost of the first seed, including the time that its run needs to settle. */
+static uint64_t whole_run_cost(const struct tune *tune, const struct scenario *plan)
 {
-    double events = fmax(events_of(tune) * WHOLE_SHARE, WHOLE_EVENTS_LEAST);
+    double events = fmax(events_of(tune) * LIMITS_SHARE, WHOLE_EVENTS_LEAST);
     struct run *run = run_new();
     run_execute(run, plan, tune->first,
-                &(struct run_options){.event_limit = 1 + (uint64_t)(events / WHOLE_LEAST),
-                                      .stops_at_duration = true});
-    double seeds = events / (double)run_cost(run);
+                &(struct run_options){.event_limit = 1 + (uint64_t)(events / WHOLE_LEAST)});
+    uint64_t cost = run_cost(run);
     run_free(run);
-    return (uint64_t)fmin(fmax(seeds, WHOLE_LEAST), WHOLE_MOST);
+    return cost;
 }
 
-enum { MISS_SEEDS_LEAST = 12 };
-
-/* A run that ends during an outage goes on, for up to an hour under a long timeout. A candidate
- * that misses the demands anyway gets only as many such runs as the budget allows. */
-static uint64_t seeds_of_miss(const struct tune *tune, const struct scenario *plan)
+static uint64_t affordable_seeds(const struct tune *tune, double share, uint64_t cost)
 {
-    struct run *run = run_new();
-    run_execute(run, plan, tune->first, NULL);
-    double seeds = run_extra_time_ns(run) ? events_of(tune) / (double)run_cost(run) : WHOLE_MOST;
-    run_free(run);
-    return (uint64_t)fmax(seeds, MISS_SEEDS_LEAST);
+    double events = fmax(events_of(tune) * share, WHOLE_EVENTS_LEAST);
+    return max_u64((uint64_t)(events / (double)cost), WHOLE_LEAST);
 }
 
 /* The runs are those of the whole scenario, under the present timers and the candidate's. */
@@ -175,14 +169,38 @@ static void veto_deposing(const struct runs *runs, struct candidate *candidate)
                  short_count(deposals.more).text, short_counted(runs->done, "run").text);
 }
 
-/* The budget does not apply: with other seeds than `raftsim test`, the advice could fail there. */
+/* An objective that holds on some of the seeds of `raftsim test` may still fail there. */
+static void leave_objectives_to_test(struct candidate *candidate)
+{
+    for (uint32_t i = 0; i < candidate->objectives.count; i++) {
+        struct objective_answer *answer = &candidate->objectives.items[i];
+        bool holds = answer->state == OBJECTIVE_MET ||
+                     (answer->runs_needed && answer->runs_needed <= candidate->test_seeds);
+        if (!holds || objective_is_needless(answer->objective))
+            continue;
+        answer->state = OBJECTIVE_UNDECIDED;
+        answer->needs_sweep = true;
+        snprintf(answer->reason, sizeof answer->reason, "raftsim test decides");
+    }
+}
+
+/* Judges the objectives and sweep checks on the seeds of `raftsim test`, but on at most `seeds`. */
 static void judge_objectives(struct tune *tune, struct candidate *candidate,
-                             const struct scenario *plan)
+                             const struct scenario *plan, uint64_t seeds)
 {
     if (!plan->objectives.count && !sweep_checks_exist(plan))
         return;
     struct runs runs;
     runs_open_as_test(&runs, plan);
+    const uint64_t first = runs.first;
+    candidate->test_seeds =
+        plan->seeds_given ? plan->sweep_last - first + 1 : runs.last - first + 1;
+    candidate->checked_seeds = min_u64(seeds, runs.last - first + 1);
+    if (is_partly_checked(candidate)) {
+        runs_close(&runs);
+        runs_open(&runs, first, first + candidate->checked_seeds - 1);
+        runs_add_side(&runs, plan);
+    }
     runs.with_results = true;
     sweep_checks_execute(&runs, tune->jobs, &candidate->missed);
     runs.sides[0].pool->objectives.scenario =
@@ -190,6 +208,8 @@ static void judge_objectives(struct tune *tune, struct candidate *candidate,
     candidate->objectives = runs_objectives(&runs, 0);
     tune->lost += runs.lost;
     runs_close(&runs);
+    if (is_partly_checked(candidate))
+        leave_objectives_to_test(candidate);
     /* Too many needless elections have their own flaw, which makes tune try longer timeouts. */
     struct objective_answers others = {0};
     for (uint32_t i = 0; i < candidate->objectives.count; i++)
@@ -206,10 +226,8 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
     struct scenario plan;
     bool ok = experiment_plan(tune->scenario, candidate, WHOLE_SCENARIO, 0, &plan);
     must(ok);
-    uint64_t seeds = whole_seeds(tune, &plan);
-    if (seeds > MISS_SEEDS_LEAST && !candidate->present &&
-        !meets_demands(candidate, &tune->demands))
-        seeds = min_u64(seeds, seeds_of_miss(tune, &plan));
+    const uint64_t cost = whole_run_cost(tune, &plan);
+    const uint64_t seeds = min_u64(affordable_seeds(tune, WHOLE_SHARE, cost), WHOLE_MOST);
     const struct scenario *const plans[2] = {tune->scenario,
                                              candidate->present ? tune->scenario : &plan};
     struct change_trial *trial = run_change_trial(plans, tune->first, seeds, tune->jobs, 0);
@@ -232,7 +250,10 @@ static void run_whole(struct tune *tune, struct candidate *candidate)
         text_close(&loss);
     }
     change_trial_free(trial);
-    judge_objectives(tune, candidate, &plan);
+    bool is_eligible = candidate->present || (meets_demands(candidate, &tune->demands) &&
+                                              !candidate->adds && !candidate->undecides);
+    judge_objectives(tune, candidate, &plan,
+                     is_eligible ? affordable_seeds(tune, LIMITS_SHARE, cost) : seeds);
     scenario_close(&plan);
 }
 

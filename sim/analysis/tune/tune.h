@@ -57,10 +57,17 @@ struct candidate {
     char loss[300]; /* why the judge calls it worse than them; "": it does not */
     struct objective_answers objectives;
     struct missed_limit missed;
+    /* The seeds on which these two were judged, and on which `raftsim test` judges them. */
+    uint64_t checked_seeds, test_seeds;
     /* What the choice says of it. */
     enum flaw flaw;
     bool dominated; /* a longer timeout is faster, and no worse in anything else */
 };
+
+static inline bool is_partly_checked(const struct candidate *candidate)
+{
+    return candidate->checked_seeds < candidate->test_seeds;
+}
 
 /* ---- the choice (choice.c) ---- */
 

@@ -158,8 +158,8 @@ void add_conflict(const struct tune *tune, struct text *text)
             text_add(text, " Shorter timeouts conflict with %s.", text_of(&other));
     }
     if (chosen_of(tune)->flaw == FLAW_CHECK)
-        text_add(text,
-                 " With the nearest setting, raftsim test fails until you relax sweep.expect.");
+        text_add(text, " With the nearest setting, raftsim test %s until you relax sweep.expect.",
+                 is_partly_checked(chosen_of(tune)) ? "may fail" : "fails");
     text_close(&other);
 }
 

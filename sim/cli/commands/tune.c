@@ -75,19 +75,20 @@ static const struct exit_row exits[] = {
 static const struct usage usage = {
     .command = "tune",
     .operands = "FILE",
-    .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
-            "disks. For each timeout that it tries, it measures the failover time and the rate of "
-            "needless elections, which replace a healthy leader. A setting qualifies if needless "
-            "elections are as rare as --spurious requires, and the leader survives the pause given "
-            "by --stall. Settings "
-            "whose failover p99 is within 25 % of the best count as equally good. If the current "
-            "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
-            "timeout. It never "
-            "recommends a setting that misses an objective, causes a new problem or is below the "
-            "system's minimum. It "
-            "recommends a shorter timeout only if you have measured the scenario's delays, and "
-            "never one that causes more than one needless election per month, unless an objective "
-            "allows that.",
+    .help =
+        "Recommends an election timeout and a heartbeat interval for a scenario's network and "
+        "disks. For each timeout that it tries, it measures the failover time and the rate of "
+        "needless elections, which replace a healthy leader. A setting qualifies if needless "
+        "elections are as rare as --spurious requires, and the leader survives the pause given "
+        "by --stall. Settings "
+        "whose failover p99 is within 25 % of the best count as equally good. If the current "
+        "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
+        "timeout. It never "
+        "recommends a setting that it saw miss an objective, causes a new problem or is below the "
+        "system's minimum. It "
+        "recommends a shorter timeout only if you have measured the scenario's delays, and "
+        "never one that causes more than one needless election per month, unless an objective "
+        "allows that.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n",
     .exits = exits,
@@ -205,7 +206,8 @@ static int tune_scenario(const char *program, const struct scenario *scenario, c
                         .demands = {allowed_per_day(given, scenario), given->stall_ns},
                         .placeholders = delays_are_placeholders(scenario),
                         .jobs = (uint32_t)given->jobs};
-    if (!check_scenario(scenario, &error)) {
+    if (!check_scenario(scenario, &error) ||
+        (tune.seeds_given && !runs_can_hold(tune.first, tune.last, &error))) {
         fprintf(stderr, "%s\n", error.text);
         return STATUS_USAGE;
     }
