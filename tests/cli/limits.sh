@@ -57,4 +57,11 @@ refused "combinations" "at most 63 combinations" compare small.json --matrix "se
 refused "a seed" "2^53" run small.json --seed 9007199254740992
 refused "seeds of a sweep" "at most 100,000,000 seeds" sweep small.json --runs 100000001
 refused "seeds of a comparison" "at most 100,000,000 seeds" compare small.json --set seed=2 --runs 100000001
+refused "seeds of a test" "at most 100,000,000 seeds" test small.json --runs 100000001
+refused "seeds of the standard faults" "at most 100,000,000 seeds" test --preset nomad --seeds 5..100000005
+expect "seeds in a tested scenario" 2 "$program" test small.json --set sweep.seeds=1..100000001
+refused "seeds of tune" "at most 100,000,000 seeds" tune small.json --runs 100000001
+for limit in 'availability>=99.9' 'leaderless_share.p90<=2' 'leaderless_share<=150%'; do
+    refused "the share in $limit" "a fraction from 0 to 1" run small.json --objective "$limit"
+done
 refused "seeds of a baseline" "at most 100,000,000 seeds" baseline save small.json --runs 100000001

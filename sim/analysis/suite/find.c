@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/analysis/batch/batch.h"
+#include "sim/analysis/batch/runs.h"
 #include "sim/analysis/suite/files.h"
 #include "sim/analysis/suite/suite.h"
 #include "sim/analysis/suite/swarm.h"
@@ -129,6 +129,11 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
         scenario->sweep_last = suite->first_seed + suite->runs - 1;
     } else if (few_seeds) {
         limit_seeds(suite->settings, scenario);
+    }
+    if (!suite->quick && scenario->seeds_given &&
+        !runs_can_hold(scenario->sweep_first, scenario->sweep_last, &error)) {
+        set_aside(one, path, SUITE_REFUSED, error.text);
+        return;
     }
     if (suite->quick)
         one->seeds = 0;

@@ -491,6 +491,8 @@ static int command(int argc, char **argv)
         refuse(&error, "expected --quick or %s, got both",
                given.seeds.by == SEEDS_RUNS ? "--runs" : "--seeds"),
             fault(&error, 0);
+    else if (given.seeds.given && !runs_can_hold(given.seeds.first, given.seeds.last, &error))
+        fault(&error, 0);
     else if (given.cluster.preset)
         status = test_cluster(&session, &suite, argc - operands);
     else if (given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)

@@ -128,6 +128,11 @@ static bool validate_bound_units(const struct scenario *scenario,
             return refuse_at(error, scenario, &expectation->place,
                              "%s is not a fraction: expected a bound such as \"<= %s\", got \"%s\"",
                              expectation->text, time ? "500ms" : "3", bound->text);
+        if (unit == UNIT_FRACTION && !bound->time && (bound->number > 1 || bound->number < 0))
+            return refuse_at(
+                error, scenario, &expectation->place,
+                "%s is a fraction from 0 to 1: expected a bound such as \"<= 5%%\", got \"%s\"",
+                expectation->text, bound->text);
         if (bound->time == time || (bound->number <= 0 && bound->number >= 0))
             continue;
         return refuse_at(error, scenario, &expectation->place,
