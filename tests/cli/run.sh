@@ -138,3 +138,8 @@ plan leaves '{"duration": "20s", "cluster": {"nodes": 3, "raft": {"preset": "etc
   "timeline": [{"at": "5s", "do": "remove-node", "node": "leader"}]}'
 expect "etcd exits soon after it was removed, and the others elect" 0 "$program" run "$folder/leaves.json" \
     --set 'expect={"failover[removal].total_ms": ["> 1s", "< 2.2s"]}'
+
+plan stall '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"election_timeout": ["200ms", "400ms"], "heartbeat": "40ms"}},
+  "timeline": [{"at": "3s", "do": "cut", "from": "followers", "to": "leader", "for": "500ms"}]}'
+expect "a leader outlasts an outage" 0 "$program" run "$folder/stall.json"
+holds "  whose picture is not called an election" said '^STALL 2'

@@ -161,7 +161,8 @@ void page_picture(const struct page *page)
                                        open ? page->report->run->simulated_ns : episode->end_ns);
     struct lanes lanes = lanes_begin(page->doc, scope);
     char title[32];
-    snprintf(title, sizeof title, "ELECTION %u", page->zoom + 1);
+    snprintf(title, sizeof title, "%s %u",
+             episode->outcome == OUTCOME_RESUMED ? "STALL" : "ELECTION", page->zoom + 1);
     picture_axis(&lanes);
     draw_terms(page, &lanes);
     lanes_add_tick_marks(&lanes);
