@@ -33,6 +33,14 @@ void *allocate(size_t count, size_t size)
     return memory;
 }
 
+void *allocate_unset(size_t count, size_t size)
+{
+    must(size && count < SIZE_MAX / size);
+    void *memory = malloc(count ? count * size : 1);
+    must(memory != NULL);
+    return memory;
+}
+
 char *copy_text(const char *text)
 {
     size_t size = strlen(text) + 1;

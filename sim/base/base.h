@@ -42,6 +42,9 @@ bool refuse(struct error *error, const char *format, ...) __attribute__((format(
 /* Zeroed memory, never NULL: without memory the program ends with status 70. */
 void *allocate(size_t count, size_t size);
 
+/* The same without zeroing, for large arrays that are filled at once. */
+void *allocate_unset(size_t count, size_t size);
+
 /* A copy of the text; the caller frees it. */
 char *copy_text(const char *text);
 

@@ -19,6 +19,9 @@ gate=("$program" compare "$folder/offsets.json" --strict --runs 12)
 expect "a harm that no metric measures stops a gate when it grows" 1 "${gate[@]}" --set 'timeline[0].for=16s'
 expect "  and when it is new" 1 "${gate[@]}" --both 'topics[1].replication_factor=3' --set 'topics[1].replication_factor=2'
 
+expect "  and when a second, shorter instance grows" 1 "${gate[@]}" --set 'timeline[1].for=12s' --both duration=90s \
+    --both 'timeline=[{"at": "20s", "do": "stop", "node": "n1", "for": "16s"}, {"at": "60s", "do": "stop", "node": "n2", "for": "4s"}]'
+
 # ---- the number of seeds ----
 
 plan crash '{"duration": "8s", "cluster": {"nodes": 3, "raft": {"preset": "nomad"}}, "network": {"latency": "1ms"},
@@ -29,6 +32,10 @@ expect "--runs fixes the seeds, even if they cannot decide" 6 "${redrawn[@]}" --
 expect "otherwise an equivalent scenario passes" 0 "${redrawn[@]}" --format json --jobs 1
 holds "  on the same seeds with any number of workers" diff "$folder/out" <("${redrawn[@]}" --format json --jobs 3)
 
+expect "a common cause needs evidence even if another is slower" 6 "${redrawn[@]}" --runs 30 --both duration=200s \
+    --both 'timeline=[{"at": {"uniform": ["4s", "6s"]}, "do": "pause", "node": "leader", "for": "8s"},
+        {"at": "20s", "do": "crash", "node": "all", "for": "150s"}]'
+
 # The limit is the first 40 seeds' own median, which these meet but cannot confirm.
 median=$("$program" sweep "$crash" --format json | jq '.metrics.failover_ms.p50 | ceil')
 close=("$crash" --objective "failover_ms.p50<=${median}ms")
@@ -38,6 +45,9 @@ holds "  but is not green, and a sweep adds no seeds" jq -e '.light == "amber" a
 tells "test says so with --runs" "too close to call"
 "$program" test "${close[@]}" >"$folder/out"
 tells "and adds seeds without it" "Added "
+longest=$("$program" sweep "$crash" --format json | jq '.metrics.failover_ms.max | ceil')
+"$program" test "${close[@]}" --set "expect={\"failover_ms\": \"<= ${longest}ms\"}" >"$folder/out"
+tells "on which checks count too" "Found after seeds were added: failover_ms"
 "$program" sweep "$crash" --objective 'failover_ms.p50<=5s' --format json >"$folder/out"
 holds "a limit far away is green" jq -e '.light == "green"' "$folder/out"
 if at_full_speed; then

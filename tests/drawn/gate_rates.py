@@ -16,12 +16,18 @@ import sys
 SLOWER = {
     "etcd-3.6": ["election-timeout=1150", "heartbeat-interval=115"],
     "nomad": ['cluster.raft.election_timeout=["1150ms", "2300ms"]'],
-    "paper": ['cluster.raft.election_timeout=["171ms", "342ms"]'],
-    "k3s": ["election-timeout=5750", "heartbeat-interval=575"],
+    "etcd-3.4": ["election-timeout=1150", "heartbeat-interval=115"],
+    "nuraft": ['cluster.raft.election_timeout=["295ms", "545ms"]'],
     "kraft-4.3": ["broker.session.timeout.ms=10200"],
 }
 # The pauses end before the crash, which would find no leader during one.
 PAUSES = [{"when": {"record": "serving"}, "after": f"{ms}ms", "do": "pause", "node": "leader", "for": "3ms"} for ms in (20, 50, 80)]
+
+
+def with_pauses(timeline):
+    """Adds the pauses. An item that counts how often a leader began to serve must skip their ends."""
+    return [{**item, "when": {**item["when"], "count": item["when"]["count"] + 2 * len(PAUSES)}}
+            if "count" in item.get("when", {}) else item for item in timeline] + PAUSES
 
 
 def main():
@@ -37,7 +43,7 @@ def main():
         path = folder / f"{trial}.json"
         path.write_text(json.dumps(starter))
         for kind, changes in ("equivalent", ["timeline[0].id=redrawn"]), ("slower", SLOWER[preset]):
-            for name, both in (kind, []), (f"{kind} with pauses", ["--both", f"timeline={json.dumps(starter['timeline'] + PAUSES)}"]):
+            for name, both in (kind, []), (f"{kind} with pauses", ["--both", f"timeline={json.dumps(with_pauses(starter['timeline']))}"]):
                 before_s = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
                 done = subprocess.run([program, "compare", path, "--strict", "--jobs", "1", *both,
                                        *(f"--set={change}" for change in changes)], capture_output=True, text=True, check=False)

@@ -57,7 +57,10 @@ static void write_changes(const struct baseline_check *check, enum rating rating
             continue;
         implied |= row < HARM_COUNT ? harms_implied(1U << row) : 0;
         struct text *text = doc_paragraph(doc, label, LABEL);
-        harm_change_text(harms, row, "in the baseline", text);
+        harm_change_text(harms, row,
+                         check->upgrade.count ? "of the saved scenario in this version"
+                                              : "in the baseline",
+                         text);
         if (change->runs[1] || change->against[1])
             text_add(text, "; see seed %" PRIu64, change->seed);
     }

@@ -398,7 +398,7 @@ static void take_side(struct runs *runs, struct side *side, uint64_t job,
                                           .absent = judged.absent,
                                           .verdict = judged.verdict,
                                           .hash = run->trace_hash,
-                                          .simulated_ns = run->simulated_ns,
+                                          .simulated_ns = run->end_ns,
                                           .fingerprint = judged.fingerprint,
                                           .account = judged.account};
     side->library_failures += judged.library_failed;

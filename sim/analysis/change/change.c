@@ -205,8 +205,9 @@ bool change_needs_seeds(const struct change_request *request)
     struct change_verdict verdict = judge_change(
         &(struct change_request){runs, request->criteria, request->before, request->after,
                                  request->tolerance, .depth = JUDGE_RUNS});
-    bool needed = lacks_only_seeds(&verdict) || (verdict.rating != RATING_WORSE &&
-                                                 runs_objectives_need_seeds(runs, request->after));
+    /* A slower B can only be saved by an objective that A misses. */
+    uint32_t side = verdict.rating == RATING_WORSE ? request->before : request->after;
+    bool needed = lacks_only_seeds(&verdict) || runs_objectives_need_seeds(runs, side);
     change_close(&verdict);
     return needed;
 }

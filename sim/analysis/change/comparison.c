@@ -12,10 +12,14 @@
 /* Without a tolerance, "within tolerance" rules out changes of typical values by this share. */
 #define USUAL_MARGIN .05
 
-/* With other seeds on each side, a change is judged by at most 60 tests: 5 statistics of 10
- * criteria and of the outages, and 5 rates. Together they take chance for a change in 9 of 100,000
- * checks at most, and the harms in 1 more. */
-static const struct rarity rarity = {.tail = 1.4e-6, .errors = 4.93};
+/* With other seeds on each side, a change is judged by 5 statistics of each criterion and of the
+ * outages, and by 5 rates. Together they take chance for a change in 9 of 100,000 checks at most,
+ * and the harms in 1 more. */
+static struct rarity rarity_of(const struct comparison *c)
+{
+    double tail = 8.4e-5 / (5 * ((double)max_u64(c->tolerance.rivals + 1, 10) + 2));
+    return (struct rarity){tail, normal_deviations(tail / 3.18)};
+}
 
 static bool has_other_seeds(const struct comparison *c)
 {
@@ -40,6 +44,7 @@ static enum rating rating_of(const struct comparison *c, struct confidence bound
 
 static enum rating rating_by_swaps(const struct comparison *c, const struct change *change)
 {
+    const struct rarity rarity = rarity_of(c);
     ptrdiff_t row = change - c->changes;
     if (row == CHANGE_SEED || !change->gap.known)
         return RATING_SAME;
@@ -228,7 +233,7 @@ void compare_rates(struct comparison *c)
         struct rate *rate = &c->rates[i];
         rate->name = names[i];
         rate->of = i == RATE_TERMS ? "episodes" : "runs";
-        rate->sure = sign_test(rate, has_other_seeds(c) ? rarity.tail
+        rate->sure = sign_test(rate, has_other_seeds(c) ? rarity_of(c).tail
                                                         : tail_at_look(TAIL_99, c->runs->look));
     }
     /* Saved values do not include what these two are counted from. */
@@ -328,9 +333,11 @@ static void note_size(struct comparison *c, enum rating rating, double size)
 static void require_evidence(struct comparison *c, const struct comparison *values)
 {
     static const int typical[] = {CHANGE_P50, CHANGE_MEAN};
+    bool is_exempt =
+        c->tolerance.secondary && (!c->tolerance.of_failover || 2 * c->seed_gap_count <= c->seeds);
     const struct change *median = &values->changes[CHANGE_P50];
     if ((c->verdict != RATING_SAME && c->verdict != RATING_UNSURE) ||
-        isinf(values->tolerance.least_ms) || c->tolerance.secondary)
+        isinf(values->tolerance.least_ms) || is_exempt)
         return;
     bool named_in_vain = values == c && !c->tolerance.title && c->pairs == 0;
     if (median->a.known != median->b.known || named_in_vain)

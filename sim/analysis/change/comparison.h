@@ -30,8 +30,9 @@ struct tolerance {
     bool of_cold_start;     /* it is compared only because A lost no leader */
     bool without_churn;     /* another comparison judges deposed leaders and rising terms */
     uint32_t rivals; /* the other criteria, each of which is another chance of a false alarm */
-    /* A significant change counts, but the runs need not prove that there is none. */
-    bool secondary;
+    /* A significant change counts, but the runs need not prove that there is none, unless it is
+     * `of_failover` and most seeds have one. */
+    bool secondary, of_failover;
 };
 
 /* A statistic under A and under B. The change of a quantile (of all) is not the quantile of the

@@ -310,6 +310,7 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
         tolerance.least_ms = fmax(tolerance.least_ms, fmin(100, shortest_timeout_ms(runs) / 10));
     if (is_sum_over_partitions(row->metric))
         tolerance.least_ms *= data_partition_count(scenario);
+    tolerance.of_failover = row->listed && row->episodes != OUTAGES_NONE;
     tolerance.of_cold_start = row->episodes == OUTAGES_OF_START;
     tolerance.without_churn = !row->with_churn || chosen->secondary;
     if (tolerance.of_cold_start)

@@ -46,12 +46,19 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns how much of a harm one run has: its size if it has one, or else its metric. */
-static float amount_in(const struct pair *pair, int side, enum harm_id id)
+/* Returns which run has more of a harm, by over this fraction: 0, 1 or NEITHER. Its metric and its
+ * size complement each other, as the longest outage and the total do. */
+static int run_with_more(const struct pair *pair, enum harm_id id, double fraction)
 {
-    bool sized = pair->accounts[0]->amounts[id].size > 0 && pair->accounts[1]->amounts[id].size > 0;
-    return sized ? pair->accounts[side]->amounts[id].size
-                 : pair->accounts[side]->amounts[id].metric;
+    const struct harm_amount amounts[2] = {pair->accounts[0]->amounts[id],
+                                           pair->accounts[1]->amounts[id]};
+    for (int side = 0; side < 2; side++)
+        if (exceeds_by_fraction(amounts[side].metric, amounts[!side].metric, fraction))
+            return side;
+    for (int side = 0; side < 2; side++)
+        if (exceeds_by_fraction(amounts[side].size, amounts[!side].size, fraction))
+            return side;
+    return NEITHER;
 }
 
 /* Returns which run is worse when only one run reports the harm: 0 for the original scenario, 1 for
@@ -84,11 +91,7 @@ static int worse_run_if_both_have_harm(const struct pair *pair, enum harm_id id)
     if (!pair->scenarios[0] || (by_timeouts && !pair->same_timeouts) ||
         !sums_are_comparable(harm_at(id)->metric, pair->scenarios[0], pair->scenarios[1]))
         return NEITHER;
-    for (int side = 1; side >= 0; side--)
-        if (exceeds_by_fraction(amount_in(pair, side, id), amount_in(pair, !side, id),
-                                pair->tolerance))
-            return side;
-    return NEITHER;
+    return run_with_more(pair, id, pair->tolerance);
 }
 
 /* Returns true if harm `id` may only reflect how long the runs waited for the `unended` harms. */
@@ -217,9 +220,7 @@ static void count_harms_of_seed(struct harm_comparison *comparison, const struct
             comparison->rows[id].unseen += worse == 1;
             worse = NEITHER;
         }
-        if (worse != NEITHER && has[worse] &&
-            (!has[!worse] ||
-             exceeds_by_fraction(amount_in(pair, worse, id), amount_in(pair, !worse, id), 1)))
+        if (worse != NEITHER && has[worse] && (!has[!worse] || run_with_more(pair, id, 1) == worse))
             excused[!worse] = true;
         tally_harm(&comparison->rows[id], has, worse, seed);
         comparison->rows[id].unexpected += harms_have(second->harms & ~second->expected, id);

@@ -145,15 +145,13 @@ bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one)
     return !check->change.unexercised.count;
 }
 
-void suite_baseline_finish(struct suite *suite, struct suite_case *one)
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one)
 {
     struct baseline_check *check = one->baseline;
     if (!check)
         return;
     baseline_check_retry_undecided(check);
     suite_added_seeds_finish(suite, one);
-    suite->jobs += check->runs->added;
-    suite->ended += check->runs->added;
     describe_change_from_baseline(one);
     baseline_veto_text(check, &one->veto);
     text_add(&one->upgrade, "%s", text_of(&check->upgrade));

@@ -2,10 +2,8 @@
  * objectives. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/analysis/batch/needless.h"
-#include "sim/analysis/compare/report.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/analysis/suite/words.h"
 #include "sim/show/objectives.h"
@@ -41,36 +39,10 @@ static void add_objective_failure(const struct suite *suite, struct suite_case *
     failure->detail = doc_take(&doc);
 }
 
-/* Judges the objectives again on more seeds, until none is too close to call. A seed that breaks
- * safety or liveness fails the case. */
-static void add_seeds(const struct suite *suite, struct suite_case *one, uint32_t workers)
-{
-    uint64_t first = suite_seed_of(one, one->first_job + 1);
-    struct runs *runs = allocate(1, sizeof *runs);
-    runs_open(runs, first, first + one->seeds - 1);
-    runs_add_side(runs, &one->scenario);
-    runs_decide_objectives(runs, workers);
-    one->objectives = objectives_judge(&runs->sides->pool->objectives);
-    one->added_seeds += runs->added;
-    enum verdict verdict = runs_verdict(runs, 0);
-    if (runs->lost || verdict != VERDICT_PASS) {
-        struct doc doc = {.columns = COLUMNS_USUAL};
-        struct suite_failure *failure = suite_find_or_add_failure(
-            one, runs->lost ? SUITE_FAULT : suite_kind_of(verdict), "on an added seed");
-        failure->runs = 1;
-        failure->seed = failure->least[0] =
-            runs->lost ? runs->lost_seed : side_failure(runs, 0, verdict).seed;
-        suite_seed_line(suite, one, failure->seed, "again", &doc);
-        failure->detail = doc_take(&doc);
-    }
-    runs_close(runs);
-    free(runs);
-}
-
 void suite_objectives_finish(const struct suite *suite, struct suite_case *one, uint32_t workers)
 {
     if (one->seeds && !suite->runs && objectives_need_seeds(&one->objectives))
-        add_seeds(suite, one, workers);
+        suite_add_seeds_for_objectives(suite, one, workers);
     if (one->seeds && one->objectives.count)
         needless_evaluate_objective(&one->objectives, &one->scenario, workers);
     const struct objective_answer *answer = first_unmet_objective(&one->objectives);

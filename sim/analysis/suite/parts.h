@@ -43,7 +43,7 @@ void suite_baseline_close(struct suite_case *one);
 bool suite_baseline_try_judge(const struct suite *suite, struct suite_case *one);
 /* Completes and frees the baseline check; call it after suite_baseline_try_judge. A change for the
  * worse, or an undecided check, is recorded as a failure of the case. */
-void suite_baseline_finish(struct suite *suite, struct suite_case *one);
+void suite_baseline_finish(const struct suite *suite, struct suite_case *one);
 
 /* Takes what columns_pack said of a run of the sweep. False: suite->store_error. */
 bool suite_sweep_add(struct suite *suite, struct suite_case *one, const struct bytes *packed);
@@ -84,6 +84,10 @@ void suite_write_place(const struct scenario *scenario, const struct place *plac
 void suite_default_limits(const struct suite *suite, struct doc *doc);
 
 /* ---- added_seeds.c ---- */
+
+/* Judges the objectives again on more seeds, until none is too close to call. */
+void suite_add_seeds_for_objectives(const struct suite *suite, struct suite_case *one,
+                                    uint32_t workers);
 
 /* Reports the missed objectives, failed checks and harms found on the extra seeds that the baseline
  * check ran. Call this after baseline_check_retry_undecided. The case's objectives may then point

@@ -102,7 +102,7 @@ static void finish(struct running *running, struct suite_case *one)
     conclude(one);
 }
 
-static void conclude_waiting(struct suite *suite, struct suite_case *one)
+static void conclude_waiting(const struct suite *suite, struct suite_case *one)
 {
     if (!one->baseline || !one->baseline->change.unexercised.count)
         return;
@@ -440,9 +440,12 @@ void suite_run(struct suite *suite, const struct suite_plan *plan)
         if (suite->cases[suite->shown].over)
             plan->show(plan->context, suite, suite->shown);
     }
-    for (uint32_t i = 0; i < suite->count; i++)
+    for (uint32_t i = 0; i < suite->count; i++) {
+        suite->jobs += suite->cases[i].added_seeds;
+        suite->ended += suite->cases[i].added_seeds;
         if (suite->cases[i].seeds > 0 && !suite->cases[i].swarm)
             close_sweep(&suite->cases[i]);
+    }
 }
 
 static void close_case(struct suite_case *one)

@@ -119,8 +119,8 @@ struct sweep {
     uint64_t harms_unknown; /* runs of an older store: they may have more harms than are counted */
     bool predates_doubt;    /* the store is from before too few runs made a check undecided */
     uint64_t hash;          /* of all runs, whatever their order */
-    double simulated_ms;
-    struct pool *pool; /* all samples */
+    double simulated_ms;    /* with the extra time, as are the counts of elections and outages */
+    struct pool *pool;      /* all samples */
     struct results results;
     struct run_hits unplanned;
     uint64_t partition_outages; /* runs in which a partition had no working leader */

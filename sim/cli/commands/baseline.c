@@ -219,7 +219,9 @@ static int save(struct job *job, cJSON *saved)
     /* The next build of a user's code can be compared only with saved values, so save them all. */
     if (baseline_runs_user_code(&job->scenario))
         baseline_criteria(&baseline, runs, &(struct criteria){0});
-    job->objectives = runs_objectives(runs, 0);
+    bool too_close = !job->given->seeds.given && runs_objectives_need_seeds(runs, 0);
+    job->objectives =
+        too_close ? objectives_test(&job->scenario, runs->jobs) : runs_objectives(runs, 0);
     enum verdict verdict = runs_verdict(runs, 0);
     int status = status_of(runs);
     if (status == STATUS_HELD)

@@ -90,17 +90,9 @@ size_t pool_rows(const struct pool *pool, const struct metric_ref *ref)
     return read_list(pool, ref, 0, NULL);
 }
 
-/* Unlike allocate, does not spend time on zeroing. */
-static double *room_for(size_t count)
-{
-    double *items = malloc((count + 1) * sizeof *items);
-    must(items != NULL);
-    return items;
-}
-
 double *pool_field(const struct pool *pool, const struct metric_ref *ref, enum pool_field field)
 {
-    double *items = room_for(pool_rows(pool, ref));
+    double *items = allocate_unset(pool_rows(pool, ref), sizeof(double));
     read_list(pool, ref, field, items);
     return items;
 }
@@ -109,7 +101,7 @@ double *pool_values(const struct pool *pool, const struct metric_ref *ref)
 {
     size_t rows = pool_rows(pool, ref);
     uint32_t column = columns_find(pool->columns, ref);
-    double *items = room_for(rows);
+    double *items = allocate_unset(rows, sizeof(double));
     if (column != NO_COLUMN)
         read_list(pool, ref, POOL_FIELDS + column, items);
     for (size_t i = 0; column == NO_COLUMN && i < rows; i++)
@@ -134,7 +126,8 @@ struct values_by_seed pool_by_seed(const struct pool *pool, const struct metric_
 {
     bool of_run = ref->metric->kind == METRIC_RUN;
     size_t rows = pool_rows(pool, ref), *filled = allocate(seeds, sizeof *filled);
-    struct values_by_seed all = {room_for(rows), allocate(seeds + 1, sizeof *all.starts)};
+    struct values_by_seed all = {allocate_unset(rows, sizeof(double)),
+                                 allocate(seeds + 1, sizeof *all.starts)};
     uint64_t *seed_of = pool_seeds(pool);
     double *values = pool_values(pool, ref), *runs = pool_field(pool, ref, POOL_RUN);
     double *places = pool_field(pool, ref, POOL_PLACE);

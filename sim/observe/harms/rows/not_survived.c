@@ -207,10 +207,12 @@ static void check_client_stall(const struct harm_view *view, const struct outage
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
 {
     struct harm_sign result = {0};
+    /* The size is the largest total of any subject. Overlapping outages count once. */
+    uint64_t total_ns[OUTAGE_SUBJECTS] = {0}, counted_to_ns[OUTAGE_SUBJECTS] = {0}, size_ns = 0;
     for (struct outage one = {0}; outage_next(view->measures, OUTAGES_OF_ALL, &one);) {
         if (outage_length_ns(&one) <= NO_FAILOVER_MAX_NS)
             continue;
-        uint64_t size_ns = result.size_ns;
+        result.size_ns = 0;
         if (one.subject == OUTAGE_OF_LEADER)
             check_leader_outage(view, &one, &result);
         else if (one.subject == OUTAGE_OF_CLIENT)
@@ -219,9 +221,15 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
             check_partition_leader(view, &one, &result);
         else
             check_partition_outage(view, &one, &result);
-        if (one.ending == ENDED_NEVER)
-            result.size_ns = size_ns;
+        if (one.ending == ENDED_NEVER || !result.size_ns)
+            continue;
+        uint64_t *counted_ns = &counted_to_ns[one.subject];
+        total_ns[one.subject] +=
+            min_u64(result.size_ns, one.to_ns - min_u64(*counted_ns, one.to_ns));
+        *counted_ns = max_u64(*counted_ns, one.to_ns);
+        size_ns = max_u64(size_ns, max_u64(result.size_ns, total_ns[one.subject]));
     }
+    result.size_ns = size_ns;
     return result;
 }
 
