@@ -17,8 +17,8 @@ SLOWER = {
     "etcd-3.6": ["election-timeout=1150", "heartbeat-interval=115"],
     "nomad": ['cluster.raft.election_timeout=["1150ms", "2300ms"]'],
     "etcd-3.4": ["election-timeout=1150", "heartbeat-interval=115"],
-    "nuraft": ['cluster.raft.election_timeout=["295ms", "545ms"]'],
-    "kraft-4.3": ["broker.session.timeout.ms=10200"],
+    "nuraft": ['cluster.raft.election_timeout=["303ms", "553ms"]'],
+    "kraft-4.3": ["broker.session.timeout.ms=10300"],
 }
 # The pauses end before the crash, which would find no leader during one.
 PAUSES = [{"when": {"record": "serving"}, "after": f"{ms}ms", "do": "pause", "node": "leader", "for": "3ms"} for ms in (20, 50, 80)]

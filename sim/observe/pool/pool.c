@@ -162,8 +162,8 @@ struct cause_weight pool_weigh(const struct pool *pool, const struct metric_ref 
     double *until_end = pool_field(pool, ref, POOL_UNTIL_END_MS), longest_ms = NAN;
     struct cause_weight weight = {0};
     for (size_t i = 0, rows = pool_rows(pool, ref); i < rows; i++) {
-        weight.outages += !isnan(lengths[i]);
-        weight.unended += isinf(lengths[i]) != 0;
+        weight.outages += isnan(lengths[i]) ? 0U : 1U;
+        weight.unended += isinf(lengths[i]) ? 1U : 0U;
         longest_ms = fmax(longest_ms, isinf(lengths[i]) ? until_end[i] : lengths[i]);
         if (i + 1 < rows && runs[i + 1] == runs[i])
             continue;
