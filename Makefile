@@ -54,11 +54,11 @@ scripted := $(patsubst %,tests/cli/%.sh,build install lint make servers tidy)
 long     := $(patsubst %,tests/cli/%.sh,advice advice-holds explain-brief folders gates objectives-judged study tune \
                 build calm-routes connections-drawn drawn field_reports flag-pairs install \
                 library-swarm lint live-members needless own-elector real-logs storms \
-                compare-preset-verdicts elector-contract standard-faults-all outage-laws)
+                compare-preset-verdicts elector-contract standard-faults-all outage-laws advice-checked)
 # Tests of commands that repeat a run over many seeds. They get a program whose `hot` objects are
 # not sanitized; units, goldens and all other tests get one that is sanitized throughout.
 repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnose examples explain field_reports \
-                advice-brief advice-holds brief-batches explain-brief objectives-judged \
+                advice-brief advice-checked advice-holds brief-batches explain-brief objectives-judged \
                 fair-gates gate-reach needless-causes needless-gate study-headlines \
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
                 report sentences shrink suite sweep tables terminal tune)

@@ -53,7 +53,7 @@ explain scenarios/howard-abraham-s2-pre-vote.json
 holds "a leader without a quorum is told to step down" advised 1 "cluster.raft.check_quorum=true"
 holds "no timeout is advised that only makes another node lead when the fault begins" eval '! advised 2 Lengthen && ! advised 3 Lengthen'
 explain scenarios/two-sites.json
-holds "a voter outside the zone that fails is a cure, also if it led" advised 1 'cluster.zones.large=["n1","n2"]'
+holds "a voter outside the zone that fails is a fix, tested with the leader still inside" advised 1 'cluster.zones.large=["n1","n3"]'
 explain scenarios/stalled-disk-leader.json --set 'expect={"outage.count": "== 0"}'
 holds "a write of 5 s is an outage also if the election timeout is longer" eval '! advised 2 Lengthen && ! advised 3 Lengthen'
 cat >"$folder/late.json" <<'END'

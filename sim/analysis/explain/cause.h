@@ -50,7 +50,7 @@ const struct no_quorum *quorum_loss_explaining(const struct explain *explain,
 /* Returns the current period without a quorum, or NULL if a quorum is connected. */
 const struct no_quorum *current_quorum_loss(const struct explain *explain);
 /* Returns true if the quorum was missing only because of an unfinished membership change. A
- * majority of the voters in the committed configuration was connected. But each voter counts by its
+ * majority of the voters in the newest configuration was connected. But each voter counts by its
  * own latest configuration, and none had a quorum there. */
 bool is_membership_unsettled(const struct no_quorum *missing);
 /* Returns how long no quorum was connected during the outage. */

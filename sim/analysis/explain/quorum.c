@@ -26,7 +26,7 @@ static void classify_nodes(const struct cluster_state *cluster, struct no_quorum
         /* A node that exited because it was removed did not fail, so do not report it as down. */
         if (node->running || world_of(cluster)->nodes[id].exited)
             raft_set_add(&state->up, id);
-        if (!is_voter(cluster, id) || !node->running)
+        if (!members_vote(&state->members, id) || !node->running)
             continue;
         if (!node->held)
             raft_set_add(&state->running, id);
@@ -111,6 +111,21 @@ void observe_quorum_event(struct watch *watch, const struct cluster_state *clust
                    record->kind);
 }
 
+/* Returns the newest configuration that a running voter uses. Without a quorum, it may never be
+ * committed, but the voter counts votes by it. */
+static const struct raft_members *newest_members(const struct cluster_state *cluster)
+{
+    const struct raft_members *newest = &cluster->members;
+    uint64_t index = cluster->members_from;
+    for (uint32_t id = 1; id <= cluster->node_count; id++)
+        if (cluster->nodes[id]->running && cluster->nodes[id]->view->configured > index &&
+            members_vote(health_members(cluster, id), id)) {
+            index = cluster->nodes[id]->view->configured;
+            newest = health_members(cluster, id);
+        }
+    return newest;
+}
+
 void quorum_update(struct watch *watch, const struct cluster_state *cluster)
 {
     if (!watch->needs_review)
@@ -120,7 +135,7 @@ void quorum_update(struct watch *watch, const struct cluster_state *cluster)
     struct no_quorum now = {.from_ns = last ? last->from_ns : cluster->now_ns,
                             .since_ns = cluster->now_ns,
                             .to_ns = NONE_NS,
-                            .members = cluster->members};
+                            .members = *newest_members(cluster)};
     watch->needs_review = false;
     classify_nodes(cluster, &now);
     watch->connected = can_any_voter_reach_quorum(cluster, &now);

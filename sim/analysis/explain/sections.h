@@ -3,7 +3,6 @@
 #define SIM_ANALYSIS_EXPLAIN_SECTIONS_H
 
 #include "sim/analysis/explain/words.h"
-#include "sim/analysis/remedy/recovery_steps.h"
 
 /* Adds the lines that explain one outage. */
 void episode_lines(const struct explain *explain, uint32_t outage_index, struct lines *lines);
@@ -13,10 +12,6 @@ void campaign_table(const struct explain *explain, uint32_t outage_index);
 void ended_line(const struct explain *explain, uint32_t outage_index, struct lines *lines);
 /* Describes the campaigns that took place while a leader was working. */
 void idle_campaign_lines(const struct explain *explain, struct lines *lines);
-/* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
- * partitions that have no replica left to lead them (trouble.c). */
-void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice);
-const char *recovery_title(const struct explain *explain);
 /* Lists the trace events that broke the safety rule, and the earlier events that caused them. */
 void violation_lines(const struct explain *explain, struct lines *lines);
 /* Describes one trace event in a sentence. */

@@ -77,32 +77,56 @@ bool catch_up_is_worst(const struct explain *explain)
            one->end_ns - one->begin_ns > without_ns(explain);
 }
 
-/* What stood out in a run without a harm. */
-static void harmless_headline(const struct explain *explain, struct text *text)
+/* Appends what stood out in a run without a harm, and returns the quantity that measures it. */
+static enum gauge harmless_headline(const struct explain *explain, struct text *text)
 {
     const struct run *run = explain->run;
     uint32_t count = explain->page.episode_count - 1;
     bool open = explain->page.episodes[count].outcome == OUTCOME_OPEN;
     const struct service_wait *wait = longest_unexplained_wait(run);
-    if (open && !count)
+    if (open && !count) {
         text_add(text, "the run ended before there was a working %s",
                  has_controller(run) ? "controller" : "leader");
-    else if (wait && wait->to_ns - wait->from_ns > without_ns(explain) &&
-             !partition_headline(explain, wait->to_ns - wait->from_ns, NULL))
+        return GAUGE_NOTHING;
+    }
+    if (wait && wait->to_ns - wait->from_ns > without_ns(explain) &&
+        !partition_headline(explain, wait->to_ns - wait->from_ns, NULL)) {
         long_wait_headline(explain, wait, text);
-    else if (catch_up_is_worst(explain))
+        return GAUGE_WAIT;
+    }
+    if (catch_up_is_worst(explain)) {
         catch_up_text(run->cluster, worst_failing_catch_up(run), text);
-    else if (partition_headline(explain, raft_harm_ns(explain), text))
-        return;
-    else if (count)
+        return GAUGE_CATCH_UP;
+    }
+    if (partition_headline(explain, raft_harm_ns(explain), text))
+        return GAUGE_WAIT;
+    if (count) {
         text_add(text, "%s%s without a %s%s", open ? "at least " : "",
                  short_span(without_ns(explain)).text,
                  has_controller(explain->run) ? "controller" : "leader",
                  count > 1 ? " in total" : "");
-    else if (slow_replica(explain))
+        return GAUGE_LEADERLESS;
+    }
+    if (slow_replica(explain)) {
         text_add(text, "records waited for %s", name_of(explain, slow_replica(explain)));
-    else
-        text_add(text, "no leader was lost");
+        return GAUGE_WAIT;
+    }
+    text_add(text, "no leader was lost");
+    const struct term_begun *terms;
+    uint32_t at_startup = explain->page.episodes[0].terms;
+    if (measures_terms(run->measures, &terms) > at_startup)
+        return GAUGE_TERMS;
+    return at_startup > 1 ? GAUGE_LEADERLESS : GAUGE_NOTHING;
+}
+
+enum gauge harmless_gauge(const struct explain *explain)
+{
+    struct explain silent = *explain;
+    struct text unused = {0};
+    silent.named = NULL; /* no fault counts as mentioned */
+    enum gauge gauge = harmless_headline(&silent, &unused);
+    text_close(&unused);
+    return find_failed_latency_check(explain->run) == UINT32_MAX ? gauge : GAUGE_LATENCY;
 }
 
 void headline_text(const struct explain *explain, struct text *text)

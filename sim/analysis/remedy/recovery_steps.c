@@ -53,20 +53,27 @@ static void add_sentence(struct text *text, const char *sentence)
 static void add_restore_absent_voters_step(struct recovery_steps *recovery,
                                            const struct trouble *trouble)
 {
-    uint32_t needed = trouble->voters / 2 + 1,
-             present = trouble->voters - trouble->absent_count - trouble->erased_count;
-    bool counts = trouble->voters && present < needed, is_cut = trouble->absence == ABSENT_CUT_OFF;
+    uint32_t needed = trouble->voters / 2 + 1;
+    bool is_cut = trouble->absence == ABSENT_CUT_OFF;
     bool is_down = trouble->absence == ABSENT_DOWN || trouble->absence == ABSENT_FAILED;
     struct text *text =
         add_recovery_step(recovery, is_cut ? RECOVERY_NETWORK : RECOVERY_START, "return");
+    if (trouble->is_simulated && !trouble->enough) {
+        text_add(text,
+                 "The quorum lacks %s, but a simulated repair did not restore a leader. Look for a "
+                 "second problem before you go on.",
+                 trouble->absent);
+        return;
+    }
     if (trouble->absence == ABSENT_FAILED)
         text_add(text, "Fix the error that made the process exit. ");
-    text_add(text, is_down ? "Start " : is_cut ? "Reconnect " : "Bring back ");
-    bool some = counts && needed - present < trouble->absent_count && trouble->is_simulated;
-    if (some)
+    text_add(text, is_down                                       ? "Start "
+                   : is_cut                                      ? "Reconnect "
+                   : trouble->absence == ABSENT_DOWN_AND_CUT_OFF ? "Start and reconnect "
+                                                                 : "Bring back ");
+    if (trouble->is_simulated && trouble->enough < trouble->absent_count)
         text_add(text, "at least %s of %s",
-                 needed - present == 1 ? "one" : short_count(needed - present).text,
-                 trouble->absent);
+                 trouble->enough == 1 ? "one" : short_count(trouble->enough).text, trouble->absent);
     else
         text_add(text, "%s", trouble->absent);
     text_add(text, "%s", is_down ? " again" : "");
@@ -390,7 +397,12 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
             add_recovery_step(recovery, RECOVERY_LOOK, "lost"),
             "The records on %s were lost with the disk, and a restart will not bring them back.",
             offline->erased);
-    if (offline->in_sync_count)
+    if (offline->unconfirmed)
+        text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
+                 "A clean election for %s needs %s, but a simulated repair did not restore a "
+                 "leader. Look for a second problem before you go on.",
+                 offline->names, offline->in_sync);
+    else if (offline->in_sync_count)
         text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
                  "For %s, first %s %s with %s intact. A clean election needs a replica that was "
                  "last in sync. %s",

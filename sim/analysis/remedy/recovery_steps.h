@@ -58,7 +58,15 @@ struct trouble {
     /* The names and number of the voters that must come back. */
     const char *absent;
     uint32_t absent_count;
-    enum { ABSENT_DOWN, ABSENT_FAILED, ABSENT_CUT_OFF, ABSENT_MIXED } absence;
+    enum {
+        ABSENT_DOWN,
+        ABSENT_FAILED,
+        ABSENT_CUT_OFF,
+        ABSENT_DOWN_AND_CUT_OFF,
+        ABSENT_MIXED
+    } absence;
+    /* If is_simulated: how many of them had to return for a leader to be elected; 0 if none was. */
+    uint32_t enough;
     /* The names and number of the voters that lost their disks. They do not count as absent. */
     const char *erased;
     uint32_t erased_count;
@@ -74,6 +82,7 @@ struct offline_partitions {
     uint32_t in_sync_count, other_count;
     const char *erased; /* replicas that lost their disks and are in neither list, or NULL */
     bool in_sync_run, others_run;
+    bool unconfirmed;    /* a simulated return of the in-sync replicas gave no partition a leader */
     bool lost_cache;     /* a replica in sync lost its page cache */
     bool allows_unclean; /* the topics allow unclean elections */
     /* A partition that has out-of-sync replicas, to name in Kafka's command. `topic` is NULL if

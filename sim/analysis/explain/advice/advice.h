@@ -5,6 +5,7 @@
 
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/words.h"
+#include "sim/analysis/remedy/recovery_steps.h"
 
 enum { TRIALS_MAX = 101 };
 
@@ -49,6 +50,11 @@ struct advice {
 /* Runs the search and fills in `advice`. The caller releases it with advice_close. */
 void advice_find(const struct explain *explain, struct advice *advice);
 void advice_close(struct advice *advice);
+
+/* Lists the steps that an operator can take to recover from a lasting quorum loss, or from
+ * partitions that have no replica left to lead them (trouble.c). */
+void list_recovery_steps(const struct explain *explain, struct recovery_steps *advice);
+const char *recovery_title(const struct explain *explain);
 
 /* ---- in words (words.c) ---- */
 

@@ -75,6 +75,8 @@ struct judgement {
     /* On the original seed, the runs with and without the fix cannot be compared: one of the
      * scenario's faults no longer fired with the fix, or a run gave no result. */
     bool other_faults;
+    /* On the original seed, a fault misses the leader with the fix, so only other seeds count. */
+    bool other_roles;
     /* `seeds` counts the reruns in which the problem occurred, with or without the fix. It leaves
      * out the repeat of the original run, and reruns that skip forcing the first leader (see
      * judge_fix). `better` counts those of the `seeds` reruns in which the fix helped. */
@@ -110,7 +112,8 @@ struct fix {
     bool helps; /* the fix is confirmed and will be advised */
     /* why the fix makes the scenario worse across seeds, or "" if it does not */
     char loss[FIX_TEXT];
-    char misses[FIX_TEXT]; /* the objective that the fix misses, with value and limit, or "" */
+    char fatal_zone[FIX_TEXT]; /* a zone whose failure the fix's layout does not survive, or "" */
+    char misses[FIX_TEXT];     /* the objective that the fix misses, with value and limit, or "" */
     struct judgement judgement;
 };
 
@@ -199,5 +202,9 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
 /* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
+/* If the fix changes the voters or the zones, repeats the scenario's zone failures in every zone.
+ * Returns true, and sets fix->fatal_zone, if the cluster does not survive one of them.
+ * `run` is overwritten (members.c). */
+bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix);
 
 #endif

@@ -61,10 +61,10 @@ static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
  * outage that never ends, the leaderless time or the clients' wait must improve too, or most runs
  * must become normal failovers, or the harm must be gone. The last is not enough for no-leader: a
  * cluster that keeps losing its leader may have one at the end by luck. */
-static enum level rate_fix_by_harm_count(const struct sums *sums, enum harm_id harm)
+static enum level rate_fix_by_harm_count(const struct sums *sums, const struct goal *goal)
 {
-    bool in_time = harm_at(harm)->kind != HARM_STATE || harm == HARM_followers_behind ||
-                   harm == HARM_step_unfinished || (harm != HARM_no_leader && !sums->amount[1]) ||
+    enum harm_id harm = goal->harm;
+    bool in_time = !amount_is_time(goal) || (harm != HARM_no_leader && !sums->amount[1]) ||
                    sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
                    (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
                    (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));
@@ -85,7 +85,7 @@ static enum level rate_remaining_harm(const struct sums *sums, const struct goal
     if (!sums->amount[0])
         return LEVEL_SAME;
     if (goal->gauge == GAUGE_COUNT)
-        return rate_fix_by_harm_count(sums, goal->harm);
+        return rate_fix_by_harm_count(sums, goal);
     if (is_at_most_percent(sums->amount, 85) && sums->better > 2 * sums->worse)
         return is_at_most_percent(sums->amount, 33) ||
                        (extraordinary * 2 > sums->runs &&
@@ -106,6 +106,16 @@ static uint64_t median(uint64_t *numbers, uint32_t count)
     return count ? numbers[(count - 1) / 2] : 0;
 }
 
+/* Returns true if the faults miss the leader only in the run with the fix, although the fix neither
+ * removes faults nor moves the leader on purpose. Once a fault has hit the leader, the successor is
+ * random unless timers favour a node. So later faults are compared only for a change of timers. */
+static bool faults_miss_leader(const struct score *const scores[2], const struct fix *fix)
+{
+    return !(fix->traits & (REMOVES_FAULTS | MOVES_LEADER)) &&
+           scores[1]->on_leader < scores[0]->on_leader &&
+           (fix->traits & TIMERS || !scores[1]->on_leader);
+}
+
 struct judgement judge_fix(const struct trials *trials, const struct trial_variant *before,
                            const struct fix *fix)
 {
@@ -113,12 +123,11 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
     const struct trial_variant *after = &fix->variant;
     struct judgement judgement = {.left = HARM_COUNT, .added = HARM_COUNT};
     struct sums sums = {0};
-    uint32_t count = before->tried < after->tried ? before->tried : after->tried;
+    uint32_t count = before->tried < after->tried ? before->tried : after->tried, unlike = 0;
     for (uint32_t i = 0; i < count; i++) {
         const struct score *const scores[] = {&before->scores[i], &after->scores[i]};
         bool same_faults = scores[1]->fired >= scores[0]->fired || !scores[1]->skipped ||
-                           broke_safety_rule(scores[1]) || after->without ||
-                           fix->traits & REMOVES_FAULTS || !scores[1]->losses;
+                           broke_safety_rule(scores[1]) || fix->traits & REMOVES_FAULTS;
         if (!scores[0]->decided || !scores[1]->decided || !same_faults) {
             judgement.other_faults |= i == 0;
             continue;
@@ -127,6 +136,11 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
          * amount of harm depends on whether the faults happen to hit that leader. So compare only
          * which harms occur, not their amounts. */
         bool counts = !trials->first_leader || !trial_has_random_first_leader(i);
+        if (counts && faults_miss_leader(scores, fix)) {
+            judgement.other_roles |= i == 0;
+            unlike++;
+            counts = false;
+        }
         add_run_pair_to_totals(&sums, scores, counts);
         judgement.single_voter |= scores[1]->fewest_voters == 1 && scores[0]->fewest_voters > 1;
         judgement.changes_before += scores[0]->changes;
@@ -146,7 +160,8 @@ struct judgement judge_fix(const struct trials *trials, const struct trial_varia
         judgement.left = sums.harmed[1][id] * 2 > sums.runs ? id : judgement.left;
     }
     judgement.level = rate_remaining_harm(&sums, goal, &judgement);
-    if (sums.runs * 2 < count || (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
+    if ((sums.runs - unlike) * 2 < count ||
+        (goal->harm > HARM_data_lost && increases_downtime(&sums, fix)))
         judgement.level = LEVEL_SAME;
     if (fix->only_mitigates && judgement.level == LEVEL_GONE)
         judgement.level = LEVEL_LOWER;

@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/summary.h"
+#include "sim/cluster/sets.h"
 
 /* The members that a fix gives the cluster. The nodes have the ids 1 to `count`, with added nodes
  * last. */
@@ -132,11 +133,19 @@ static void assign_zones_to_nodes(const struct fixes *fixes, struct fix *fix,
     free(zones);
 }
 
+static bool is_whole_zone(const struct scenario *scenario, struct raft_set nodes)
+{
+    for (uint32_t zone = 0; zone < scenario->zone_count; zone++)
+        if (memcmp(&nodes, &scenario->zones[zone].nodes, sizeof nodes) == 0)
+            return !set_empty(&nodes);
+    return false;
+}
+
 /* Takes the moved voters out of any fault that hit their whole old zone at once. Such a fault
  * represents a zone failure even if it lists nodes by name, so it must spare nodes that left the
  * zone. */
 static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
-                                const struct raft_set *zone, const struct raft_set *moved)
+                                const struct raft_set *moved)
 {
     const struct scenario *scenario = fixes->scenario;
     for (uint32_t i = scenario->item_count; i-- > 0;) {
@@ -144,48 +153,133 @@ static void exempt_moved_voters(const struct fixes *fixes, struct fix *fix,
             fault_find(fixes->run->cluster, (struct fault_query){.item = i + 1});
         const cJSON *target = json_member(timeline_entry_json(fixes, &scenario->items[i]), "node");
         if (!fault || !target || !count_common(&fault->hit, moved) ||
+            !is_whole_zone(scenario, nodes_hit_together(fixes, fault)) ||
             (cJSON_IsString(target) && strchr(target->valuestring, ':')))
             continue;
-        struct raft_set hit = nodes_hit_together(fixes, fault), rest = fault->hit;
+        struct raft_set rest = fault->hit;
         struct text path = {0};
-        for (uint32_t id = 0; (id = raft_set_next(moved, id));)
-            raft_set_remove(&rest, id);
+        set_remove_all(&rest, moved);
         text_add(&path, "%s.node", timeline_entry_path(scenario, &scenario->items[i]).text);
-        if (memcmp(&hit, zone, sizeof hit) == 0 && raft_set_count(&rest))
+        if (raft_set_count(&rest))
             fix_set_nodes(fix, text_of(&path), scenario, &rest);
-        else if (memcmp(&hit, zone, sizeof hit) == 0)
+        else
             fix_set(fix, "%s=null", timeline_entry_path(scenario, &scenario->items[i]).text);
         text_close(&path);
     }
 }
 
-/* Proposes to move voters out of each zone whose failure would leave no quorum. */
+/* Proposes to move voters out of each zone whose failure would leave no quorum. The first leader
+ * stays, so that the faults still hit it. */
 static void propose_spreading_voters(struct fixes *fixes)
 {
     static const struct fix_kind spread = {
         EFFORT_SHAPE, KEEPS_DATA,
-        "Move a voter to another zone: no single zone then has a majority",
-        "a majority of the voters in one zone", "commits may wait for the other zone"};
+        "Move a voter to another zone: a quorum then survives the loss of any zone",
+        "a zone with at least half of the voters", "commits may wait for the other zone"};
     const struct scenario *scenario = fixes->scenario;
     const struct shape shape = initial_members_of(scenario);
-    uint32_t most = (raft_set_count(&shape.voters) - 1) / 2;
-    for (uint32_t zone = 0; zone < scenario->zone_count && most > 0; zone++) {
+    const struct episode *outages;
+    struct raft_set moved = {0};
+    uint32_t count = raft_set_count(&shape.voters), most = (count - 1) / 2;
+    if (most * max_u64(scenario->zone_count, 3) < count)
+        return;
+    measures_episodes(fixes->run->measures, &outages);
+    for (uint32_t zone = 0, leader = outages[0].leader; zone < scenario->zone_count; zone++) {
         const struct raft_set *nodes = &scenario->zones[zone].nodes;
-        struct raft_set moved = {0};
-        for (uint32_t id = 0, stay = 0; (id = raft_set_next(nodes, id));)
-            if (raft_set_has(&shape.voters, id) && ++stay > most)
+        for (uint32_t id = 0, stay = leader && raft_set_has(nodes, leader);
+             (id = raft_set_next(nodes, id));)
+            if (id != leader && raft_set_has(&shape.voters, id) && ++stay > most)
                 raft_set_add(&moved, id);
-        struct fix *fix = fix_add(fixes, &spread);
-        assign_zones_to_nodes(fixes, fix, &shape, &moved);
-        exempt_moved_voters(fixes, fix, nodes, &moved);
-        if (raft_set_count(&moved) > 1)
-            fix_format(fix, does,
-                       "Spread the voters over three zones or sites: no single location then has a "
-                       "majority");
-        else if (scenario->zone_count < 3)
-            fix_format(fix, does,
-                       "Move a voter to a third site: no single site then has a majority");
     }
+    struct fix *fix = fix_add(fixes, &spread);
+    assign_zones_to_nodes(fixes, fix, &shape, &moved);
+    exempt_moved_voters(fixes, fix, &moved);
+    if (raft_set_count(&moved) > 1 || scenario->zone_count < 3)
+        fix_format(fix, does, "%s: a quorum then survives the loss of any site",
+                   raft_set_count(&moved) > 1 ? "Spread the voters over three zones or sites"
+                                              : "Move a voter to a third site");
+}
+
+/* Makes the fix redirect to `nodes` every fault of the run that hit or cut off a whole zone. */
+static void redirect_zone_faults(const struct run *run, struct fix *fix,
+                                 const struct raft_set *nodes)
+{
+    const struct scenario *scenario = run->scenario;
+    for (uint32_t i = 0; i < scenario->item_count; i++) {
+        const struct item *entry = &scenario->items[i];
+        const struct deed *fault = fault_find(run->cluster, (struct fault_query){.item = i + 1});
+        const struct short_text path = timeline_entry_path(scenario, entry);
+        struct text key = {0};
+        if (!fault || is_setup_entry(entry))
+            continue;
+        if (fault->side_count && (is_whole_zone(scenario, fault->sides[0]) ||
+                                  is_whole_zone(scenario, fault->sides[fault->side_count - 1]))) {
+            fix_set(fix, "%s.sides=[[], [\"others\"]]", path.text);
+            text_add(&key, "%s.sides[0]", path.text);
+        } else if (item_param(entry, "node", FIELD_TARGETS) &&
+                   is_whole_zone(scenario,
+                                 nodes_hit_together(&(struct fixes){.run = run}, fault))) {
+            text_add(&key, "%s.node", path.text);
+        } else if (item_param(entry, "from", FIELD_TARGETS) &&
+                   (is_whole_zone(scenario, fault->from) || is_whole_zone(scenario, fault->to))) {
+            bool outward = is_whole_zone(scenario, fault->from);
+            fix_set(fix, "%s.%s=others", path.text, outward ? "to" : "from");
+            text_add(&key, "%s.%s", path.text, outward ? "from" : "to");
+        }
+        if (key.count)
+            fix_set_nodes(fix, text_of(&key), scenario, nodes);
+        text_close(&key);
+    }
+}
+
+/* Repeats `run`, which has the fix, with its zone failures redirected to `nodes`. Returns true if
+ * that neither brings the harm back nor adds a lasting one. */
+static bool survives_in_zone(struct trials *trials, const struct run *run, const struct fix *fix,
+                             const struct raft_set *nodes)
+{
+    struct fix redirected = {0};
+    uint32_t known = run->account.harms | harms_implied(run->account.harms);
+    bool survives = true;
+    variant_append_changes(&redirected.variant, &fix->variant);
+    redirect_zone_faults(run, &redirected, nodes);
+    if (!set_empty(nodes) && redirected.variant.count > fix->variant.count) {
+        trials_run(trials, &redirected.variant, 1);
+        survives = redirected.variant.scores->decided;
+        for (enum harm_id id = 0; id < HARM_COUNT; id++)
+            if (id == trials->goal.harm || harm_at(id)->kind != HARM_EXCESS)
+                survives &= !harms_have(redirected.variant.scores->harms & ~known, id);
+    }
+    variant_close(&redirected.variant);
+    return survives;
+}
+
+static bool has_same_layout(const struct scenario *a, const struct scenario *b)
+{
+    for (uint32_t zone = 0; zone < b->zone_count; zone++)
+        if (!is_whole_zone(a, b->zones[zone].nodes))
+            return false;
+    return memcmp(&a->members.voters, &b->members.voters, sizeof a->members.voters) == 0;
+}
+
+bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix)
+{
+    struct scenario changed = {0};
+    if (apply_variant(&fix->variant, trials->scenario, &changed) && changed.zone_count &&
+        !has_same_layout(trials->scenario, &changed)) {
+        struct raft_set third_site = changed.members.voters; /* see assign_zone */
+        run_execute(run, &changed, trials->seed,
+                    &(struct run_options){.event_limit = trials->event_limit});
+        for (uint32_t zone = 0; zone < changed.zone_count && !*fix->fatal_zone; zone++) {
+            set_remove_all(&third_site, &changed.zones[zone].nodes);
+            if (!survives_in_zone(trials, run, fix, &changed.zones[zone].nodes))
+                fix_format(fix, fatal_zone, "zone %s", changed.zones[zone].name);
+        }
+        if (!*fix->fatal_zone && changed.zone_count == 2 &&
+            !survives_in_zone(trials, run, fix, &third_site))
+            fix_format(fix, fatal_zone, "the third site");
+    }
+    scenario_close(&changed);
+    return *fix->fatal_zone;
 }
 
 /* Returns the largest group of brokers that crashed or were isolated at one instant. */

@@ -26,8 +26,9 @@ enum { BROKEN_LEAST = 5 };
 struct search {
     const struct explain *explain;
     struct advice *advice;
-    struct run *run; /* a rerun on the original seed; its memory is reused */
-    uint64_t budget; /* the number of events that all reruns together may simulate */
+    struct run *run;  /* a rerun on the original seed; its memory is reused */
+    uint64_t budget;  /* the number of events that all reruns together may simulate */
+    struct goal goal; /* what the explanation reports about the original run */
 };
 
 /* ---- which run the advice is about ---- */
@@ -41,7 +42,6 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
 {
     struct advice *advice = search->advice;
     const struct run *original = search->explain->run;
-    const struct goal goal = choose_quantity_to_reduce(original);
     if (!original->scenario->duration_given && !changes.count)
         variant_add_override(
             &changes, "duration=%s",
@@ -51,7 +51,7 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
         run_execute(search->run, &advice->scenario, original->seed,
                     &(struct run_options){.event_limit =
                                               search->budget / 4 + 2 * original->cluster->events});
-    if (ok && (!accepts || accepts(search->run, &goal))) {
+    if (ok && (!accepts || accepts(search->run, &search->goal))) {
         advice->staging = changes;
         return true;
     }
@@ -65,12 +65,11 @@ static bool try_basing_advice_on(struct search *search, struct trial_variant cha
  * only when a quorum fails for good, and then the loss is no surprise. */
 static bool shows_worse_problem(const struct run *run, const struct goal *original)
 {
-    struct goal goal = choose_quantity_to_reduce(run);
+    struct goal goal = goal_of(run, GAUGE_WAIT);
     if (goal.harm == HARM_data_lost && !goal.of_partitions)
         return false;
     return goal.harm < original->harm ||
-           (goal.gauge != GAUGE_NOTHING && original->gauge == GAUGE_NOTHING &&
-            !score_of(run, &goal).ordinary);
+           (original->gauge == GAUGE_NOTHING && !score_of(run, &goal).ordinary);
 }
 
 /* Returns true if `run` elected at least two leaders after its first. */
@@ -111,7 +110,7 @@ static bool make_fault_free_variant(const struct search *search, struct trial_va
  * user's original run, and is worse than a normal failover. */
 static bool reproduces_original_problem(const struct run *run, const struct goal *original)
 {
-    struct goal goal = choose_quantity_to_reduce(run);
+    struct goal goal = goal_of(run, original->gauge);
     return goal.harm == original->harm && goal.gauge == original->gauge &&
            !score_of(run, &goal).ordinary;
 }
@@ -146,20 +145,20 @@ static bool exceeds_objective_limit(const struct run *run)
 
 /* Chooses the run that the advice is about. Takes the first of these that applies:
  * - the beginning of a long run, if that reproduces the problem;
- * - the run with a waiting client added, if that reveals a worse problem;
+ * - the run with a waiting client added, if the original has no harm and that reveals a problem;
  * - a long run without faults, if that changes leaders repeatedly while the original was normal;
  * - the user's original run.
  * Returns false if the scenario cannot be run again. */
 static bool choose_run_to_advise_on(struct search *search)
 {
     const struct run *original = search->explain->run;
-    const struct goal goal = choose_quantity_to_reduce(original);
+    const struct goal goal = search->goal;
     struct trial_variant probe = {0}, fault_free = {0}, shorter = {0};
     enum subject *subject = &search->advice->subject;
     if (goal.gauge != GAUGE_NOTHING && make_shortened_variant(search, &shorter) &&
         try_basing_advice_on(search, shorter, reproduces_original_problem))
         *subject = SUBJECT_BEGINNING;
-    else if (goal.harm > HARM_data_lost && original->scenario->duration_given &&
+    else if (goal.harm == HARM_COUNT && original->scenario->duration_given &&
              original->cluster->events < search->budget / RUNS_LEAST &&
              add_waiting_client(original->scenario, &probe) &&
              try_basing_advice_on(search, probe, shows_worse_problem))
@@ -175,7 +174,7 @@ static bool choose_run_to_advise_on(struct search *search)
 /* Decides on how many seeds a fix is rerun before it is advised: fewer for a long scenario, and
  * twice as many for a safety violation, where the faults are also shifted in time. Then runs the
  * first few seeds without any fix, as the baseline for comparisons. */
-static void plan_reruns_and_run_baseline(struct search *search)
+static void plan_reruns_and_run_baseline(struct search *search, struct goal goal)
 {
     enum { TRIALS_LEAST = 3, EVENTS_TIMES = 6, FIXES_EXPECTED = 40 };
     struct advice *advice = search->advice;
@@ -184,8 +183,7 @@ static void plan_reruns_and_run_baseline(struct search *search)
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &outages);
     *trials = (struct trials){
-        &advice->scenario, choose_quantity_to_reduce(run), run->seed,
-        .jobs = (uint32_t)search->explain->options->jobs,
+        &advice->scenario, goal, run->seed, .jobs = (uint32_t)search->explain->options->jobs,
         .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
     uint64_t events = run->cluster->events + 1;
@@ -195,10 +193,9 @@ static void plan_reruns_and_run_baseline(struct search *search)
     trials->count =
         (uint32_t)min_u64(min_u64(wanted, TRIALS_MAX), max_u64(affordable, TRIALS_LEAST));
     trials->moved_ns = broken ? longest_timeout_ns(&advice->scenario) : 0;
-    bool staged = false;
-    for (uint32_t i = 0; i < advice->scenario.item_count; i++)
-        staged |= action_does(advice->scenario.items[i].action,
-                              EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT));
+    bool staged = fault_find(run->cluster, (struct fault_query){timespan_until(outages[0].end_ns),
+                                                                .effects = EFFECT(FORCES_CAMPAIGN) |
+                                                                           EFFECT(SETS_TIMEOUT)});
     if (!broken && !staged && !trials->goal.with_start && advice->scenario.item_count)
         trials->first_leader = outages[0].leader;
     affordable = search->budget * (SINGLES_SHARE - NECESSARY_SHARE) / 100 / FIXES_EXPECTED / events;
@@ -318,7 +315,7 @@ static void list_fix_combinations(struct search *search, const struct fix *first
         run_execute(search->run, &changed, advice->trials.seed,
                     &(struct run_options){.event_limit = advice->trials.event_limit});
         advice->trials.spent += search->run->cluster->events;
-        const struct goal left = choose_quantity_to_reduce(search->run);
+        const struct goal left = goal_of(search->run, advice->trials.goal.gauge);
         list_candidate_fixes(&seconds, search->run, &left);
     }
     for (size_t i = 0; i < seconds.count; i++)
@@ -477,8 +474,9 @@ static void confirm_best_fixes(struct search *search)
         trials_run(trials, &advice->before, trials->count);
         trials_run(trials, &fix->variant, trials->count);
         fix->judgement = judge_fix(trials, &advice->before, fix);
-        fix->helps = is_fix_confirmed(advice, fix) && !is_worse_across_seeds(advice, fix) &&
-                     !misses_objective(search, fix);
+        fix->helps = is_fix_confirmed(advice, fix) &&
+                     !layout_fails_in_some_zone(trials, search->run, fix) &&
+                     !is_worse_across_seeds(advice, fix) && !misses_objective(search, fix);
         confirmed++;
         advised += fix->helps;
         has_setting |= fix->helps && fix->is_setting;
@@ -505,7 +503,9 @@ void advice_find(const struct explain *explain, struct advice *advice)
 {
     struct search search = {
         explain, advice, run_new(),
-        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED)};
+        max_u64(EVENTS_LEAST, min_u64(explain->options->seeds, TRIALS_MAX) * EVENTS_PER_SEED),
+        goal_of(explain->run, harmless_gauge(explain))};
+    struct goal goal = {0};
     struct fixes singles;
     const struct run *run = explain->run;
     bool stuck = (run_stuck_partition(run) && run->scenario->elector->build) ||
@@ -520,12 +520,16 @@ void advice_find(const struct explain *explain, struct advice *advice)
     if (judge_library_failed(&run->cluster->stream->judge) &&
         only_elector_is_user_code(run->scenario))
         advice->buggy = "the elector";
-    else if (choose_run_to_advise_on(&search) &&
-             choose_quantity_to_reduce(search.run).gauge != GAUGE_NOTHING) {
-        plan_reruns_and_run_baseline(&search);
+    else if (choose_run_to_advise_on(&search))
+        goal = goal_of(search.run, advice->subject == SUBJECT_CLIENT_ADDED ? GAUGE_WAIT
+                                   : advice->subject == SUBJECT_FAULT_FREE ? GAUGE_LEADERLESS
+                                                                           : search.goal.gauge);
+    if (goal.gauge != GAUGE_NOTHING) {
+        plan_reruns_and_run_baseline(&search, goal);
         const struct score *before = advice->before.scores;
-        advice->is_ordinary_failover =
-            before->ordinary && before->decided && !before->missed && !exceeds_objective_limit(run);
+        advice->is_ordinary_failover = search.goal.harm == HARM_COUNT && before->ordinary &&
+                                       before->decided && !before->missed &&
+                                       !exceeds_objective_limit(run);
         find_necessary_faults(explain, advice, search.run, search.budget / 100 * NECESSARY_SHARE);
     }
     if (advice->before.tried && !advice->buggy) {

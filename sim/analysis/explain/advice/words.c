@@ -70,28 +70,6 @@ static struct short_text format_quantity_to_reduce(const struct goal *goal, uint
     return amount_is_time(goal) ? short_span(amount) : short_count(amount);
 }
 
-static const char *measured_quantity_name(const struct goal *goal)
-{
-    if (goal->harm == HARM_data_lost)
-        return "the number of lost acknowledged writes";
-    if (goal->gauge == GAUGE_TERMS)
-        return "the number of unnecessary terms";
-    if (goal->gauge == GAUGE_CATCH_UP)
-        return "the time spent catching up from snapshots";
-    if (goal->harm == HARM_followers_behind)
-        return "the number of lagging followers";
-    if (goal->harm == HARM_step_unfinished)
-        return "the number of unfinished operations";
-    if (goal->harm == HARM_apply_stalled)
-        return "the number of stalls that block clients";
-    if (goal->gauge == GAUGE_LATENCY)
-        return "the measured latency";
-    if (goal->gauge == GAUGE_LEADERLESS || goal->harm == HARM_no_leader)
-        return "the time without a leader";
-    return goal->of_partitions && !goal->with_consumers ? "the longest write stall"
-                                                        : "the longest client outage";
-}
-
 /* Returns the words that refer to the fix in a sentence. */
 static const char *changes_phrase(const struct fix *fix)
 {
@@ -133,12 +111,16 @@ static void fix_effect_text(const struct advice *advice, const struct fix *fix, 
                                         : "violates a safety rule");
         return;
     }
+    if (fix->judgement.other_roles) {
+        text_add(text, " On this seed a fault then misses the leader, so the run does not count.");
+        return;
+    }
     if (is_gain_hidden_by_earlier_outage(advice, fix)) {
         text_add(text, " With %s, the run no longer ends in an outage.", changes_phrase(fix));
         return;
     }
     text_add(text, " In this run, %s goes from ",
-             translate_raft_terms(&advice->scenario, measured_quantity_name(goal)).text);
+             translate_raft_terms(&advice->scenario, goal_quantity_name(goal)).text);
     append_quantity_to_reduce(goal, before, text);
     text_add(text, " to ");
     append_quantity_to_reduce(goal, after, text);
@@ -174,6 +156,11 @@ static void append_result_of_other_reruns(const struct advice *advice, const str
     else if (is_gain_hidden_by_earlier_outage(advice, fix))
         text_add(text, " The fix also helps on %u of %s.", judgement->better,
                  short_counted(judgement->seeds, "other seed").text);
+    else if (judgement->other_roles)
+        text_add(text, " On %s, %s goes from %s to %s (median).",
+                 short_counted(judgement->seeds, "other seed").text,
+                 translate_raft_terms(&advice->scenario, goal_quantity_name(&trials->goal)).text,
+                 before.text, after.text);
     else if (judgement->seeds == 1)
         text_add(text, " With one other seed, it goes from %s to %s.", before.text, after.text);
     else if (judgement->better == judgement->seeds)
@@ -260,7 +247,7 @@ static void add_best_setting_lines(const struct explain *explain, const struct a
     append_instruction(advice, fix, text);
     text_add(text, ".");
     fix_effect_text(advice, fix, text);
-    if (!fix->judgement.seeds)
+    if (!fix->judgement.seeds || fix->judgement.other_roles)
         append_result_of_other_reruns(advice, fix, text);
     append_drawbacks(fix, text);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
@@ -286,8 +273,9 @@ static const struct fix_kind *add_trade_off_lines(const struct advice *advice, s
         bool steadies = fix->lengthens && before->changes >= 2 && !fix->variant.scores->changes;
         if (fix->helps && fix->lengthens)
             return NULL;
-        if (fix->helps || !(*fix->loss || (gains && (trades || judgement->single_voter)) ||
-                            (steadies && judgement->level == LEVEL_SAME)))
+        if (fix->helps ||
+            !(*fix->loss || *fix->fatal_zone || (gains && (trades || judgement->single_voter)) ||
+              (steadies && judgement->level == LEVEL_SAME)))
             continue;
         struct text *text = lines_add(lines, "trade-off");
         text_add(text, saves_data ? "Consider this only if data matters more than availability. "
@@ -295,6 +283,9 @@ static const struct fix_kind *add_trade_off_lines(const struct advice *advice, s
         describe_fix(advice, fix, text);
         if (*fix->loss)
             text_add(text, " But across all seeds the result is worse: %s.", fix->loss);
+        else if (*fix->fatal_zone)
+            text_add(text, " But the cluster does not survive the same fault in %s.",
+                     fix->fatal_zone);
         else if (judgement->single_voter)
             text_add(text,
                      " But the cluster then has a single voter and cannot survive any failure.");
@@ -481,6 +472,11 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     bool any = advice->fixes.count && fixes[0].helps, missed = false;
     bool warned = warn_of_lost_entries(explain, lines);
     warned |= compare_with_real_cluster(explain->run, lines);
+    if (advice->is_ordinary_failover && explain->run->account.harms) {
+        text_add(lines_add(lines, "scenario"), "Correct the scenario first: this run %s.",
+                 harm_at(account_most_serious(&explain->run->account))->predicate);
+        warned = true;
+    }
     if (advice->buggy)
         text_add(
             lines_add(lines, "the code"),

@@ -145,12 +145,14 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     tree_add_text(tree, "own_names", *fix->own ? fix->own : NULL);
     cJSON_AddBoolToObject(tree, "helps", fix->helps);
     cJSON_AddBoolToObject(tree, "setting", fix->is_setting);
-    cJSON_AddBoolToObject(tree, "same_faults", !judgement->other_faults);
+    cJSON_AddBoolToObject(tree, "same_faults", !judgement->other_faults && !judgement->other_roles);
     cJSON_AddStringToObject(tree, "does", fix->does);
     tree_add_text(tree, "price", fix->kind->price);
     add_harm(tree, "leaves", judgement->left);
     add_harm(tree, "adds", judgement->added);
     tree_add_text(tree, "worse", *fix->loss ? fix->loss : NULL);
+    if (*fix->fatal_zone)
+        tree_add_text(tree, "fatal_zone", fix->fatal_zone);
     if (*fix->misses)
         tree_add_text(tree, "misses", fix->misses);
     add_amount(tree, "without", goal, problem_size_to_show(goal, after));

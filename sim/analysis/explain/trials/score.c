@@ -3,11 +3,34 @@
 #include "sim/analysis/batch/deposed.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/long_wait.h"
-#include "sim/analysis/explain/snapshots.h"
-#include "sim/analysis/explain/summary.h"
 #include "sim/analysis/explain/trials/trial.h"
 #include "sim/cluster/faults.h"
-#include "sim/observe/measure/outage.h"
+#include "sim/observe/harms/outages.h"
+
+/* How advice measures each harm. A harm that lasts to the end of the run is counted, because its
+ * length only says how long the run waited. */
+static const struct {
+    enum gauge gauge;
+    const char *name; /* NULL if the gauge that is shown has a name of its own */
+    enum gauge shown; /* set if users see a time in place of the count */
+} harm_gauges[HARM_COUNT + 1] = {
+    [HARM_safety] = {GAUGE_COUNT, .name = "the number of broken rules"},
+    [HARM_data_lost] = {GAUGE_COUNT, .name = "the number of lost acknowledged writes"},
+    [HARM_no_leader] = {GAUGE_COUNT, .shown = GAUGE_LEADERLESS},
+    [HARM_partitions_down] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
+    [HARM_clients_unserved] = {GAUGE_COUNT, .shown = GAUGE_WAIT},
+    [HARM_apply_stalled] = {GAUGE_COUNT, .name = "the number of stalls that block clients"},
+    [HARM_followers_behind] = {GAUGE_COUNT, .name = "the number of lagging followers"},
+    [HARM_long_outage] = {.gauge = GAUGE_LEADERLESS},
+    [HARM_client_outage] = {GAUGE_LENGTH, .name = "the time without service"},
+    [HARM_not_survived] = {GAUGE_LENGTH, .name = "the wait for the fault to end"},
+    [HARM_requests_failed] = {GAUGE_COUNT, .name = "the number of recurring request failures"},
+    [HARM_backlog] = {GAUGE_LENGTH, .name = "the longest delay in a backlog"},
+    [HARM_records_dropped] = {GAUGE_COUNT, .name = "the number of dropped records"},
+    [HARM_replica_out_of_sync] = {GAUGE_COUNT, .name = "the number of replicas out of sync"},
+    [HARM_step_unfinished] = {GAUGE_COUNT, .name = "the number of unfinished operations"},
+    [HARM_term_churn] = {.gauge = GAUGE_TERMS},
+};
 
 /* Returns the run's metric `name`, converted from ms to ns. */
 static uint64_t metric_ns(const struct run *run, const char *name)
@@ -196,15 +219,38 @@ static uint64_t longest_catch_up_ns(const struct run *run, const struct goal *go
                : length_ns;
 }
 
+static uint64_t longest_partition_downtime_ns(const struct run *run, const struct goal *goal)
+{
+    const struct harm_view view = harm_view_of(run->cluster, run->measures);
+    uint64_t longest_ns = 0;
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(PARTITION), &one);) {
+        uint64_t ns = one.to_ns - outage_downtime(&view, &one).from_ns;
+        longest_ns =
+            max_u64(longest_ns, one.ending == ENDED_NEVER ? unended_length_ns(run, goal, ns) : ns);
+    }
+    return longest_ns;
+}
+
 /* Returns the run's value of the quantity that advice tries to reduce: a count, or a time in ns. */
 static uint64_t measure_quantity_to_reduce(const struct run *run, const struct goal *goal,
                                            const struct score *score)
 {
+    const struct harm_view original_limits = {run->cluster, run->measures, goal->timeout_ns};
     switch (goal->gauge) {
     case GAUGE_COUNT:
+        if (harm_at(goal->harm)->kind == HARM_EXCESS)
+            return harm_detect(goal->harm, &original_limits).count;
         return harms_have(score->harms, goal->harm)
                    ? max_u64(run->account.signs[goal->harm].count, 1)
                    : 0;
+    case GAUGE_LENGTH: {
+        const struct harm_sign sign = harm_detect(goal->harm, &original_limits);
+        /* The size of client-outage includes the cold start, and omits waits below a second. */
+        uint64_t ordinary_ns = goal->harm == HARM_client_outage ? score->wait_ns : sign.size_ns;
+        return sign.count ? sign.length_ns : ordinary_ns;
+    }
+    case GAUGE_PARTITION:
+        return longest_partition_downtime_ns(run, goal);
     case GAUGE_LEADERLESS:
         return score->leaderless_ns;
     case GAUGE_WAIT:
@@ -250,78 +296,59 @@ struct score score_of(const struct run *run, const struct goal *goal)
     return score;
 }
 
-/* Chooses what advice should reduce: the clients' wait, the leaderless time or the number of terms.
- * Time without a Kafka controller is ignored, because partitions keep their leaders and clients are
- * unaffected. */
-static enum gauge choose_wait_outage_or_terms(const struct run *run, const struct score *score)
-{
-    enum { CLIMBED_LEAST = 3 };
-    uint64_t leaderless_ns = has_controller(run) ? 0 : score->leaderless_ns;
-    uint64_t normal_ns = measures_of_topics(run->measures) ? NS_PER_S : score->failover_ns;
-    bool lost_partition = measures_of_topics(run->measures) &&
-                          metric_ns(run, "partition.unavailable_ms") > leaderless_ns;
-    if (score->wait_ns > leaderless_ns * 3 / 2 &&
-        (score->wait_ns > normal_ns || lost_partition ||
-         (!score->losses && longest_unexplained_wait(run))))
-        return GAUGE_WAIT;
-    if (score->losses)
-        return GAUGE_LEADERLESS;
-    if (count_unnecessary_terms(run) >= CLIMBED_LEAST &&
-        !harms_have(score->harms, HARM_long_outage))
-        return GAUGE_TERMS;
-    return score->terms > 1 || score->harms ? GAUGE_LEADERLESS : GAUGE_NOTHING;
-}
-
-/* Decides what advice should try to reduce in this run, such as lost records or leaderless time. */
-struct goal choose_quantity_to_reduce(const struct run *run)
+struct goal goal_of(const struct run *run, enum gauge harmless)
 {
     const struct harm_view view = harm_view_of(run->cluster, run->measures);
-    const struct catch_up *catch_up = worst_failing_catch_up(run);
     const struct episode *outages;
     uint32_t count = measures_episodes(run->measures, &outages);
     struct goal goal = {
         .harm = harms_most_serious(harms_caused_by_cluster(run), run->account.outweighed),
         .finding = find_failed_latency_check(run),
-        .extra_ns = run_extra_time_ns(run)};
+        .extra_ns = run_extra_time_ns(run),
+        .timeout_ns = view.timeout_ns};
     goal.with_start =
         count == 1 ? outages[0].terms > 1 || outages[0].outcome == OUTCOME_OPEN ||
                          goal.harm == HARM_long_outage
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.with_consumers = run->scenario->consumer_count > 0;
     goal.of_partitions = measures_of_topics(run->measures);
-    const struct score score = score_of(run, &goal);
-    if (catch_up &&
-        (goal.harm == HARM_followers_behind ||
-         (goal.harm == HARM_COUNT && catch_up->end_ns - catch_up->begin_ns > score.leaderless_ns)))
-        goal.gauge = GAUGE_CATCH_UP;
-    else if (goal.harm == HARM_term_churn)
-        goal.gauge = GAUGE_TERMS;
-    else if (goal.harm == HARM_apply_stalled ||
-             (goal.harm != HARM_COUNT && harm_at(goal.harm)->kind != HARM_EXCESS))
-        goal.gauge = GAUGE_COUNT;
-    else if (goal.harm == HARM_COUNT && goal.finding != UINT32_MAX)
-        goal.gauge = GAUGE_LATENCY;
-    else
-        goal.gauge = choose_wait_outage_or_terms(run, &score);
-    if (goal.harm == HARM_backlog && goal.gauge == GAUGE_LEADERLESS && !score.losses)
-        goal.gauge = GAUGE_WAIT;
-    goal.with_start &= goal.gauge != GAUGE_TERMS;
+    goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
+    if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
+        goal.gauge = GAUGE_PARTITION;
+    if (goal.gauge == GAUGE_LATENCY && goal.finding == UINT32_MAX)
+        goal.gauge = GAUGE_NOTHING;
+    goal.with_start &= goal.gauge != GAUGE_TERMS && goal.gauge != GAUGE_PARTITION;
     return goal;
+}
+
+static enum gauge shown_gauge(const struct goal *goal)
+{
+    return harm_gauges[goal->harm].shown ? harm_gauges[goal->harm].shown : goal->gauge;
+}
+
+const char *goal_quantity_name(const struct goal *goal)
+{
+    static const char *const names[] = {[GAUGE_LEADERLESS] = "the time without a leader",
+                                        [GAUGE_PARTITION] = "the longest partition outage",
+                                        [GAUGE_WAIT] = "the longest client outage",
+                                        [GAUGE_TERMS] = "the number of unnecessary terms",
+                                        [GAUGE_CATCH_UP] =
+                                            "the time spent catching up from snapshots",
+                                        [GAUGE_LATENCY] = "the measured latency"};
+    enum gauge shown = shown_gauge(goal);
+    if (shown == GAUGE_WAIT && goal->of_partitions && !goal->with_consumers)
+        return "the longest write stall";
+    return names[shown] ? names[shown] : harm_gauges[goal->harm].name;
 }
 
 bool amount_is_time(const struct goal *goal)
 {
-    return goal->gauge != GAUGE_TERMS &&
-           (goal->gauge != GAUGE_COUNT ||
-            (harm_at(goal->harm)->kind == HARM_STATE && goal->harm != HARM_followers_behind &&
-             goal->harm != HARM_step_unfinished));
+    return shown_gauge(goal) != GAUGE_TERMS && shown_gauge(goal) != GAUGE_COUNT;
 }
 
 uint64_t problem_size_to_show(const struct goal *goal, const struct score *score)
 {
-    if (goal->harm == HARM_no_leader)
+    if (shown_gauge(goal) == GAUGE_LEADERLESS)
         return score->leaderless_ns;
-    return goal->harm == HARM_partitions_down || goal->harm == HARM_clients_unserved
-               ? score->wait_ns
-               : score->amount;
+    return shown_gauge(goal) == GAUGE_WAIT ? score->wait_ns : score->amount;
 }

@@ -237,8 +237,22 @@ static uint64_t prepare_trial(const struct trials *trials, uint32_t number,
 
 /* The fields of struct score that are counted while the run is in progress. */
 struct observed {
-    uint32_t fired, skipped, fewest_voters;
+    uint32_t fired, skipped, on_leader, fewest_voters;
 };
+
+/* Returns true if the fault is aimed at this node. A network fault is aimed at its smaller side. */
+static bool is_aimed_at(const struct deed *fault, uint32_t id)
+{
+    const struct raft_set ends[] = {fault->from, fault->to};
+    const struct raft_set *sides = fault->side_count ? fault->sides : ends;
+    uint32_t least = UINT32_MAX, own = UINT32_MAX;
+    for (uint32_t i = 0; i < (fault->side_count ? fault->side_count : countof(ends)); i++) {
+        uint32_t size = raft_set_count(&sides[i]);
+        least = size < least ? size : least;
+        own = size < own && raft_set_has(&sides[i], id) ? size : own;
+    }
+    return least ? own == least : raft_set_has(&fault->hit, id);
+}
 
 /* Counts the timed faults that fired or were skipped, and tracks the lowest number of voters. */
 static void track_actions_and_voter_count(void *state, const struct cluster_state *cluster,
@@ -247,8 +261,13 @@ static void track_actions_and_voter_count(void *state, const struct cluster_stat
     struct observed *seen = state;
     if (record->kind != RECORD_MEMBERS) {
         const struct item *entry = &cluster->scenario->items[record->index];
-        *(record->kind == RECORD_ACTION_BEGIN ? &seen->fired : &seen->skipped) +=
-            entry->at_given && !is_setup_entry(entry);
+        uint32_t leader = cluster_leader(cluster);
+        bool fired = record->kind == RECORD_ACTION_BEGIN;
+        if (!entry->at_given || is_setup_entry(entry))
+            return;
+        seen->fired += fired;
+        seen->skipped += !fired;
+        seen->on_leader += fired && leader && is_aimed_at(&cluster->deeds[record->value], leader);
     } else if (record->value > 0 && record->value < seen->fewest_voters) {
         seen->fewest_voters = (uint32_t)record->value;
     }
@@ -263,9 +282,9 @@ static void attach_trial_observer(void *context, const struct cluster_state *clu
 
 /* Repeats the run of a variant that has longer timeouts than the unchanged scenario. This time, the
  * unchanged scenario's timeouts decide which delays count as outages, so that longer timeouts
- * cannot hide an outage. Updates the score's leaderless time, and clears score->ordinary if more
- * leader losses show up. Leaves score->harms unchanged, because the harms must match those of
- * `raftsim run`. */
+ * cannot hide an outage. Updates the score's leaderless time and amount, and clears score->ordinary
+ * if more leader losses show up. Leaves score->harms unchanged, because the harms must match those
+ * of `raftsim run`. */
 static void measure_with_original_timeouts(const struct trials *trials, struct run *run,
                                            struct score *score)
 {
@@ -276,8 +295,7 @@ static void measure_with_original_timeouts(const struct trials *trials, struct r
     score->ordinary &= strict.losses <= score->losses;
     score->leaderless_ns = strict.leaderless_ns;
     score->events += strict.events;
-    if (trials->goal.gauge == GAUGE_LEADERLESS)
-        score->amount = strict.amount;
+    score->amount = max_u64(score->amount, strict.amount);
 }
 
 /* Runs the changed scenario once, as rerun `number`, and returns its score. */
@@ -296,6 +314,7 @@ static struct score run_and_score_variant(const struct trials *trials, struct ru
                                           .context = &seen});
         score = score_of(run, &trials->goal);
         score.fired = seen.fired;
+        score.on_leader = seen.on_leader;
         score.skipped = seen.skipped;
         score.fewest_voters = seen.fewest_voters;
         if (longest_timeout_ns(&scenario) > longest_timeout_ns(trials->scenario))

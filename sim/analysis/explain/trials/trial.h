@@ -3,23 +3,10 @@
 #ifndef SIM_ANALYSIS_EXPLAIN_TRIALS_TRIAL_H
 #define SIM_ANALYSIS_EXPLAIN_TRIALS_TRIAL_H
 
-#include "sim/analysis/explain/words.h"
+#include "sim/analysis/explain/summary.h"
 #include "sim/observe/run/run.h"
 
 /* ---- what is measured (score.c) ---- */
-
-/* The quantities that advice may try to reduce. */
-enum gauge {
-    GAUGE_NOTHING,
-    /* the count of the run's most serious harm, such as the number of broken rules, lost Kafka
-     * records, offline partitions or unserved clients */
-    GAUGE_COUNT,
-    GAUGE_LEADERLESS, /* time without a working leader */
-    GAUGE_WAIT,       /* the longest wait of a client or a partition */
-    GAUGE_TERMS,      /* unnecessary terms: those not needed to replace a lost leader */
-    GAUGE_CATCH_UP,   /* the longest time in which a follower needed snapshots */
-    GAUGE_LATENCY     /* a latency that failed one of the scenario's "expect" checks */
-};
 
 /* What the fixes that `raftsim explain` advises should reduce. This is the run's most serious harm.
  * A run without any harm may still have something to reduce, such as its failover time. */
@@ -33,6 +20,9 @@ struct goal {
     /* The extra time of the explained run. Every score counts an outage that never ends until this
      * long after the duration, so that a run which stops waiting sooner does not look better. */
     uint64_t extra_ns;
+    /* The explained run's election timeout. It sets the harm's limit in every score, so that a
+     * longer timeout cannot hide the harm. */
+    uint64_t timeout_ns;
 };
 
 /* The result of one run. */
@@ -54,6 +44,7 @@ struct score {
      * no target (`skipped`). */
     uint32_t fired;
     uint32_t skipped;
+    uint32_t on_leader;     /* how many of the fired faults were aimed at the Raft leader */
     uint32_t fewest_voters; /* the lowest number of voters at any time */
     bool ordinary;          /* no fault cost more than an ordinary failover */
     /* `decided`: the run gave a result. `missed`: the run failed an expectation. */
@@ -72,7 +63,10 @@ static inline bool broke_safety_rule(const struct score *score)
 /* Returns true if the fault splits the network into groups, whichever action it uses. */
 bool splits_network(const struct scenario *scenario, const struct deed *fault);
 
-struct goal choose_quantity_to_reduce(const struct run *run);
+/* Returns the goal of reducing the run's most serious harm, or `harmless` if it has no harm. */
+struct goal goal_of(const struct run *run, enum gauge harmless);
+/* Names the quantity that problem_size_to_show returns, such as "the time without a leader". */
+const char *goal_quantity_name(const struct goal *goal);
 struct score score_of(const struct run *run, const struct goal *goal);
 /* Returns the quantity that advice tries to reduce, as users see it. This is normally
  * score->amount. For an outage that lasts to the end of the run, score->amount is only a count,

@@ -1,16 +1,83 @@
 /* Gathers the details that are needed to advise an operator on recovering from a lasting outage.
  * Handles two kinds of outage: a missing quorum, and partitions that have no replica left to lead
- * them. */
+ * them. A step that brings nodes back is simulated first. */
 #include <string.h>
 
+#include "sim/analysis/explain/advice/advice.h"
 #include "sim/analysis/explain/blame.h"
 #include "sim/analysis/explain/cause.h"
 #include "sim/analysis/explain/partitions.h"
-#include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/summary.h"
+#include "sim/base/quantity.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/promise.h"
-#include "sim/observe/measure/service.h"
+#include "sim/observe/measure/outage.h"
+
+/* Returns how many of the leader outages that were in progress at `at_ns` had not ended before
+ * `by_ns`. */
+static uint32_t count_outages(const struct run *run, uint32_t subjects, uint64_t at_ns,
+                              uint64_t by_ns)
+{
+    uint32_t count = 0;
+    for (struct outage one = {0}; outage_next(run->measures, subjects, &one);)
+        count += one.from_ns <= at_ns && (one.ending == ENDED_NEVER || one.to_ns >= by_ns);
+    return count;
+}
+
+/* Repeats the run, but starts and repairs `nodes` and the links between them at `when.from_ns`.
+ * Returns true if that safely ends an outage of `subjects` before `when.to_ns`. */
+static bool repair_ends_outage(const struct explain *explain, const struct raft_set *nodes,
+                               uint32_t subjects, struct interval when)
+{
+    const struct run *original = explain->run;
+    const struct scenario *scenario = original->scenario;
+    const struct short_text at = duration_write(when.from_ns);
+    struct scenario changed = {0};
+    struct fix repair = {0};
+    struct text key = {0};
+    /* A run does not wait for the end of an outage that it expects. */
+    fix_set(&repair, "expect={}");
+    fix_set(&repair, "expected_harms=[]");
+    fix_set(&repair, "duration=%s",
+            duration_write(
+                max_u64(scenario->duration_given ? scenario->duration_ns : original->duration_ns,
+                        when.from_ns + 1))
+                .text);
+    fix_set(&repair, "timeline[%u]={\"at\": \"%s\", \"do\": \"heal\"}", timeline_count(scenario),
+            at.text);
+    text_add(&key, "timeline[%u].node", timeline_count(scenario));
+    fix_set_nodes(&repair, text_of(&key), scenario, nodes);
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
+        if (!explain->cluster->nodes[id]->incarnation ||
+            (scenario->nodes[id].start != NODE_NEVER &&
+             scenario->nodes[id].start_ns > when.from_ns))
+            fix_set(&repair, "cluster.overrides%s.start=%s",
+                    path_key(scenario->nodes[id].name).text, at.text);
+    bool ends = apply_variant(&repair.variant, scenario, &changed);
+    if (ends) {
+        struct run *run = run_new();
+        run_execute(run, &changed, original->seed, &(struct run_options){0});
+        ends = run->simulated_ns > when.from_ns &&
+               !harms_have(run->account.harms & ~original->account.harms, HARM_safety) &&
+               count_outages(run, subjects, when.from_ns, when.to_ns) <
+                   count_outages(original, subjects, when.from_ns, when.to_ns);
+        run_free(run);
+    }
+    scenario_close(&changed);
+    variant_close(&repair.variant);
+    text_close(&key);
+    return ends;
+}
+
+/* Returns when to repair a problem that began at `since_ns`, and when the outage ended without that
+ * repair. An outage that never ended is repaired after the scenario's last fault. */
+static struct interval time_for_repair(const struct explain *explain, uint64_t since_ns)
+{
+    for (struct outage one = {0}; outage_next(explain->run->measures, OUTAGES_OF(LEADER), &one);)
+        if (one.ending != ENDED_NEVER && one.to_ns > since_ns)
+            return (struct interval){max_u64(since_ns, one.from_ns) + 1, one.to_ns};
+    return (struct interval){max_u64(since_ns + 1, explain->run->duration_ns), NS_MAX};
+}
 
 /* Returns the quorum loss that needs an operator, or NULL. An outage that ended by itself within a
  * few timeouts needs none. */
@@ -56,7 +123,10 @@ static void add_hung_disk_advice(const struct explain *explain, struct recovery_
 {
     uint32_t outage_index = worst_outage_index(explain);
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
-    if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2)
+    if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2 ||
+        !repair_ends_outage(
+            explain, &former->hung, OUTAGES_OF(LEADER),
+            time_for_repair(explain, explain->page.episodes[outage_index].begin_ns)))
         return;
     struct text *text = add_recovery_step(advice, RECOVERY_START, "disks");
     text_add(text, "Fix the disks of ");
@@ -95,6 +165,42 @@ static bool are_too_few_voters_up(const struct no_quorum *missing)
     return count_common(voters, &missing->up) <= raft_set_count(voters) / 2;
 }
 
+/* Returns true if a leader is elected once `nodes` are back. Unless they only need to be started,
+ * their links to the remaining voters are repaired too. */
+static bool return_restores_leader(const struct explain *explain, const struct no_quorum *missing,
+                                   struct raft_set nodes, bool only_start)
+{
+    if (!only_start)
+        set_add_all(&nodes, &missing->most);
+    return repair_ends_outage(explain, &nodes, OUTAGES_OF(LEADER),
+                              time_for_repair(explain, missing->since_ns));
+}
+
+/* Returns how many of the `absent` voters must return, whichever they are, or 0 if even all of them
+ * are not enough. Simulates every choice of the fewest that complete a quorum. */
+static uint32_t count_voters_to_return(const struct explain *explain,
+                                       const struct no_quorum *missing,
+                                       const struct raft_set *absent, bool only_start)
+{
+    enum { CHOICES_MAX = 5 };
+    uint32_t count = raft_set_count(absent);
+    uint32_t fewest =
+        raft_set_count(&missing->members.voters) / 2 + 1 - raft_set_count(&missing->most);
+    bool enough = fewest < count && count <= CHOICES_MAX;
+    for (uint32_t choice = 0; enough && choice < 1U << count; choice++) {
+        struct raft_set nodes = {0};
+        for (uint32_t id = 0, bits = choice; (id = raft_set_next(absent, id)); bits >>= 1)
+            if (bits & 1)
+                raft_set_add(&nodes, id);
+        enough = raft_set_count(&nodes) != fewest ||
+                 return_restores_leader(explain, missing, nodes, only_start);
+    }
+    if (enough)
+        return fewest;
+    return fewest <= count && return_restores_leader(explain, missing, *absent, only_start) ? count
+                                                                                            : 0;
+}
+
 /* Adds advice for an operator on regaining a quorum when voters are down, cut off or wiped. */
 static void add_absent_voter_advice(const struct explain *explain, const struct no_quorum *missing,
                                     struct recovery_steps *advice)
@@ -109,7 +215,7 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
     struct text names = {0}, erased_names = {0};
     names_text(explain, &absent, &names);
     names_text(explain, &erased, &erased_names);
-    const struct trouble trouble = {
+    struct trouble trouble = {
         .system = system,
         .version = dash ? dash + 1 : "",
         .is_simulated = true,
@@ -125,6 +231,12 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
         .majority = is_over                                          ? MAJORITY_UNKNOWN
                     : are_too_few_voters_up(missing) && missing->hub ? MAJORITY_LOST
                                                                      : MAJORITY_MISSING};
+    trouble.enough =
+        count_voters_to_return(explain, missing, &absent, trouble.absence == ABSENT_DOWN);
+    if (!trouble.enough && trouble.absence == ABSENT_DOWN) {
+        trouble.absence = ABSENT_DOWN_AND_CUT_OFF;
+        trouble.enough = count_voters_to_return(explain, missing, &absent, false);
+    }
     add_cluster_recovery_steps(advice, &trouble);
     text_close(&erased_names);
     text_close(&names);
@@ -220,6 +332,20 @@ static struct offline find_offline_partitions(const struct explain *explain)
     return offline;
 }
 
+/* Returns true if an offline partition gets a leader once these replicas are back. The voters are
+ * repaired too, because the steps for the quorum come first. */
+static bool return_restores_partition(const struct explain *explain, struct raft_set replicas)
+{
+    uint64_t end_ns = explain->run->duration_ns;
+    struct raft_set voters = explain->cluster->members.voters;
+    extract_erased_nodes(explain, end_ns, &voters);
+    if (!current_quorum_loss(explain))
+        voters = running_nodes(explain, voters);
+    set_add_all(&replicas, &voters);
+    return repair_ends_outage(explain, &replicas, OUTAGES_OF(PARTITION),
+                              (struct interval){end_ns, NS_MAX});
+}
+
 /* Adds advice for an operator on getting leaders for the offline partitions, if there are any. */
 static void add_offline_partition_advice(const struct explain *explain,
                                          struct recovery_steps *advice)
@@ -260,6 +386,8 @@ static void add_offline_partition_advice(const struct explain *explain,
         evidence.topic = scenario->topic_names[topic];
         evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
     }
+    evidence.unconfirmed =
+        evidence.in_sync_count && !return_restores_partition(explain, offline.eligible);
     add_partition_recovery_steps(advice, &evidence);
     text_close(&names);
     text_close(&in_sync);

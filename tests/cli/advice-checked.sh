@@ -1,0 +1,67 @@
+# Tests that `explain` advises only what a simulation supports: the reported harm shrinks, the faults hit the same
+# roles, a layout survives in every zone, and a recovery step restores a leader.
+. tests/cli/lib/claims.sh
+
+# Explains a scenario as JSON. Arguments: preset, cluster keys, timeline entries, flags.
+explain_json()
+{
+    plan s '{"duration": "70s", "cluster": {'"$2"', "raft": {"preset": "'"$1"'"}}, "disk": {"fsync": "3ms"},
+        "network": {"transport": "tcp", "rtt": "3ms"}, "clients": [{"propose": {"every": "1s"}}], "timeline": ['"$3"']}'
+    "$program" explain "$folder/s.json" --runs 6 --jobs 1 --format json "${@:4}" >"$folder/out"
+}
+# Checks a jq condition, in which `fixes` is the advised fixes and `step` the step that brings voters back.
+claim()
+{
+    holds "$1" jq -en 'def fixes: [.advice[] | select(.helps)]; def step: .recovery[] | select(.what == "return").text;
+        input | '"$2" "$folder/out"
+}
+n1_leads='{"at": "1ms", "do": "campaign", "node": "n1"}'
+
+any_server='clients[0]={"propose": {"every": "1s", "ask": "any"}, "timeout": "3s"}'
+explain_json consul '"nodes": 3' "$n1_leads"', {"at": "12s", "do": "block-dial", "to": "n1", "by": "firewall"},
+    {"at": "12s", "do": "reset-connection", "to": "n1"}' --set "$any_server"
+claim "many short client outages under one leader are traced to the network" \
+    '.harms[0].name == "client-outage" and .necessary != [] and (fixes[0].does | startswith("Fix the network"))'
+explain_json etcd-3.6 '"nodes": 3' '{"at": "8s", "do": "crash", "node": "leader"}' --set "$any_server"
+claim "no timeout is advised for a client that keeps asking a dead server" \
+    '.harms[0].name == "client-outage" and (fixes | all(.does | contains("timeout") | not))'
+
+explain_json paper '"nodes": 5, "overrides": {"n4": {"election_timeout": ["90ms", "95ms"]}}' \
+    '{"at": "1ms", "do": "set-timeout", "node": "n2", "to": "250ms"}, {"at": "3s", "do": "crash", "node": "n4"}' \
+    --set duration=6s --set 'expect={"outage.total_ms": "<= 50ms"}'
+claim "timers that only make the crash miss the leader are not advised" \
+    '.advice | map(select(.does | contains("same timers"))) | length > 0 and all((.helps or .same_faults) | not)'
+explain_json tikv '"nodes": 3' '{"at": "22s", "do": "disk-stall", "node": "leader"}'
+claim "nor is a timeout so long that the fault finds no leader" \
+    '.advice | map(select(.does | startswith("Lengthen"))) | any(.same_faults | not) and all(.helps | not)'
+
+explain_json etcd-3.6 '"nodes": 4, "zones": ["east", "west"]' '{"at": "9s", "do": "crash", "node": "zone:west"}'
+claim "four voters at two sites need a fifth, since moving one leaves a site with half" \
+    'fixes | (.[0].does | startswith("Run 5 voters")) and all(.does | startswith("Move") | not)'
+explain_json etcd-3.6 '"nodes": 6, "zones": ["east", "west"]' '{"at": "9s", "do": "crash", "node": "zone:west"}'
+claim "of six voters, each site gives up one" \
+    'fixes[0].set | map(select(startswith("cluster.zones.")) | split("=")[1] | fromjson | length) == [2, 2]'
+for fault in '"crash", "node": "zone:east"' '"partition", "sides": [["zone:east"], ["others"]]' \
+    '"cut", "from": "zone:east", "both": true'; do
+    explain_json etcd-3.6 '"nodes": 4, "voters": 2, "zones": {"east": ["n1"], "north": ["n2"], "west": ["n3", "n4"]}' \
+        "$n1_leads"', {"at": "9s", "do": '"$fault}"
+    claim "voters that do not survive a ${fault%%,*} of another zone are not advised" \
+        '.advice | any((.does | startswith("Promote")) and .fatal_zone == "zone west" and (.helps | not))'
+done
+
+explain_json nomad '"nodes": 3' "$n1_leads"', {"at": "10s", "do": "crash", "node": "n3"}, {"at": "12s", "do": "stop", "node": "n2"}' \
+    --set cluster.raft.stop_leaves=true
+claim "a server whose removal the survivor has stored is not worth starting" 'step | startswith("Start n3 again")'
+down='{"at": "10s", "do": "crash", "node": ["n2", "n3"]}'
+explain_json etcd-3.6 '"nodes": 3' "$down"
+claim "either of two crashed voters restores the quorum" 'step | startswith("Start at least one of n2 and n3")'
+explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "11s", "do": "isolate", "node": "n2"}'
+claim "  but not if one is also cut off" 'step | startswith("Start n2 and n3")'
+explain_json etcd-3.6 '"nodes": 2' '{"at": "10s", "do": "crash", "node": "n2"}, {"at": "11s", "do": "isolate", "node": "n2"}'
+claim "a voter that is down and cut off needs both repairs" 'step | startswith("Start and reconnect n2")'
+explain_json etcd-3.6 '"nodes": 3' "$down" --set network.loss=1
+claim "a step that fails in the simulation is not given" 'step | contains("did not restore a leader")'
+
+explain_json etcd-3.6 '"nodes": 3' '{"at": "9s", "do": "crash", "node": "leader"}, {"when": {"record": "became_leader", "count": 9}, "do": "crash", "node": "n1"}'
+claim "a run whose fault never fired is not called fine" \
+    '.harms[0].name == "fault-not-fired" and (.advice_words | map(.what) == ["scenario"])'
