@@ -11,8 +11,8 @@
  * length only says how long the run waited. */
 static const struct {
     enum gauge gauge;
-    const char *name; /* NULL if the gauge that is shown has a name of its own */
     enum gauge shown; /* set if users see a time in place of the count */
+    const char *name; /* NULL if the gauge that is shown has a name of its own */
 } harm_gauges[HARM_COUNT + 1] = {
     [HARM_safety] = {GAUGE_COUNT, .name = "the number of broken rules"},
     [HARM_data_lost] = {GAUGE_COUNT, .name = "the number of lost acknowledged writes"},
