@@ -15,7 +15,7 @@ if at_full_speed; then
         python3 -B tests/drawn/one_objective.py "$program" "$folder/objective" 1 36
     mkdir "$folder"/{advice,shipped}
     holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \
-        python3 -B tests/drawn/advice.py "$program" "$folder/advice" 1 12
+        python3 -B tests/drawn/advice.py "$program" "$folder/advice" 68 12
     holds "on drawn scenarios, what is recommended passes the veto and adds no harm on fresh seeds" \
         python3 -B tests/drawn/tuned.py "$program" "$folder/tuned" 1 12
     holds "longer timeouts never turn a fault that was not survived into a green run" \

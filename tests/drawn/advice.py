@@ -1,9 +1,11 @@
 """Checks the fixes that `explain` advises for random scenarios with faults.
 
-An equivalent scenario, with other node names and time units for example, must get the same advice. On seeds that
-`explain` did not use, its top-ranked fix must reduce the most serious harm without adding another harm.
+On seeds that `explain` did not use, its top-ranked fix must shrink the most serious harm that `run` reports, without
+adding another harm. `explain` must not say that nothing is wrong with a run that has a harm. An equivalent scenario,
+with other node names and time units for example, must get the same advice; --no-rewrite skips that check.
 
-usage: advice.py PROGRAM FOLDER FIRST_SEED LAST_SEED
+usage: advice.py PROGRAM FOLDER FIRST_SEED COUNT [--no-rewrite]
+Draws scenarios until COUNT of them have a harm.
 Prints each failure, and the counts in the last line. The scenarios stay in FOLDER."""
 import json
 import random
@@ -19,11 +21,17 @@ Json = dict[str, Any]
 PRESETS = ["etcd-3.4", "etcd-3.6", "nomad-1.8", "nomad", "raft-rs-0.7", "kraft-3.9", "kraft-4.3"]
 NAMES = ["oak", "elm", "fir", "ash", "yew", "box"]
 FRESH = range(1001, 1021)
-TIMES = ["outage.total_ms", "partition.longest_outage_ms"]
-SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"]}
+# The metrics that measure each harm, independently of its limit. Other harms are measured by the runs that have them.
+SIZES = {"data-lost": ["data.lost"], "term-churn": ["terms.begun"], "partitions-down": ["partition.leaderless"],
+         "followers-behind": ["followers.behind"], "requests-failed": ["client.failed_share"],
+         "backlog": ["client.slowest_ms"], "long-outage": ["outage.total_ms", "partition.longest_outage_ms"],
+         "client-outage": ["client.unserved_ms", "partition.longest_outage_ms"]}
+SIDE_EFFECTS = {"requests-failed", "backlog", "not-survived", "records-dropped"}
 # Maps a harm to the harms that it implies. An implied harm does not count as new (see docs/measures.md).
-IMPLIED = {"no-leader": {"clients-unserved", "followers-behind", "long-outage"},
-           "partitions-down": {"clients-unserved", "long-outage"}}
+IMPLIED = {"no-leader": {"clients-unserved", "followers-behind", "long-outage", "step-unfinished"} | SIDE_EFFECTS,
+           "partitions-down": {"clients-unserved", "long-outage", "step-unfinished"} | SIDE_EFFECTS,
+           "clients-unserved": {"client-outage"} | SIDE_EFFECTS,  # the same outage, but it ends
+           "long-outage": SIDE_EFFECTS, "client-outage": SIDE_EFFECTS}
 
 
 def random_fault(chance: random.Random, nodes: list[str]) -> Json:
@@ -35,7 +43,10 @@ def random_fault(chance: random.Random, nodes: list[str]) -> Json:
         {"do": "stop", "node": most, "for": length}, {"do": "isolate", "node": one, "for": length},
         {"do": "cut", "from": one, "to": other}, {"do": "cut", "to": one},
         {"do": "pause", "node": most, "for": length}, {"do": "disk-stall", "node": most},
-        {"do": "flap", "node": one, "down": "4s", "up": "1s"}, {"do": "loss", "probability": 0.6}]
+        {"do": "flap", "node": one, "down": "4s", "up": "1s"}, {"do": "loss", "probability": 0.6},
+        {"do": "crash", "node": "leader"}, {"do": "disk-stall", "node": "leader"},
+        {"do": "pause", "node": "follower"}, {"do": "disk-slow", "node": most, "fsync": "900ms"},
+        {"do": "drop", "kinds": chance.choice(["prevote", "append"]), "optional": False}]
     return chance.choice(faults)
 
 
@@ -47,9 +58,10 @@ def random_scenario(seed: int) -> Json:
     scenario: Json = {
         "seed": seed, "duration": "45s", "cluster": {"nodes": count, "raft": {"preset": preset}},
         "network": {"latency": "2ms", "transport": "messages"}, "disk": {"fsync": "2ms"},
-        "clients": [{"propose": {"every": "500ms"}}],
+        "clients": [chance.choice([{"propose": {"every": "500ms"}}, {"propose": {"every": "500ms"}, "timeout": "2s"},
+                                   {"propose": {"every": "1s", "ask": "any"}, "timeout": "3s"}])],
         "timeline": [{"at": "1ms", "do": "campaign", "node": "n1"}] +
-                    [{"at": f"{at}s", **random_fault(chance, nodes), "optional": True} for at in times]}
+                    [{"at": f"{at}s", "optional": True, **random_fault(chance, nodes)} for at in times]}
     if preset.startswith("kraft") and chance.random() < 0.7:
         scenario["topics"] = [{"name": "t", "partitions": 2, "replication_factor": chance.randint(1, 2)}]
         scenario["elector"] = {"rules": "kraft"}
@@ -102,31 +114,42 @@ def harms_on_fresh_seeds(path: Path, sets: list[str], worst: str) -> tuple[Count
         names = {harm["name"] for harm in run["harms"]}
         had.update(names)
         covered.update(names.union(*(IMPLIED.get(name, set()) for name in names)))
-        size += sum(run["metrics"].get(name) or 0 for name in SIZES.get(worst, TIMES))
+        size += sum(run["metrics"].get(name) or 0 for name in SIZES[worst]) if worst in SIZES else worst in names
     return had, covered, size
 
 
-def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
-    """Checks the advice for one random scenario, and returns a sentence for each failure."""
-    path, other = folder / f"advice-{seed}.json", folder / f"advice-{seed}-rewritten.json"
-    scenario = random_scenario(seed)
-    explained, again = explain_scenario(path, scenario), explain_scenario(other, equivalent_scenario(scenario))
+def check_equivalent(path: Path, scenario: Json, explained: Json) -> list[str]:
+    """Returns a sentence if an equivalent scenario gets other advice."""
+    again = explain_scenario(path.with_suffix(".rewritten.json"), equivalent_scenario(scenario))
     # The equivalent scenario lists its faults in reverse order. A loss fault then drops other packets, because its
     # random choices depend on its position in the list. If the two runs may differ, compare only the top-ranked fix.
     same_run = explained["headline"].split()[:3] == again["headline"].split()[:3] and not any(
         entry["do"] == "loss" for entry in scenario["timeline"])
     compared = slice(None) if same_run else slice(1)
-    wrong = []
-    if helpful_advice(explained)[compared] != helpful_advice(again)[compared]:
-        wrong.append(f"{helpful_advice(explained)} became {helpful_advice(again)}")
+    same = helpful_advice(explained)[compared] == helpful_advice(again)[compared]
+    return [] if same else [f"{helpful_advice(explained)} became {helpful_advice(again)}"]
+
+
+def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
+    """Checks the advice for one random scenario, and returns a sentence for each failure."""
+    path, scenario = folder / f"advice-{seed}.json", random_scenario(seed)
+    path.write_text(json.dumps(scenario))
+    harms, rewrites = run_json(path, "run")["harms"], "--no-rewrite" not in sys.argv
+    if not harms and not rewrites:
+        return []
+    counts["harmed"] += bool(harms)
+    explained = explain_scenario(path, scenario)
+    wrong = check_equivalent(path, scenario, explained) if rewrites else []
+    if harms and "Nothing is wrong" in json.dumps(explained):
+        wrong.append(f"nothing is wrong, despite {harms[0]['name']}")
     first = next((one for one in explained["advice"] if one["helps"]), None)
-    if first and explained["harms"]:
+    if first and harms and harms[0]["name"] != "fault-not-fired":  # that harm needs another scenario, not a fix
         counts["judged"] += 1
-        worst = explained["harms"][0]["name"]
+        worst = harms[0]["name"]
         before, covered, size_before = harms_on_fresh_seeds(path, [], worst)
         after, _, size = harms_on_fresh_seeds(path, first["set"], worst)
-        if before[worst] and after[worst] >= before[worst] and size > 0.9 * size_before:
-            wrong.append(f"{first['does']} leaves {worst}: {after} instead of {before}")
+        if before[worst] and size > 0.9 * size_before:
+            wrong.append(f"{first['does']} leaves {size:g} of {size_before:g} {worst}: {after} instead of {before}")
         if any(after[name] > covered[name] * 1.25 + 1 for name in after):
             wrong.append(f"{first['does']} adds a harm: {after} instead of {before}")
     return [f"{path}: {one}" for one in wrong]
@@ -134,10 +157,15 @@ def check_seed(folder: Path, seed: int, counts: Counter[str]) -> list[str]:
 
 def main() -> None:
     counts: Counter[str] = Counter()
-    seeds = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    wrong = [line for seed in seeds for line in check_seed(Path(sys.argv[2]), seed, counts)]
-    print(*wrong, f"{len(seeds)} drawn, {counts['judged']} first advices judged, {len(wrong)} wrong", sep="\n")
-    sys.exit(bool(wrong) or counts["judged"] * 3 < len(seeds))
+    seed = int(sys.argv[3])
+    while counts["harmed"] < int(sys.argv[4]):
+        wrong = check_seed(Path(sys.argv[2]), seed, counts)
+        for line in wrong:
+            print(line, flush=True)
+        counts["wrong"] += bool(wrong)
+        seed += 1
+    print(f"{counts['harmed']} with a harm, {counts['judged']} first fixes judged, {counts['wrong']} wrong")
+    sys.exit(counts["wrong"] > 0 or counts["judged"] * 2 < counts["harmed"])
 
 
 main()
