@@ -189,6 +189,20 @@ static enum topic topic_of(const char *text)
     return topic;
 }
 
+/* Ignores names, such as service=campaign-api or /jobs/candidates. */
+static bool mentions_election(const char *text)
+{
+    for (const char *const *phrase = election_phrases; *phrase; phrase++)
+        for (const char *at = text; (at = strstr(at, *phrase)) != NULL; at++) {
+            const char *word = at;
+            while (word > text && word[-1] != ' ' && word[-1] != '"')
+                word--;
+            if (word + strcspn(word, "=/_-") >= at + strcspn(at, " \"("))
+                return true;
+        }
+    return false;
+}
+
 static bool is_routine_warning(const char *text)
 {
     for (size_t i = 0; i < log_format_count(); i++)
@@ -477,7 +491,7 @@ bool warning_table_add_unrecognised(struct warning_table *table, const struct de
     const char *text = entry->line + strspn(entry->line, " \t");
     struct level_mark mark = line->mark;
     bool is_about_election =
-        !line->is_recognised && contains_any(text, election_phrases) && !is_routine_warning(text);
+        !line->is_recognised && mentions_election(text) && !is_routine_warning(text);
     bool is_notable = is_about_election || (line->reason && !line->is_recognised);
     if ((mark.level == LEVEL_INFO && !is_notable) ||
         (mark.level && (line->is_recognised || line->is_outside))) {

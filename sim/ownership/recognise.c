@@ -298,10 +298,21 @@ static bool belongs_to_page(const char *folder, const char *path)
     return belongs;
 }
 
+static bool has_baseline(const char *path)
+{
+    struct text baseline = {0};
+    text_add(&baseline, "%.*s.baseline", (int)(strlen(path) - strlen(".json")), path);
+    bool exists = access(text_of(&baseline), F_OK) == 0;
+    text_close(&baseline);
+    return exists;
+}
+
 bool is_raftsim_output(const char *folder, const char *path, const cJSON *root)
 {
-    if (cJSON_IsObject(json_member(root, "cluster")))
-        return belongs_to_page(folder, path);
+    /* In the results of the standard faults, "cluster" is a list. */
+    const cJSON *cluster = json_member(root, "cluster");
+    if (cluster && !cJSON_IsArray(cluster))
+        return belongs_to_page(folder, path) && !has_baseline(path);
     /* A file that stdout is redirected to may still be empty. */
     const char *schema = cJSON_GetStringValue(json_member(root, "schema"));
     return (schema && starts_with(schema, "raftsim-")) || begins_like_raftsim_output(path) ||

@@ -17,6 +17,8 @@ plan offsets '{"duration": "60s", "network": {"transport": "tcp", "latency": "1m
     "clients": [{"produce": {"topic": "t", "every": "500ms", "from": "8s"}}, {"consume": {"topic": "t", "group": "g"}}]}'
 gate=("$program" compare "$folder/offsets.json" --strict --runs 12)
 expect "a harm that no metric measures stops a gate when it grows" 1 "${gate[@]}" --set 'timeline[0].for=16s'
+expect "  even if an unrelated outage gets shorter" 1 "${gate[@]}" --set 'timeline[0].for=16s' --set 'timeline[1].for=600ms' \
+    --both 'timeline[1]={"at": "50s", "do": "pause", "node": "leader", "for": "900ms"}'
 expect "  and when it is new" 1 "${gate[@]}" --both 'topics[1].replication_factor=3' --set 'topics[1].replication_factor=2'
 
 expect "  and when a second, shorter instance grows" 1 "${gate[@]}" --set 'timeline[1].for=12s' --both duration=90s \

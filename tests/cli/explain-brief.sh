@@ -53,7 +53,7 @@ explain_timeline()
 }
 explain_timeline '{"at": "4s", "do": "crash", "node": "leader", "for": "4s"}, {"at": "23.7s", "do": "crash", "node": "leader"}'
 tells "an outage that outlasts the duration counts in full" "lost its leader twice, for a total of 2.63 s"
-run_explain s.json --set 'expected_harms=["no-leader"]'
+run_explain s.json --set 'expect={"failover_ms": "== null"}'
 tells "a short outage that the run cuts off is shown" "NO LEADER AT THE END" "The run ended at 24.000 s"
 explain_timeline '{"at": "4s", "do": "isolate", "node": "follower"}'
 tells "a follower's failed campaigns are shown instead of the first election" "FAILED CAMPAIGNS"

@@ -21,13 +21,16 @@ bool variant_read(struct scenario *variant, const char *file, const char *text,
     if (!text) {
         bool read = scenario_read(variant, file, changes, error);
         return expectations_check(variant, error) && read &&
+               expectations_check_shares(variant, error) &&
                (overrides_until(changes) || objectives_check_measurable(variant, error));
     }
     struct json json;
     *variant = (struct scenario){0};
     bool ok = json_open(&json, file, text, strlen(text), error) &&
               (!changes || settings_apply_and_read(&json, changes, error)) &&
-              scenario_build(variant, file, json.root, error) && expectations_check(variant, error);
+              scenario_build(variant, file, json.root, error) &&
+              expectations_check(variant, error) &&
+              (!changes || expectations_check_shares(variant, error));
     json_close(&json);
     return ok;
 }

@@ -46,19 +46,25 @@ static bool exceeds_by_fraction(float amount, float other, double tolerance)
     return (double)amount > (double)other + tolerance * fabs((double)other);
 }
 
-/* Returns which run has more of a harm, by over this fraction: 0, 1 or NEITHER. Its metric and its
- * size complement each other, as the longest outage and the total do. */
+/* Returns by how much B's amount exceeds A's, or 0 if they differ by at most this fraction. */
+static float rise_beyond(float before, float after, double fraction)
+{
+    return exceeds_by_fraction(after, before, fraction) ||
+                   exceeds_by_fraction(before, after, fraction)
+               ? after - before
+               : 0;
+}
+
+/* Returns which run has more of a harm, by over this fraction: 0, 1 or NEITHER. Of its metric and
+ * its size, one is the longest outage and the other the total. The larger change decides. */
 static int run_with_more(const struct pair *pair, enum harm_id id, double fraction)
 {
-    const struct harm_amount amounts[2] = {pair->accounts[0]->amounts[id],
-                                           pair->accounts[1]->amounts[id]};
-    for (int side = 0; side < 2; side++)
-        if (exceeds_by_fraction(amounts[side].metric, amounts[!side].metric, fraction))
-            return side;
-    for (int side = 0; side < 2; side++)
-        if (exceeds_by_fraction(amounts[side].size, amounts[!side].size, fraction))
-            return side;
-    return NEITHER;
+    const struct harm_amount *a = &pair->accounts[0]->amounts[id],
+                             *b = &pair->accounts[1]->amounts[id];
+    float rise = rise_beyond(a->metric, b->metric, fraction);
+    if (a->size > 0 && b->size > 0)
+        rise += rise_beyond(a->size, b->size, fraction);
+    return rise > 0 ? 1 : rise < 0 ? 0 : NEITHER;
 }
 
 /* Returns which run is worse when only one run reports the harm: 0 for the original scenario, 1 for

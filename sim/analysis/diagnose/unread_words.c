@@ -97,13 +97,16 @@ static const struct unrecognised *find_errors_against_obstacle(const struct inci
 
 /* Returns true if the group's lines go on after the last election, and nothing shows that their
  * cause has passed. An error has passed once its writer has been free of it for longer than it
- * lasted. A crash or a change of role is logged only once, so silence after it shows nothing. */
+ * lasted, or for REPEAT_NS and two of its usual gaps. A crash or a change of role is logged only
+ * once, so silence after it shows nothing. */
 static bool is_unresolved(const struct incident *incident, const struct unrecognised *group)
 {
     const struct end *end = &incident->end;
     const uint64_t lasted_ns = group->last_ns - group->first.at_ns;
-    const uint64_t quiet_ns = persistence_threshold_ns(incident) +
-                              (group->has_later_lines ? lasted_ns : min_u64(lasted_ns, REPEAT_NS));
+    const uint64_t gap_ns = lasted_ns / (max_u64(group->count, 2) - 1);
+    const uint64_t quiet_ns =
+        persistence_threshold_ns(incident) +
+        (group->has_later_lines ? lasted_ns : min_u64(lasted_ns, max_u64(REPEAT_NS, 2 * gap_ns)));
     for (size_t i = 0; i < group->writer_count; i++) {
         const struct line_writer *writer = &group->writers[i];
         const struct member_state *state = member_state_of(end, incident->logs, writer->node);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "sim/analysis/baseline/baseline.h"
+#include "sim/analysis/batch/checks.h"
 #include "sim/analysis/compare/report.h"
 #include "sim/analysis/suite/parts.h"
 #include "sim/show/light.h"
@@ -67,14 +68,25 @@ static void report_unexpected_harm(const struct added_runs *added, enum harm_id 
         add_failure_once_per_kind(added, SUITE_HARM, harm_at(id)->name, seed);
 }
 
+/* Returns the checks that the baseline's scenario has too, a bit each. */
+static uint64_t saved_checks(const struct added_runs *added)
+{
+    const struct expectations *now = &added->side->plan->expect,
+                              *saved = &added->one->baseline->saved.expect;
+    uint64_t checks = 0;
+    for (uint32_t i = 0; i < now->count; i++)
+        for (uint32_t j = 0; j < saved->count; j++)
+            checks |= (uint64_t)same_expectation(&now->items[i], &saved->items[j]) << missed_bit(i);
+    return checks;
+}
+
 /* Reports the failed checks and new harms of one added seed. A scenario without a sweep promises
  * its checks only for its own "seed", so its failed checks are ignored here. */
 static void report_added_seed(const struct added_runs *added, uint64_t seed)
 {
     const struct suite_case *one = added->one;
     const struct run_account *now = &added->side->facts[seed - added->runs->first].account;
-    uint64_t excused =
-        one->baseline && one->baseline->saved.expect.count ? now->gone : 0; /* see gone.c */
+    uint64_t excused = one->baseline ? now->gone & saved_checks(added) : 0; /* see gone.c */
     uint64_t failed = now->missed & ~excused;
     if (failed && one->seeds)
         add_failure_once_per_kind(added, SUITE_EXPECTATION,

@@ -75,20 +75,20 @@ static const struct exit_row exits[] = {
 static const struct usage usage = {
     .command = "tune",
     .operands = "FILE",
-    .help =
-        "Recommends an election timeout and a heartbeat interval for a scenario's network and "
-        "disks. For each timeout that it tries, it measures the failover time and the rate of "
-        "needless elections, which replace a healthy leader. A setting qualifies if needless "
-        "elections are as rare as --spurious requires, and the leader survives the pause given "
-        "by --stall. Settings "
-        "whose failover p99 is within 25 % of the best count as equally good. If the current "
-        "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
-        "timeout. It never "
-        "recommends a setting that it saw miss an objective, causes a new problem or is below the "
-        "system's minimum. It "
-        "recommends a shorter timeout only if you have measured the scenario's delays, and "
-        "never one that causes more than one needless election per month, unless an objective "
-        "allows that.",
+    .help = "Recommends an election timeout and a heartbeat interval for a scenario's network and "
+            "disks. For each timeout that it tries, it measures the failover time and the rate of "
+            "needless elections, which replace a healthy leader. A setting qualifies if needless "
+            "elections are as rare as --spurious requires, and the leader survives the pause given "
+            "by --stall. Settings "
+            "whose failover p99 is within 25 % of the best count as equally good. If the current "
+            "setting is one of them, raftsim keeps it; otherwise it picks the one with the longest "
+            "timeout. It never "
+            "recommends a setting that misses an objective in its runs, causes a new problem or is "
+            "below the "
+            "system's minimum. It "
+            "recommends a shorter timeout only if you have measured the scenario's delays, and "
+            "never one that causes more than one needless election per month, unless an objective "
+            "allows that.",
     .examples = "example: raftsim tune scenarios/wan-five-regions.json\n"
                 "         raftsim tune mine.json --stall 1s --spurious 24h --budget 60s\n",
     .exits = exits,

@@ -153,6 +153,10 @@ static const struct log_program programs[] = {
 };
 
 static const char *const routine[] = {
+    "Check is now critical",
+    "Check is now warning",
+    "Check socket connection failed",
+    "Check missed TTL",
     "mTLS is not configured",
     "no enabled schedulers",
     "Bootstrap mode enabled",

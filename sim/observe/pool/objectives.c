@@ -18,7 +18,8 @@ bool stored_objectives_change(struct columns *columns, struct scenario *scenario
     if (!flags.count)
         return true;
     struct scenario *copy = columns->stored = allocate(1, sizeof *copy);
-    if (!scenario_change(copy, scenario, &flags, error) || !expectations_check(copy, error))
+    if (!scenario_change(copy, scenario, &flags, error) || !expectations_check(copy, error) ||
+        !expectations_check_shares(copy, error))
         return false;
     const struct expectations changed = copy->objectives;
     copy->objectives = scenario->objectives;

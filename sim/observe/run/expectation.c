@@ -128,11 +128,6 @@ static bool validate_bound_units(const struct scenario *scenario,
             return refuse_at(error, scenario, &expectation->place,
                              "%s is not a fraction: expected a bound such as \"<= %s\", got \"%s\"",
                              expectation->text, time ? "500ms" : "3", bound->text);
-        if (unit == UNIT_FRACTION && !bound->time && (bound->number > 1 || bound->number < 0))
-            return refuse_at(
-                error, scenario, &expectation->place,
-                "%s is a fraction from 0 to 1: expected a bound such as \"<= 5%%\", got \"%s\"",
-                expectation->text, bound->text);
         if (bound->time == time || (bound->number <= 0 && bound->number >= 0))
             continue;
         return refuse_at(error, scenario, &expectation->place,
@@ -385,4 +380,32 @@ bool expectations_check(struct scenario *scenario, struct error *error)
             if (!validate_expectation(scenario, lists[k], &lists[k]->items[i], &one))
                 error_list_add(errors, &lists[k]->items[i].place, &one, error);
     return errors->count == 0;
+}
+
+static bool check_shares_in(const struct scenario *scenario, const struct expectations *list,
+                            struct error *error)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        const struct expectation *one = &list->items[i];
+        struct metric_ref ref;
+        const char *statistic;
+        if (one->word || !expectation_resolve(one, &ref, &statistic) ||
+            ref.metric->unit != UNIT_FRACTION || (statistic && strcmp(statistic, "count") == 0))
+            continue;
+        for (const struct bound *bound = one->bounds; bound < one->bounds + one->bound_count;
+             bound++)
+            if (bound->number > 1 || bound->number < 0)
+                return refuse_at(
+                    error, scenario, &one->place,
+                    "%s is a fraction from 0 to 1: expected a bound such as \"<= 5%%\", got \"%s\"",
+                    one->text, bound->text);
+    }
+    return true;
+}
+
+bool expectations_check_shares(const struct scenario *scenario, struct error *error)
+{
+    return check_shares_in(scenario, &scenario->objectives, error) &&
+           check_shares_in(scenario, &scenario->expect, error) &&
+           check_shares_in(scenario, &scenario->sweep_expect, error);
 }

@@ -140,6 +140,7 @@ def check_doubt_about_leader() -> None:
             ("warnings that last until the end", failures(200, 230, 260, 290, level="W"), True),
             ("errors in several wordings", failures(298) + [etcd_line(299, "E", "gate: gave up")], True),
             ("a campaign in unknown words", [etcd_line(50, "I", "raft: a1 is now a candidate")], True),
+            ("a name that mentions a campaign", [etcd_line(50, "I", "gate: added key=campaign-7")], False),
             ("errors that ended long ago", failures(20, 25, 30), False),
             ("one error", failures(299), False)]:
         ran = run_diagnose({"m1.log": LEADS + lines + [etcd_line(300, "I", "store: compacted")]}, "--format", "json")
