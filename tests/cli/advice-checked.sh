@@ -48,6 +48,23 @@ for fault in '"crash", "node": "zone:east"' '"partition", "sides": [["zone:east"
     claim "voters that do not survive a ${fault%%,*} of another zone are not advised" \
         '.advice | any((.does | startswith("Promote")) and .fatal_zone == "zone west" and (.helps | not))'
 done
+explain_json etcd-3.6 '"nodes": 6, "voters": 3, "zones": {"east": ["n1", "n2"], "west": ["n3", "n4", "n5", "n6"]}' \
+    "$n1_leads"', {"at": "9s", "do": "crash", "node": "n1"}, {"at": "9.1s", "do": "crash", "node": "n2"}'
+claim "  nor if the nodes of a zone fail one after the other" \
+    '.advice | any((.does | startswith("Promote")) and .fatal_zone == "zone west" and (.helps | not))'
+for zones in '"east", "north", "west"' '"east"'; do
+    explain_json etcd-3.6 '"nodes": 3, "zones": ['"$zones]" \
+        "$n1_leads"', {"at": "9s", "do": "crash", "node": "n2"}, {"at": "15s", "do": "crash", "node": "n3"}'
+    claim "two separate crashes in $zones call for five voters" 'fixes | any(.does | startswith("Run 5 voters"))'
+done
+topic=(--set 'topics=[{"name": "t", "partitions": 3, "replication_factor": 1}]' --set duration=30s
+    --set 'clients=[{"produce": {"topic": "t", "every": "1s", "from": "5s"}}]')
+explain_json kraft-3.9 '"nodes": 4, "voters": 3, "brokers": ["n4"], "zones": {"east": ["n1", "n2"], "west": ["n3", "n4"]}' \
+    "$n1_leads"', {"at": "9s", "do": "crash", "node": "zone:east"}' "${topic[@]}"
+claim "a zone that already holds all brokers does not rule out a third site" 'fixes | any(.does | contains("third site"))'
+
+"$program" explain scenarios/kraft-snapshot-loop.json --runs 2 --jobs 1 --format json >"$folder/out"
+claim "a snapshot loop is shown as a time" 'fixes[0] | .without_ms != null and .without_ms < .without_before_ms'
 
 explain_json nomad '"nodes": 3' "$n1_leads"', {"at": "10s", "do": "crash", "node": "n3"}, {"at": "12s", "do": "stop", "node": "n2"}' \
     --set cluster.raft.stop_leaves=true
@@ -59,6 +76,21 @@ explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "11s", "do": "isolate", "nod
 claim "  but not if one is also cut off" 'step | startswith("Start n2 and n3")'
 explain_json etcd-3.6 '"nodes": 2' '{"at": "10s", "do": "crash", "node": "n2"}, {"at": "11s", "do": "isolate", "node": "n2"}'
 claim "a voter that is down and cut off needs both repairs" 'step | startswith("Start and reconnect n2")'
+explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "9s", "do": "partition", "sides": [["n1"], ["n2"], ["n3"]]}'
+claim "starting voters does not repair the links between them" 'step | startswith("Start and reconnect")'
+for fault in '"disk-stall"' '"disk-slow", "fsync": "40s"'; do
+    explain_json etcd-3.6 '"nodes": 3' "$down"', {"at": "9s", "node": ["n2", "n3"], "do": '"$fault}"
+    claim "  nor a ${fault%%,*}" 'step | contains("disks need repair too")'
+done
+explain_json kraft-3.9 '"nodes": 3' '{"at": "9s", "do": "isolate", "node": "n3"}, {"at": "10s", "do": "crash", "node": "n3"}' "${topic[@]}"
+claim "starting a broker does not reconnect it" '.recovery[0].text | contains("start n3") and contains("need repair too")'
+six_down='{"at": "9s", "do": "crash", "node": ["n2", "n3", "n4", "n5", "n6", "n7"]}'
+explain_json etcd-3.6 '"nodes": 9' "$six_down"
+claim "of many absent voters, only enough for a quorum are named" 'step | startswith("Start n2 and n3 again")'
+explain_json etcd-3.6 '"nodes": 9' "$six_down"', {"at": "10s", "do": "isolate", "node": ["n2", "n7"]}'
+claim "  and none that is cut off" 'step | startswith("Start n5 and n6 again")'
+"$program" explain "$folder/s.json" --runs 1 --jobs 1 >"$folder/out"
+holds "the output says which steps were not simulated" grep -q "can lose data were not simulated" "$folder/out"
 explain_json etcd-3.6 '"nodes": 3' "$down" --set network.loss=1
 claim "a step that fails in the simulation is not given" 'step | contains("did not restore a leader")'
 

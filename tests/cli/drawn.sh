@@ -14,6 +14,7 @@ if at_full_speed; then
     holds "all commands give the same answer for an objective" \
         python3 -B tests/drawn/one_objective.py "$program" "$folder/objective" 1 36
     mkdir "$folder"/{advice,shipped}
+    # Seed 68 is a regression case: its first advice used to leave nine tenths of the reported client outage.
     holds "advice does not depend on names, order or spelling; on fresh seeds it lowers the harm and adds none" \
         python3 -B tests/drawn/advice.py "$program" "$folder/advice" 68 12
     holds "on drawn scenarios, what is recommended passes the veto and adds no harm on fresh seeds" \

@@ -49,6 +49,8 @@ static void add_sentence(struct text *text, const char *sentence)
 
 /* ---- steps that lose nothing ---- */
 
+static const char repair_too[] = " That alone is not enough: links or disks need repair too.";
+
 /* Adds the recovery step that says to start or reconnect the absent voters. */
 static void add_restore_absent_voters_step(struct recovery_steps *recovery,
                                            const struct trouble *trouble)
@@ -82,7 +84,11 @@ static void add_restore_absent_voters_step(struct recovery_steps *recovery,
     else if (trouble->voters == 1)
         text_add(text, ", because it is the only voter.");
     else
-        text_add(text, ". A quorum is %u of the %u voters.", needed, trouble->voters);
+        text_add(text, ".");
+    if (trouble->needs_repair)
+        text_add(text, "%s", repair_too);
+    if (trouble->is_simulated && trouble->voters != 1)
+        text_add(text, " A quorum is %u of the %u voters.", needed, trouble->voters);
 }
 
 /* Returns true if too few voters still have their data to form a quorum, even if all of them
@@ -404,10 +410,11 @@ void add_partition_recovery_steps(struct recovery_steps *recovery,
                  offline->names, offline->in_sync);
     else if (offline->in_sync_count)
         text_add(add_recovery_step(recovery, RECOVERY_START, "in sync"),
-                 "For %s, first %s %s with %s intact. A clean election needs a replica that was "
+                 "For %s, first %s %s with %s intact.%s A clean election needs a replica that was "
                  "last in sync. %s",
                  offline->names, offline->in_sync_run ? "bring back" : "start", offline->in_sync,
                  offline->in_sync_count == 1 ? "its disk" : "their disks",
+                 offline->needs_repair ? repair_too : "",
                  offline->lost_cache ? "This loses only the records that were still in the page "
                                        "cache when the power failed."
                                      : "This loses no records.");

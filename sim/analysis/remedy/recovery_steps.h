@@ -67,6 +67,7 @@ struct trouble {
     } absence;
     /* If is_simulated: how many of them had to return for a leader to be elected; 0 if none was. */
     uint32_t enough;
+    bool needs_repair; /* their return was enough only with all their faults repaired */
     /* The names and number of the voters that lost their disks. They do not count as absent. */
     const char *erased;
     uint32_t erased_count;
@@ -83,6 +84,7 @@ struct offline_partitions {
     const char *erased; /* replicas that lost their disks and are in neither list, or NULL */
     bool in_sync_run, others_run;
     bool unconfirmed;    /* a simulated return of the in-sync replicas gave no partition a leader */
+    bool needs_repair;   /* starting them was enough only with all their faults repaired */
     bool lost_cache;     /* a replica in sync lost its page cache */
     bool allows_unclean; /* the topics allow unclean elections */
     /* A partition that has out-of-sync replicas, to name in Kafka's command. `topic` is NULL if

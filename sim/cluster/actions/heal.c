@@ -1,7 +1,9 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/repair.h"
 
 struct heal {
     struct targets node;
+    bool skips_links, skips_others; /* see heal_limit_to */
 };
 
 static const struct field fields[] = {
@@ -12,10 +14,27 @@ static const struct field fields[] = {
     {0},
 };
 
+void heal_limit_to(struct item *entry, enum repair repair)
+{
+    struct heal *heal = entry->params;
+    heal->skips_links = repair < REPAIR_RECONNECT;
+    heal->skips_others = repair < REPAIR_ALL;
+}
+
+static bool skips(const struct heal *heal, const struct deed *fault)
+{
+    if (action_does(fault->action, EFFECT(KEEPS_DOWN)))
+        return false;
+    bool on_links =
+        fault->side_count || raft_set_count(&fault->from) || fault->action->cause == CAUSE_ISOLATE;
+    return on_links ? heal->skips_links : heal->skips_others;
+}
+
 /* A change of members that is still asked for has broken nothing: it goes on. */
 static bool heals(const struct deed *deed, const struct deed *other)
 {
-    return other->running && action_is_lasting_fault(other->action) && other != deed;
+    return other->running && action_is_lasting_fault(other->action) && other != deed &&
+           !skips(deed->params, other);
 }
 
 /* Links first and all at once, so that nobody sees the network half healed. */
@@ -46,7 +65,8 @@ static bool begin(struct world *world, struct deed *deed)
     for (uint32_t i = 0; i < world->state.deed_count; i++)
         if (heals(deed, &world->state.deeds[i]))
             deed_heal(world, &world->state.deeds[i], &deed->nodes);
-    deed_each(world, deed, forgive_disk);
+    if (!heal->skips_others)
+        deed_each(world, deed, forgive_disk);
     return true;
 }
 

@@ -202,7 +202,7 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
 /* Makes the fix add `count` non-voting brokers (members.c). Returns false if a rerun would overrate
  * the fix: the scenario's faults name the existing brokers, and so would spare the new ones. */
 bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count);
-/* If the fix changes the voters or the zones, repeats the scenario's zone failures in every zone.
+/* If the fix changes the voters or the zones, crashes each zone in a run of its own.
  * Returns true, and sets fix->fatal_zone, if the cluster does not survive one of them.
  * `run` is overwritten (members.c). */
 bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fix *fix);

@@ -64,7 +64,8 @@ static bool is_at_most_percent(const uint64_t sum[2], uint64_t percent)
 static enum level rate_fix_by_harm_count(const struct sums *sums, const struct goal *goal)
 {
     enum harm_id harm = goal->harm;
-    bool in_time = !amount_is_time(goal) || (harm != HARM_no_leader && !sums->amount[1]) ||
+    bool in_time = !amount_is_time(goal) || goal->shows_catch_up ||
+                   (harm != HARM_no_leader && !sums->amount[1]) ||
                    sums->ordinary[1] * 2 > sums->runs + sums->ordinary[0] ||
                    (sums->leaderless_ns[0] && is_at_most_percent(sums->leaderless_ns, 85)) ||
                    (sums->wait_ns[0] && is_at_most_percent(sums->wait_ns, 85));

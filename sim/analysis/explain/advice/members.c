@@ -4,6 +4,7 @@
 
 #include "sim/analysis/explain/advice/fix.h"
 #include "sim/analysis/explain/summary.h"
+#include "sim/base/quantity.h"
 #include "sim/cluster/sets.h"
 
 /* The members that a fix gives the cluster. The nodes have the ids 1 to `count`, with added nodes
@@ -200,57 +201,88 @@ static void propose_spreading_voters(struct fixes *fixes)
                                               : "Move a voter to a third site");
 }
 
-/* Makes the fix redirect to `nodes` every fault of the run that hit or cut off a whole zone. */
-static void redirect_zone_faults(const struct run *run, struct fix *fix,
-                                 const struct raft_set *nodes)
+/* Returns true if the run's faults hit or cut off all nodes of a zone of `layout`. */
+static bool lost_whole_zone(const struct run *run, const struct scenario *layout)
 {
-    const struct scenario *scenario = run->scenario;
-    for (uint32_t i = 0; i < scenario->item_count; i++) {
-        const struct item *entry = &scenario->items[i];
-        const struct deed *fault = fault_find(run->cluster, (struct fault_query){.item = i + 1});
-        const struct short_text path = timeline_entry_path(scenario, entry);
-        struct text key = {0};
-        if (!fault || is_setup_entry(entry))
-            continue;
-        if (fault->side_count && (is_whole_zone(scenario, fault->sides[0]) ||
-                                  is_whole_zone(scenario, fault->sides[fault->side_count - 1]))) {
-            fix_set(fix, "%s.sides=[[], [\"others\"]]", path.text);
-            text_add(&key, "%s.sides[0]", path.text);
-        } else if (item_param(entry, "node", FIELD_TARGETS) &&
-                   is_whole_zone(scenario,
-                                 nodes_hit_together(&(struct fixes){.run = run}, fault))) {
-            text_add(&key, "%s.node", path.text);
-        } else if (item_param(entry, "from", FIELD_TARGETS) &&
-                   (is_whole_zone(scenario, fault->from) || is_whole_zone(scenario, fault->to))) {
-            bool outward = is_whole_zone(scenario, fault->from);
-            fix_set(fix, "%s.%s=others", path.text, outward ? "to" : "from");
-            text_add(&key, "%s.%s", path.text, outward ? "from" : "to");
-        }
-        if (key.count)
-            fix_set_nodes(fix, text_of(&key), scenario, nodes);
-        text_close(&key);
+    const struct fault_query any = {0};
+    struct raft_set hit = {0};
+    bool lost = false;
+    for (const struct deed *fault = NULL; (fault = fault_next(run->cluster, &any, fault));) {
+        for (uint32_t side = 0; side < fault->side_count; side++)
+            lost |= is_whole_zone(layout, fault->sides[side]);
+        lost |= is_whole_zone(layout, fault->from) || is_whole_zone(layout, fault->to);
+        if (!is_setup_entry(&run->scenario->items[fault->item]))
+            set_add_all(&hit, &fault->hit);
     }
+    for (uint32_t zone = 0; zone < layout->zone_count; zone++) {
+        const struct raft_set *nodes = &layout->zones[zone].nodes;
+        lost |= !set_empty(nodes) && count_common(nodes, &hit) == raft_set_count(nodes);
+    }
+    return lost;
 }
 
-/* Repeats `run`, which has the fix, with its zone failures redirected to `nodes`. Returns true if
- * that neither brings the harm back nor adds a lasting one. */
-static bool survives_in_zone(struct trials *trials, const struct run *run, const struct fix *fix,
-                             const struct raft_set *nodes)
+/* Returns the lasting outages, as harm bits, if the only fault is a crash of `nodes` halfway
+ * through the run. `layout` is the scenario with `changes` applied. */
+static uint32_t outages_after_crash(struct trials *trials, const struct trial_variant *changes,
+                                    const struct scenario *layout, struct raft_set nodes,
+                                    uint64_t duration_ns)
 {
-    struct fix redirected = {0};
-    uint32_t known = run->account.harms | harms_implied(run->account.harms);
-    bool survives = true;
-    variant_append_changes(&redirected.variant, &fix->variant);
-    redirect_zone_faults(run, &redirected, nodes);
-    if (!set_empty(nodes) && redirected.variant.count > fix->variant.count) {
-        trials_run(trials, &redirected.variant, 1);
-        survives = redirected.variant.scores->decided;
-        for (enum harm_id id = 0; id < HARM_COUNT; id++)
-            if (id == trials->goal.harm || harm_at(id)->kind != HARM_EXCESS)
-                survives &= !harms_have(redirected.variant.scores->harms & ~known, id);
+    struct fix crash = {0};
+    for (uint32_t id = layout->node_count; (id = raft_set_next(&nodes, id));)
+        raft_set_remove(&nodes, id);
+    if (set_empty(&nodes))
+        return 0;
+    variant_append_changes(&crash.variant, changes);
+    fix_set(&crash, "expect={}");
+    fix_set(&crash, "expected_harms=[]");
+    fix_set(&crash, "chaos=[]");
+    fix_set(&crash, "duration=%s", duration_write(duration_ns).text);
+    fix_set(&crash, "timeline=[{\"at\": \"%s\", \"do\": \"crash\"}]",
+            duration_write(duration_ns / 2).text);
+    fix_set_nodes(&crash, "timeline[0].node", layout, &nodes);
+    trials_run(trials, &crash.variant, 1);
+    uint32_t harms = crash.variant.scores->harms;
+    variant_close(&crash.variant);
+    return harms & (HARM_BIT(no_leader) | HARM_BIT(partitions_down) | HARM_BIT(clients_unserved));
+}
+
+/* Returns true if some outage lacked a quorum or never ended. Only then are more voters worth
+ * proposing; otherwise they would just make a fault less likely to hit the leader. */
+static bool outage_lacked_quorum_or_never_ended(const struct run *run)
+{
+    const struct episode *outages;
+    for (uint32_t i = measures_episodes(run->measures, &outages); i-- > 1;)
+        if (outages[i].quorum_ns > outages[i].begin_ns || outages[i].outcome == OUTCOME_OPEN)
+            return true;
+    return false;
+}
+
+/* Returns true if the layout `changed` has no lasting outage when `zone` fails, other than those
+ * that the layout of the original `run` has too. If a zone failed in that run, the harm to be fixed
+ * is not excused. The index zone_count means the third site (see assign_zone). */
+static bool survives_zone_loss(struct trials *trials, const struct run *run, const struct fix *fix,
+                               const struct scenario *changed, uint32_t zone)
+{
+    const struct scenario *old = trials->scenario;
+    struct raft_set nodes = changed->members.voters;
+    for (uint32_t i = 0; i < changed->zone_count; i++)
+        set_remove_all(&nodes, &changed->zones[i].nodes);
+    if (zone < changed->zone_count)
+        nodes = changed->zones[zone].nodes;
+    uint32_t harms = outages_after_crash(trials, &fix->variant, changed, nodes, run->duration_ns);
+    if (!harms)
+        return true;
+    uint32_t excused = outages_after_crash(trials, &(struct trial_variant){0}, old,
+                                           zone < old->zone_count ? old->zones[zone].nodes : nodes,
+                                           run->duration_ns);
+    excused |= harms_implied(excused);
+    if (lost_whole_zone(run, old->zone_count ? old : changed)) {
+        excused &= ~(1U << trials->goal.harm);
+        /* This crash is permanent, so a temporary loss of the quorum returns as no-leader. */
+        if (outage_lacked_quorum_or_never_ended(run))
+            excused &= ~HARM_BIT(no_leader);
     }
-    variant_close(&redirected.variant);
-    return survives;
+    return !(harms & ~excused & ~fix->variant.scores->harms);
 }
 
 static bool has_same_layout(const struct scenario *a, const struct scenario *b)
@@ -266,16 +298,14 @@ bool layout_fails_in_some_zone(struct trials *trials, struct run *run, struct fi
     struct scenario changed = {0};
     if (apply_variant(&fix->variant, trials->scenario, &changed) && changed.zone_count &&
         !has_same_layout(trials->scenario, &changed)) {
-        struct raft_set third_site = changed.members.voters; /* see assign_zone */
-        run_execute(run, &changed, trials->seed,
+        run_execute(run, trials->scenario, trials->seed,
                     &(struct run_options){.event_limit = trials->event_limit});
         for (uint32_t zone = 0; zone < changed.zone_count && !*fix->fatal_zone; zone++) {
-            set_remove_all(&third_site, &changed.zones[zone].nodes);
-            if (!survives_in_zone(trials, run, fix, &changed.zones[zone].nodes))
+            if (!survives_zone_loss(trials, run, fix, &changed, zone))
                 fix_format(fix, fatal_zone, "zone %s", changed.zones[zone].name);
         }
         if (!*fix->fatal_zone && changed.zone_count == 2 &&
-            !survives_in_zone(trials, run, fix, &third_site))
+            !survives_zone_loss(trials, run, fix, &changed, changed.zone_count))
             fix_format(fix, fatal_zone, "the third site");
     }
     scenario_close(&changed);
@@ -392,17 +422,6 @@ bool add_brokers(const struct fixes *fixes, struct fix *fix, uint32_t count)
     return !would_new_node_escape_faults(fixes, &fixes->scenario->brokers);
 }
 
-/* Returns true if some outage lacked a quorum or never ended. Only then are more voters worth
- * proposing; otherwise they would just make a fault less likely to hit the leader. */
-static bool outage_lacked_quorum_or_never_ended(const struct fixes *fixes)
-{
-    const struct episode *outages;
-    for (uint32_t i = measures_episodes(fixes->run->measures, &outages); i-- > 1;)
-        if (outages[i].quorum_ns > outages[i].begin_ns || outages[i].outcome == OUTCOME_OPEN)
-            return true;
-    return false;
-}
-
 /* Proposes to grow the cluster to the next odd number of voters. Even sizes are skipped: 4 voters
  * survive no more failures than 3. */
 static void propose_more_voters(struct fixes *fixes)
@@ -479,7 +498,7 @@ void propose_membership_fixes(struct fixes *fixes)
 {
     propose_promoting_learners(fixes);
     propose_rack_awareness(fixes);
-    if (!outage_lacked_quorum_or_never_ended(fixes))
+    if (!outage_lacked_quorum_or_never_ended(fixes->run))
         return;
     propose_spreading_voters(fixes);
     propose_more_voters(fixes);

@@ -9,6 +9,7 @@
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/summary.h"
 #include "sim/base/quantity.h"
+#include "sim/cluster/repair.h"
 #include "sim/cluster/sets.h"
 #include "sim/observe/judge/promise.h"
 #include "sim/observe/measure/outage.h"
@@ -24,10 +25,10 @@ static uint32_t count_outages(const struct run *run, uint32_t subjects, uint64_t
     return count;
 }
 
-/* Repeats the run, but starts and repairs `nodes` and the links between them at `when.from_ns`.
+/* Repeats the run, but applies the repair `extent` to `nodes` at `when.from_ns`.
  * Returns true if that safely ends an outage of `subjects` before `when.to_ns`. */
 static bool repair_ends_outage(const struct explain *explain, const struct raft_set *nodes,
-                               uint32_t subjects, struct interval when)
+                               enum repair extent, uint32_t subjects, struct interval when)
 {
     const struct run *original = explain->run;
     const struct scenario *scenario = original->scenario;
@@ -56,6 +57,7 @@ static bool repair_ends_outage(const struct explain *explain, const struct raft_
     bool ends = apply_variant(&repair.variant, scenario, &changed);
     if (ends) {
         struct run *run = run_new();
+        heal_limit_to(&changed.items[timeline_count(scenario)], extent);
         run_execute(run, &changed, original->seed, &(struct run_options){0});
         ends = run->simulated_ns > when.from_ns &&
                !harms_have(run->account.harms & ~original->account.harms, HARM_safety) &&
@@ -125,7 +127,7 @@ static void add_hung_disk_advice(const struct explain *explain, struct recovery_
     const struct lost_leader *former = &explain->watch->lost_leaders[outage_index];
     if (!outage_index || !former->leads || raft_set_count(&former->hung) < 2 ||
         !repair_ends_outage(
-            explain, &former->hung, OUTAGES_OF(LEADER),
+            explain, &former->hung, REPAIR_ALL, OUTAGES_OF(LEADER),
             time_for_repair(explain, explain->page.episodes[outage_index].begin_ns)))
         return;
     struct text *text = add_recovery_step(advice, RECOVERY_START, "disks");
@@ -166,21 +168,38 @@ static bool are_too_few_voters_up(const struct no_quorum *missing)
 }
 
 /* Returns true if a leader is elected once `nodes` are back. Unless they only need to be started,
- * their links to the remaining voters are repaired too. */
+ * the repair covers the remaining voters too. */
 static bool return_restores_leader(const struct explain *explain, const struct no_quorum *missing,
-                                   struct raft_set nodes, bool only_start)
+                                   struct raft_set nodes, enum repair extent)
 {
-    if (!only_start)
+    if (extent != REPAIR_START)
         set_add_all(&nodes, &missing->most);
-    return repair_ends_outage(explain, &nodes, OUTAGES_OF(LEADER),
+    return repair_ends_outage(explain, &nodes, extent, OUTAGES_OF(LEADER),
                               time_for_repair(explain, missing->since_ns));
 }
 
+/* Reduces `absent`, whose return restores a leader, to one minimal choice that still does. */
+static void choose_voters_to_return(const struct explain *explain, const struct no_quorum *missing,
+                                    struct raft_set *absent, uint32_t fewest, enum repair extent)
+{
+    struct raft_set first = {0};
+    for (uint32_t id = 0; raft_set_count(&first) < fewest && (id = raft_set_next(absent, id));)
+        raft_set_add(&first, id);
+    if (return_restores_leader(explain, missing, first, extent))
+        *absent = first;
+    for (uint32_t id = 0; raft_set_count(absent) > fewest && (id = raft_set_next(absent, id));) {
+        raft_set_remove(absent, id);
+        if (!return_restores_leader(explain, missing, *absent, extent))
+            raft_set_add(absent, id);
+    }
+}
+
 /* Returns how many of the `absent` voters must return, whichever they are, or 0 if even all of them
- * are not enough. Simulates every choice of the fewest that complete a quorum. */
+ * are not enough. Simulates every choice of the fewest that complete a quorum. If there are too
+ * many choices, reduces `absent` to one of them. */
 static uint32_t count_voters_to_return(const struct explain *explain,
-                                       const struct no_quorum *missing,
-                                       const struct raft_set *absent, bool only_start)
+                                       const struct no_quorum *missing, struct raft_set *absent,
+                                       enum repair extent)
 {
     enum { CHOICES_MAX = 5 };
     uint32_t count = raft_set_count(absent);
@@ -193,12 +212,15 @@ static uint32_t count_voters_to_return(const struct explain *explain,
             if (bits & 1)
                 raft_set_add(&nodes, id);
         enough = raft_set_count(&nodes) != fewest ||
-                 return_restores_leader(explain, missing, nodes, only_start);
+                 return_restores_leader(explain, missing, nodes, extent);
     }
     if (enough)
         return fewest;
-    return fewest <= count && return_restores_leader(explain, missing, *absent, only_start) ? count
-                                                                                            : 0;
+    if (fewest > count || !return_restores_leader(explain, missing, *absent, extent))
+        return 0;
+    if (count > CHOICES_MAX)
+        choose_voters_to_return(explain, missing, absent, fewest, extent);
+    return raft_set_count(absent);
 }
 
 /* Adds advice for an operator on regaining a quorum when voters are down, cut off or wiped. */
@@ -213,15 +235,12 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
     uint32_t count = raft_set_count(&absent);
     bool is_over = explain->page.episodes[explain->page.episode_count - 1].outcome != OUTCOME_OPEN;
     struct text names = {0}, erased_names = {0};
-    names_text(explain, &absent, &names);
     names_text(explain, &erased, &erased_names);
     struct trouble trouble = {
         .system = system,
         .version = dash ? dash + 1 : "",
         .is_simulated = true,
         .voters = raft_set_count(&missing->members.voters),
-        .absent = text_of(&names),
-        .absent_count = count,
         .absence = !count_common(&absent, &missing->up)                ? ABSENT_DOWN
                    : count_common(&absent, &missing->running) == count ? ABSENT_CUT_OFF
                                                                        : ABSENT_MIXED,
@@ -231,12 +250,18 @@ static void add_absent_voter_advice(const struct explain *explain, const struct 
         .majority = is_over                                          ? MAJORITY_UNKNOWN
                     : are_too_few_voters_up(missing) && missing->hub ? MAJORITY_LOST
                                                                      : MAJORITY_MISSING};
-    trouble.enough =
-        count_voters_to_return(explain, missing, &absent, trouble.absence == ABSENT_DOWN);
-    if (!trouble.enough && trouble.absence == ABSENT_DOWN) {
-        trouble.absence = ABSENT_DOWN_AND_CUT_OFF;
-        trouble.enough = count_voters_to_return(explain, missing, &absent, false);
+    const enum repair least = trouble.absence == ABSENT_DOWN      ? REPAIR_START
+                              : trouble.absence == ABSENT_CUT_OFF ? REPAIR_RECONNECT
+                                                                  : REPAIR_ALL;
+    for (enum repair extent = least; extent <= REPAIR_ALL && !trouble.enough; extent++) {
+        trouble.enough = count_voters_to_return(explain, missing, &absent, extent);
+        trouble.needs_repair = extent > least && extent == REPAIR_ALL;
+        if (trouble.enough && extent > least && extent == REPAIR_RECONNECT)
+            trouble.absence = ABSENT_DOWN_AND_CUT_OFF;
     }
+    names_text(explain, &absent, &names);
+    trouble.absent = text_of(&names);
+    trouble.absent_count = raft_set_count(&absent);
     add_cluster_recovery_steps(advice, &trouble);
     text_close(&erased_names);
     text_close(&names);
@@ -252,11 +277,11 @@ static void add_quorum_recovery_advice(const struct explain *explain, struct rec
     if (quorum_slowest_write_ns(explain, missing))
         text_add(add_recovery_step(advice, RECOVERY_START, "disks"),
                  "Disk writes must finish within the election timeout. Use faster disks, or reduce "
-                 "the load on them.");
+                 "the load on them (not simulated).");
     else if (is_membership_unsettled(missing))
         text_add(add_recovery_step(advice, RECOVERY_START, "return"),
                  "Until the membership change is complete, a majority of both the old and the new "
-                 "voters must be up and able to reach each other.");
+                 "voters must be up and able to reach each other (not simulated).");
     else
         add_absent_voter_advice(explain, missing, advice);
 }
@@ -334,7 +359,8 @@ static struct offline find_offline_partitions(const struct explain *explain)
 
 /* Returns true if an offline partition gets a leader once these replicas are back. The voters are
  * repaired too, because the steps for the quorum come first. */
-static bool return_restores_partition(const struct explain *explain, struct raft_set replicas)
+static bool return_restores_partition(const struct explain *explain, struct raft_set replicas,
+                                      enum repair extent)
 {
     uint64_t end_ns = explain->run->duration_ns;
     struct raft_set voters = explain->cluster->members.voters;
@@ -342,7 +368,7 @@ static bool return_restores_partition(const struct explain *explain, struct raft
     if (!current_quorum_loss(explain))
         voters = running_nodes(explain, voters);
     set_add_all(&replicas, &voters);
-    return repair_ends_outage(explain, &replicas, OUTAGES_OF(PARTITION),
+    return repair_ends_outage(explain, &replicas, extent, OUTAGES_OF(PARTITION),
                               (struct interval){end_ns, NS_MAX});
 }
 
@@ -386,8 +412,12 @@ static void add_offline_partition_advice(const struct explain *explain,
         evidence.topic = scenario->topic_names[topic];
         evidence.partition = offline.first_with_others - scenario->layout.topics[topic].first;
     }
-    evidence.unconfirmed =
-        evidence.in_sync_count && !return_restores_partition(explain, offline.eligible);
+    if (evidence.in_sync_count &&
+        (evidence.in_sync_run ||
+         !return_restores_partition(explain, offline.eligible, REPAIR_START))) {
+        evidence.unconfirmed = !return_restores_partition(explain, offline.eligible, REPAIR_ALL);
+        evidence.needs_repair = !evidence.in_sync_run;
+    }
     add_partition_recovery_steps(advice, &evidence);
     text_close(&names);
     text_close(&in_sync);

@@ -93,7 +93,7 @@ static bool is_gain_hidden_by_earlier_outage(const struct advice *advice, const 
 {
     const struct score *after = fix->variant.scores, *before = advice->before.scores;
     const struct goal *goal = &advice->trials.goal;
-    return goal->gauge == GAUGE_COUNT && amount_is_time(goal) &&
+    return goal->gauge == GAUGE_COUNT && amount_is_time(goal) && !goal->shows_catch_up &&
            !harms_have(after->harms, goal->harm) &&
            problem_size_to_show(goal, after) >= problem_size_to_show(goal, before);
 }
@@ -284,8 +284,7 @@ static const struct fix_kind *add_trade_off_lines(const struct advice *advice, s
         if (*fix->loss)
             text_add(text, " But across all seeds the result is worse: %s.", fix->loss);
         else if (*fix->fatal_zone)
-            text_add(text, " But the cluster does not survive the same fault in %s.",
-                     fix->fatal_zone);
+            text_add(text, " But the cluster would not survive the loss of %s.", fix->fatal_zone);
         else if (judgement->single_voter)
             text_add(text,
                      " But the cluster then has a single voter and cannot survive any failure.");

@@ -214,6 +214,10 @@ static void recovery_and_order(const struct explain *explain)
     for (uint32_t i = 0; i < recovery_steps.count; i++)
         text_add(lines_add(&lines, recovery_steps.steps[i].what), "%s",
                  text_of(&recovery_steps.steps[i].text));
+    if (recovery_steps.count &&
+        recovery_steps.steps[recovery_steps.count - 1].kind >= RECOVERY_MEMBERS)
+        text_add(lines_add(&lines, "note"),
+                 "Steps that change members or can lose data were not simulated.");
     recovery_steps_close(&recovery_steps);
     section(page, recovery_title(explain), &lines);
     warn_if_reordering_hides_losses(explain, &lines);

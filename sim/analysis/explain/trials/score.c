@@ -258,7 +258,7 @@ static uint64_t measure_quantity_to_reduce(const struct run *run, const struct g
     case GAUGE_TERMS:
         return count_unnecessary_terms(run);
     case GAUGE_CATCH_UP:
-        return longest_catch_up_ns(run, goal);
+        return score->catch_up_ns;
     case GAUGE_LATENCY:
         return (uint64_t)(run->findings[goal->finding].got.number * (double)NS_PER_MS);
     case GAUGE_NOTHING:
@@ -277,6 +277,7 @@ struct score score_of(const struct run *run, const struct goal *goal)
         .wait_ns = run->account.harms & (HARM_BIT(partitions_down) | HARM_BIT(clients_unserved))
                        ? longest_wait_with_unended_ns(run, goal)
                        : longest_wait_ns(run, &view),
+        .catch_up_ns = longest_catch_up_ns(run, goal),
         .failover_ns = ordinary_failover_max_ns(&view, measures_of_topics(run->measures)),
         .terms = count_scored_terms(run),
         .decided = run->end != RUN_LIMIT && run->end != RUN_MISSED_TARGET,
@@ -311,6 +312,7 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
                          goal.harm == HARM_long_outage
                    : outage_duration_ns(run, &outages[0]) > ordinary_failover_max_ns(&view, false);
     goal.with_consumers = run->scenario->consumer_count > 0;
+    goal.shows_catch_up = goal.harm == HARM_followers_behind && longest_catch_up_ns(run, &goal);
     goal.of_partitions = measures_of_topics(run->measures);
     goal.gauge = goal.harm == HARM_COUNT ? harmless : harm_gauges[goal.harm].gauge;
     if (goal.harm == HARM_long_outage && run->account.signs[goal.harm].subject)
@@ -323,6 +325,8 @@ struct goal goal_of(const struct run *run, enum gauge harmless)
 
 static enum gauge shown_gauge(const struct goal *goal)
 {
+    if (goal->shows_catch_up)
+        return GAUGE_CATCH_UP;
     return harm_gauges[goal->harm].shown ? harm_gauges[goal->harm].shown : goal->gauge;
 }
 
@@ -350,5 +354,7 @@ uint64_t problem_size_to_show(const struct goal *goal, const struct score *score
 {
     if (shown_gauge(goal) == GAUGE_LEADERLESS)
         return score->leaderless_ns;
+    if (goal->shows_catch_up)
+        return score->catch_up_ns;
     return shown_gauge(goal) == GAUGE_WAIT ? score->wait_ns : score->amount;
 }

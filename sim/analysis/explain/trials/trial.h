@@ -16,7 +16,8 @@ struct goal {
     bool with_start;    /* the startup election counts as time without a leader */
     bool of_partitions; /* the scenario has topics */
     bool with_consumers;
-    uint32_t finding; /* GAUGE_LATENCY: position in the run's findings */
+    bool shows_catch_up; /* lagging followers are shown as the time spent on snapshots */
+    uint32_t finding;    /* GAUGE_LATENCY: position in the run's findings */
     /* The extra time of the explained run. Every score counts an outage that never ends until this
      * long after the duration, so that a run which stops waiting sooner does not look better. */
     uint64_t extra_ns;
@@ -35,7 +36,7 @@ struct score {
     uint32_t outweighed;
     /* the value of the quantity that advice tries to reduce; times are in ns */
     uint64_t amount;
-    uint64_t leaderless_ns, wait_ns;
+    uint64_t leaderless_ns, wait_ns, catch_up_ns;
     uint64_t failover_ns; /* the time allowed for an ordinary failover */
     uint32_t terms, losses;
     uint32_t changes; /* leaders elected after the first */
