@@ -10,7 +10,7 @@ MACHINE = re.compile(
     r"|(?<=runs in )[\d.]+ m?s$|(?<=runs in )[\d.]+ m?s \(slowest scenario: .*"
     r"|(?<=in )[\d.]+ m?s\b(?= on)"
 )
-PROGRESS = re.compile(r"raftsim: [\d,]+ (of [\d,]+ |schedules|runs)")  # printed only if the machine is slow
+PROGRESS = re.compile(r"raftsim: ([\d,]+ (of [\d,]+ |schedules|runs)|\[[# ]+\])")  # printed only if the machine is slow
 # These shell functions make `raftsim` and `build/raftsim` run the program under test. They also keep `make` from
 # rebuilding raftsim or inheriting the variables of an outer make.
 SHELL = """
