@@ -33,7 +33,8 @@ def with_pauses(timeline):
 def main():
     program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
     trials = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
-    stopped, cpu_s = collections.Counter(), collections.Counter()
+    stopped: dict[str, int] = collections.defaultdict(int)
+    cpu_s: dict[str, float] = collections.defaultdict(float)
     folder.mkdir(exist_ok=True)
     for trial in trials:
         preset = list(SLOWER)[trial % len(SLOWER)]
@@ -43,9 +44,9 @@ def main():
         path = folder / f"{trial}.json"
         path.write_text(json.dumps(starter))
         for kind, changes in ("equivalent", ["timeline[0].id=redrawn"]), ("slower", SLOWER[preset]):
-            for name, both in (kind, []), (f"{kind} with pauses", ["--both", f"timeline={json.dumps(with_pauses(starter['timeline']))}"]):
+            for name, timeline in (kind, starter["timeline"]), (f"{kind} with pauses", with_pauses(starter["timeline"])):
                 before_s = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
-                done = subprocess.run([program, "compare", path, "--strict", "--jobs", "1", *both,
+                done = subprocess.run([program, "compare", path, "--strict", "--jobs", "1", f"--both=timeline={json.dumps(timeline)}",
                                        *(f"--set={change}" for change in changes)], capture_output=True, text=True, check=False)
                 assert done.returncode in (0, 1, 6), done.stderr + done.stdout
                 cpu_s[name] += resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before_s

@@ -93,14 +93,20 @@ def check_seed(seed, folder):
     elif seed % TURNS == 2:
         run_json("report", file, "--matrix", "seed=1", flags=("--out", folder / "study"))
         results["report"] = json.loads((folder / "study/results.json").read_text())["rows"][0]
+    if saved and not results["baseline check"]["same_runs"]:
+        wrong.append("the baseline is no longer identical")
     wanted = objective_answer(results["sweep"])
+    if results["sweep"]["objectives"][0].get("too_close"):
+        # These commands add seeds. They must decide, and agree with each other and with a sweep of as many seeds.
+        added = {objective_answer(results.pop(name)) for name in ("test", "baseline check", "baseline save") if name in results}
+        longer = (objective_answer(run_json("sweep", file, "--runs", str(6 << look))) for look in range(1, 7))
+        if not any(added == {answer} and answer[0] != "undecided" for answer in longer):
+            wrong.append(f"the answers with added seeds are {added}")
     for name, result in results.items():
         if objective_answer(result) != wanted:
             wrong.append(f"{name} says {objective_answer(result)}, and sweep says {wanted}")
         if wanted[0] != "met" and result.get("light") == "green":
             wrong.append(f"{name} is green")
-    if saved and not results["baseline check"]["same_runs"]:
-        wrong.append("the baseline is no longer identical")
     wrong += [f"the advice {flags} misses" for flags in advice
               if objective_answer(run_json("sweep", file, *flags))[0] == "missed"]
     return wanted[0], wrong

@@ -518,7 +518,9 @@ bool runs_add_seeds(struct runs *runs)
 bool runs_objectives_need_seeds(const struct runs *runs, uint32_t side)
 {
     const struct objective_answers answers = objectives_judge(&runs->sides[side].pool->objectives);
-    return objectives_need_seeds(&answers);
+    /* Added seeds can turn a close miss into a value that has too few runs to count as met. */
+    const struct objective_answer *open = objectives_find(&answers, OBJECTIVE_UNDECIDED);
+    return objectives_need_seeds(&answers) || (runs->look && open && open->runs_needed);
 }
 
 void runs_close(struct runs *runs)

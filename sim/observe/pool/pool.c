@@ -167,8 +167,7 @@ struct cause_weight pool_weigh(const struct pool *pool, const struct metric_ref 
         longest_ms = fmax(longest_ms, isinf(lengths[i]) ? until_end[i] : lengths[i]);
         if (i + 1 < rows && runs[i + 1] == runs[i])
             continue;
-        if (longest_ms >= 0 &&
-            longest_ms < (double)(NS_MAX / NS_PER_MS)) { /* stores are untrusted */
+        if (longest_ms >= 0 && longest_ms < value_ms(NS_MAX).number) { /* stores are untrusted */
             weight.runs++;
             weight.slowness_us += (uint64_t)(longest_ms * 1000 + .5);
         }
