@@ -4,24 +4,29 @@
 
 #include "sim/cluster/sets.h"
 
-/* Returns the time by which the fault was healed for both nodes, or NS_MAX if it has not been. The
- * two nodes may have been healed by separate actions. */
+/* Returns when a repair first freed the node from the fault, or NS_MAX. `reconnects` selects the
+ * repairs that free all links of a node, or else the others. */
+static uint64_t freed_ns(const struct cluster_state *cluster, const struct deed *fault,
+                         uint32_t node, bool reconnects)
+{
+    if (!raft_set_has(reconnects ? &fault->reconnected : &fault->healed, node))
+        return NS_MAX;
+    for (uint32_t i = fault->number + 1;; i++) {
+        must(i < cluster->deed_count);
+        const struct deed *repair = &cluster->deeds[i];
+        if (action_repairs(repair->action, fault->action) && raft_set_has(&repair->hit, node) &&
+            reconnects == ((repair->action->traits & ACTION_RECONNECTS) != 0))
+            return repair->began_ns;
+    }
+}
+
+/* Returns the time by which both nodes were healed, or one was reconnected; or NS_MAX. The two
+ * nodes may have been healed by separate actions. */
 static uint64_t pair_healed_ns(const struct cluster_state *cluster, const struct deed *fault,
                                uint32_t a, uint32_t b)
 {
-    if (!raft_set_has(&fault->healed, a) || !raft_set_has(&fault->healed, b))
-        return NS_MAX;
-    bool has_a = false, has_b = false;
-    for (uint32_t i = fault->number + 1;; i++) {
-        must(i < cluster->deed_count);
-        const struct deed *heal = &cluster->deeds[i];
-        if (!action_does(heal->action, EFFECT(HEALS)))
-            continue;
-        has_a |= raft_set_has(&heal->hit, a);
-        has_b |= raft_set_has(&heal->hit, b);
-        if (has_a && has_b)
-            return heal->began_ns;
-    }
+    return min_u64(max_u64(freed_ns(cluster, fault, a, false), freed_ns(cluster, fault, b, false)),
+                   min_u64(freed_ns(cluster, fault, a, true), freed_ns(cluster, fault, b, true)));
 }
 
 /* Describes how one fault affected the node or link that a fault_query asks about. */
@@ -173,6 +178,8 @@ uint64_t fault_partly_healed_ns(const struct cluster_state *cluster, const struc
 {
     const struct raft_set *healed = &fault->healed;
     uint64_t first_ns = NS_MAX;
+    for (uint32_t id = 0; (id = raft_set_next(&fault->reconnected, id));)
+        first_ns = min_u64(first_ns, freed_ns(cluster, fault, id, true));
     for (uint32_t a = raft_set_next(healed, 0); a; a = raft_set_next(healed, a)) {
         if (raft_set_has(&fault->hit, a) && set_empty(&fault->from))
             first_ns = min_u64(first_ns, pair_healed_ns(cluster, fault, a, a));

@@ -44,6 +44,16 @@ bool members_changed(const struct cluster_state *cluster, uint64_t *seen)
     return true;
 }
 
+enum changed action_changed(const struct cluster_state *cluster, const struct deed *deed)
+{
+    if (deed->no_effect == TOOK_EFFECT)
+        return CHANGED_SOMETHING;
+    bool seen = cluster_knows(cluster, KNOWS_ALL) ||
+                no_effect_info(deed->no_effect)->kind == BECAUSE_STATE ||
+                deed->no_effect == NO_EFFECT_ZERO_SIZE;
+    return seen ? CHANGED_NOTHING : CHANGED_UNKNOWN;
+}
+
 /* Returns the nodes that `from` cannot send to because of a network partition. The partition's
  * sides may overlap: a link is cut if each of its two nodes is on some side, but no side contains
  * both nodes. A one-way partition (`both` is false) cuts only the links that leave sides[0]. */
@@ -65,6 +75,8 @@ static struct raft_set nodes_across_partition(const struct deed *fault, uint32_t
 struct raft_set deed_peers(const struct deed *fault, uint32_t from)
 {
     struct raft_set peers = {0};
+    if (raft_set_has(&fault->reconnected, from))
+        return peers;
     if (fault->side_count > 0)
         peers = nodes_across_partition(fault, from);
     if (raft_set_has(&fault->from, from))
@@ -73,6 +85,7 @@ struct raft_set deed_peers(const struct deed *fault, uint32_t from)
         set_add_all(&peers, &fault->from);
     if (raft_set_has(&fault->healed, from))
         set_remove_all(&peers, &fault->healed);
+    set_remove_all(&peers, &fault->reconnected);
     raft_set_remove(&peers, from);
     return peers;
 }
@@ -80,6 +93,7 @@ struct raft_set deed_peers(const struct deed *fault, uint32_t from)
 bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to)
 {
     return !(raft_set_has(&fault->healed, from) && raft_set_has(&fault->healed, to)) &&
+           !raft_set_has(&fault->reconnected, from) && !raft_set_has(&fault->reconnected, to) &&
            fault_targeted_link(fault, from, to);
 }
 

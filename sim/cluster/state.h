@@ -108,6 +108,9 @@ struct deed {
     uint64_t planned_end_ns;  /* NS_MAX if none; see faults.h for the actual end */
     uint64_t ended_ns;        /* valid once it has ended; began_ns if it has no duration */
     bool running;             /* begun and not ended */
+    bool repaired;            /* it freed a node or link from another fault */
+    enum no_effect no_effect; /* why it has changed nothing so far; see action_changed */
+    uint32_t leader;          /* the leader when it began, or 0 */
     struct raft_set hit;      /* the nodes affected at the start; never changes */
     struct raft_set nodes;    /* the nodes still affected; a heal removes nodes */
     struct raft_set from, to; /* the affected links, from each node in `from` to each in `to` */
@@ -116,9 +119,10 @@ struct deed {
     /* The fault stops replication on its links: it drops or holds back every message of a kind that
      * replication needs, such as appends or their replies. Not set for cut links (see `cuts`). */
     bool withholds;
-    struct raft_set healed; /* links with both ends in this set are no longer affected */
-    uint32_t side_count;    /* number of sides of a network partition */
-    struct raft_set *sides; /* the nodes on each side; the memory is reused by the next run */
+    struct raft_set healed;      /* links with both ends in this set are no longer affected */
+    struct raft_set reconnected; /* nor are links with one end in this set */
+    uint32_t side_count;         /* number of sides of a network partition */
+    struct raft_set *sides;      /* the nodes on each side; the memory is reused by the next run */
     uint32_t side_room;
     uint32_t *partitions; /* the affected topic partitions; the memory is reused too */
     size_t partition_count, partition_room;
@@ -226,11 +230,20 @@ bool is_voter(const struct cluster_state *cluster, uint32_t id);
  * only once it has ended. */
 bool members_changed(const struct cluster_state *cluster, uint64_t *seen);
 
+enum changed { CHANGED_NOTHING, CHANGED_SOMETHING, CHANGED_UNKNOWN };
+/* Returns whether the action has changed anything. With real processes, that may be unknown. */
+enum changed action_changed(const struct cluster_state *cluster, const struct deed *deed);
+
 /* Returns true if the fault affected this link when it began. */
 bool fault_targeted_link(const struct deed *fault, uint32_t from, uint32_t to);
 /* Returns true if the fault hit this link, and the link has not been healed since. For past times,
  * use faults.h. */
 bool deed_covers(const struct deed *fault, uint32_t from, uint32_t to);
+/* Returns true while a lasting fault keeps its links cut. */
+static inline bool deed_is_cut(const struct deed *fault)
+{
+    return fault->turns & 1;
+}
 /* Returns the far ends of the outgoing links of node `from` that the fault still affects. */
 struct raft_set deed_peers(const struct deed *fault, uint32_t from);
 

@@ -45,6 +45,17 @@ const struct cause_info *cause_info(enum cause cause)
     return &rows[cause];
 }
 
+const struct no_effect_info *no_effect_info(enum no_effect reason)
+{
+    static const struct no_effect_info rows[] = {
+#define ROW(id, kind, words) [NO_EFFECT_##id] = {BECAUSE_##kind, words},
+#include "sim/scenario/no_effect.def"
+#undef ROW
+    };
+    must(reason != TOOK_EFFECT && reason < countof(rows));
+    return &rows[reason];
+}
+
 const char *cause_name(enum cause cause)
 {
     return cause_info(cause)->name;

@@ -37,6 +37,14 @@ struct target {
     uint32_t item;         /* TARGET_SAME_AS: a position in the scenario's items */
 };
 
+/* Is it a role that one node takes? */
+static inline bool target_is_one_node(const struct target *target)
+{
+    return target->kind == TARGET_LEADER || target->kind == TARGET_FOLLOWER ||
+           target->kind == TARGET_CANDIDATE || target->kind == TARGET_RANDOM ||
+           target->kind == TARGET_PARTITION_LEADER;
+}
+
 /* A target or a list of them; count 0: absent. */
 struct targets {
     uint32_t count;
@@ -122,8 +130,33 @@ enum effect {
 /* Some links, or some kinds of message, fail while the others work. */
 #define EFFECTS_ON_SOME_LINKS                                                                      \
     (EFFECT(CUTS_LINKS) | EFFECT(DROPS_MESSAGES) | EFFECT(HOLDS_MESSAGES) | EFFECT(BLOCKS_DIALS))
+#define EFFECTS_ON_LINKS                                                                           \
+    (EFFECTS_SEPARATING | EFFECTS_ON_SOME_LINKS | EFFECT(LOSES_PACKETS) | EFFECT(DELAYS) |         \
+     EFFECT(REORDERS) | EFFECT(DUPLICATES))
+/* Requests that choose a leader. They often only prepare another action. */
+#define EFFECTS_CHOOSING_LEADER                                                                    \
+    (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT) | EFFECT(TRANSFERS) | EFFECT(ELECTS))
 #define EFFECTS_ON_MEMBERS (EFFECT(ADDS_MEMBER) | EFFECT(REMOVES_MEMBER))
 #define EFFECTS_ON_PARTITIONS (EFFECT(STOPS_PRODUCERS) | EFFECT(ELECTS) | EFFECT(REASSIGNS))
+
+/* Why an action has changed nothing. */
+enum no_effect {
+    TOOK_EFFECT,
+#define ROW(id, ...) NO_EFFECT_##id,
+#include "sim/scenario/no_effect.def"
+#undef ROW
+};
+
+struct no_effect_info {
+    enum no_effect_kind {
+        BECAUSE_ALWAYS, /* the scenario would give the same with every seed */
+        BECAUSE_STATE,  /* it found the cluster as it would have left it */
+        BECAUSE_TRAFFIC /* it met no message or write; only a simulation can tell that */
+    } kind;
+    const char *words; /* after "because" */
+};
+
+const struct no_effect_info *no_effect_info(enum no_effect reason);
 
 /* Where an action can be used. */
 enum action_trait {
@@ -131,6 +164,7 @@ enum action_trait {
     ACTION_NEEDS_TCP = 1 << 1,
     ACTION_LIVE = 1 << 2,       /* can be done to real processes */
     ACTION_ON_BROKERS = 1 << 3, /* needs topics */
+    ACTION_RECONNECTS = 1 << 4, /* repairs all links of its nodes, not just those between them */
 };
 
 /* What an action does to all packets of a real link. */
@@ -148,8 +182,10 @@ struct action {
     const char *example; /* its parameters as a JSON object: for the reference and the picture */
     const char *ends_by; /* "starting", or NULL: it happens and is over; `for` is refused */
     uint64_t effects;    /* what it does: see effects.def */
-    enum cause cause;    /* of an outage that it brings about; 0: it takes no leader away */
-    uint32_t traits;     /* enum action_trait */
+    uint64_t repairs;    /* it ends the faults that have no other effects than these */
+    enum no_effect no_effect; /* until it acts: see sim/cluster/world/effect.h; 0: it always acts */
+    enum cause cause;         /* of an outage that it brings about; 0: it takes no leader away */
+    uint32_t traits;          /* enum action_trait */
     uint32_t inputs; /* that it gives to nodes, 1 << enum raft_input_kind each; see raft_backend */
     const struct field *fields; /* of its parameters; NULL: none */
     size_t params_size;
@@ -158,6 +194,8 @@ struct action {
     bool (*check)(const struct reader *reader, const struct cJSON *item, const void *params);
     /* Returns true if the parameters change nothing, such as a delay of 0. May be NULL. */
     bool (*has_zero_size)(const struct scenario *scenario, const struct deed *deed);
+    /* Returns true if the action changes something in the present state. May be NULL. */
+    bool (*acts)(const struct world *world, const struct deed *deed);
     /* Takes effect; false: its targets fit nobody. Parameters: deed->params. */
     bool (*begin)(struct world *world, struct deed *deed);
     void (*end)(struct world *world, struct deed *deed);
@@ -204,6 +242,13 @@ static inline bool action_destroys(const struct action *action)
 static inline bool action_is_lasting_fault(const struct action *action)
 {
     return action->end || action->on_send || action->on_write || action->on_step;
+}
+
+/* Can the first action end the second? A membership change that is still requested has broken
+ * nothing, so it goes on. */
+static inline bool action_repairs(const struct action *repair, const struct action *fault)
+{
+    return action_is_lasting_fault(fault) && !(fault->effects & ~repair->repairs);
 }
 
 size_t action_count(void);

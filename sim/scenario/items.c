@@ -55,8 +55,8 @@ const struct field timeline_fields[] = {
     {.name = "optional",
      .kind = FIELD_BOOL,
      AT(optional),
-     .help = "allows the action to find no target, which otherwise makes the run undecided; "
-             "default: false"},
+     .help = "allows the action to find no target or to change nothing, which is otherwise "
+             "reported; default: false"},
     {.name = "planned",
      .kind = FIELD_BOOL,
      AT(planned),

@@ -3,17 +3,70 @@
 #include <string.h>
 
 #include "sim/base/html.h"
+#include "sim/cluster/sets.h"
 #include "sim/scenario/preset.h"
 
-static void describe_nodes_without_zone(const struct scenario *scenario, struct text *text)
+/* Adds the first few names, such as "n1, n2". Returns the number of nodes. */
+static uint32_t add_names(const struct scenario *scenario, const struct raft_set *nodes,
+                          struct text *text)
 {
     enum { NAMED_MAX = 5 };
     uint32_t count = 0;
-    for (uint32_t id = 1; scenario->zone_count && id <= scenario->node_count; id++)
-        if (!scenario->nodes[id].zone && count++ < NAMED_MAX)
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
+        if (count++ < NAMED_MAX)
             text_add(text, "%s%s", count > 1 ? ", " : "", scenario->nodes[id].name);
     if (count > NAMED_MAX)
         text_add(text, " and %u more", count - NAMED_MAX);
+    return count;
+}
+
+/* Returns how many nodes are on no side of a partition, or 0 if that is not known before the run.
+ * `unnamed` gets the nodes that no side names; roles such as "leader" take some of them. */
+static uint32_t count_nodes_left_out(const struct scenario *scenario, const struct sides *sides,
+                                     struct raft_set *unnamed)
+{
+    uint32_t by_role = 0;
+    *unnamed = (struct raft_set){0};
+    for (uint32_t id = 1; id <= scenario->node_count; id++)
+        if (scenario->nodes[id].start != NODE_NEVER)
+            raft_set_add(unnamed, id);
+    for (const struct targets *side = sides->items; side < sides->items + sides->count; side++)
+        for (const struct target *one = side->items; one < side->items + side->count; one++) {
+            if (one->kind == TARGET_NODES)
+                set_remove_all(unnamed, &one->nodes);
+            else if (target_is_one_node(one))
+                by_role++;
+            else
+                return 0;
+        }
+    return raft_set_count(unnamed) - (uint32_t)min_u64(by_role, raft_set_count(unnamed));
+}
+
+static void describe_nodes_left_out(const struct scenario *scenario, struct text *text)
+{
+    for (uint32_t i = 0; i < scenario->item_count && !text->count; i++) {
+        const struct sides *sides = item_param(&scenario->items[i], "sides", FIELD_SIDES);
+        struct raft_set unnamed;
+        uint32_t count = sides ? count_nodes_left_out(scenario, sides, &unnamed) : 0;
+        if (!count)
+            continue;
+        text_add(text, "The partition in %s leaves out ", scenario->items[i].place.path);
+        if (count == raft_set_count(&unnamed))
+            add_names(scenario, &unnamed, text);
+        else
+            text_add(text, "%s", short_counted(count, "node").text);
+        text_add(text, ", which can still reach every side. To cut nodes off from the rest, use "
+                       "\"isolate\"; to cut single links, use \"cut\".");
+    }
+}
+
+static void describe_nodes_without_zone(const struct scenario *scenario, struct text *text)
+{
+    struct raft_set nodes = {0};
+    for (uint32_t id = 1; scenario->zone_count && id <= scenario->node_count; id++)
+        if (!scenario->nodes[id].zone)
+            raft_set_add(&nodes, id);
+    uint32_t count = add_names(scenario, &nodes, text);
     if (count)
         text_add(text, " %s not in any zone, so zone faults and zone links do not apply to %s. %s",
                  count > 1 ? "are" : "is", count > 1 ? "them" : "it",
@@ -101,6 +154,7 @@ static const struct note {
     void (*write)(const struct scenario *scenario, struct text *text);
 } notes[] = {
     {"nodes-without-zone", describe_nodes_without_zone},
+    {"nodes-left-out", describe_nodes_left_out},
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"one-group", describe_multi_raft_caveat},
@@ -180,20 +234,20 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
     text_close(&text);
 }
 
-static void add_note(cJSON *list, const char *name, const char *text)
+void note_add_json(cJSON *object, const char *name, const char *text)
 {
-    cJSON *item = cJSON_CreateObject();
+    cJSON *list = cJSON_GetObjectItem(object, "notes"), *item = cJSON_CreateObject();
     cJSON_AddStringToObject(item, "name", name);
     cJSON_AddStringToObject(item, "text", text);
-    cJSON_AddItemToArray(list, item);
+    cJSON_AddItemToArray(list ? list : cJSON_AddArrayToObject(object, "notes"), item);
 }
 
 void notes_add_json(cJSON *object, const struct scenario *scenario)
 {
     struct text text = {0};
-    cJSON *list = cJSON_AddArrayToObject(object, "notes");
+    cJSON_AddArrayToObject(object, "notes");
     for (const struct note *note = NULL; (note = next_note(scenario, note, &text));)
-        add_note(list, note->name, text_of(&text));
+        note_add_json(object, note->name, text_of(&text));
 }
 
 void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
@@ -206,10 +260,8 @@ void print_node_behaviour_warning(struct silent_node silence, struct doc *doc)
 
 void add_node_behaviour_warning_json(cJSON *object, struct silent_node silence)
 {
-    cJSON *list = cJSON_GetObjectItem(object, "notes");
     if (*silence.text)
-        add_note(list ? list : cJSON_AddArrayToObject(object, "notes"),
-                 silence.early ? "early-campaign" : "silent-node", silence.text);
+        note_add_json(object, silence.early ? "early-campaign" : "silent-node", silence.text);
 }
 
 void last_output_print(const char *lines, struct doc *doc)

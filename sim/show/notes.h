@@ -18,6 +18,8 @@ void notes_print_all(const struct scenario *const *scenarios, const struct short
                      uint32_t count, struct doc *doc);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
+/* Appends one note to the list "notes", and creates the list if needed. */
+void note_add_json(cJSON *object, const char *name, const char *text);
 
 /* Prints the warning in `silence`, unless its text is empty. The warning is about a node of the
  * user's Raft library. Either the node was silent (it sent no requests, sent no replies or never

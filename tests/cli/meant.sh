@@ -35,7 +35,7 @@ tells "  which says why" 'the drop in $.timeline[0] had no effect' 'clients with
 check_no_harm "delaying those of a producer with one" \
     "$kafka, $producer, $(timeline_at_10s '"do": "delay", "add": "5ms", "kinds": "produce"')" --set 'clients[0].at=n5'
 check_fault_not_fired "dropping pre-votes without pre-vote" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "prevote"')" --set cluster.raft.pre_vote=false
-check_no_harm "dropping pre-votes that no election happened to send" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "prevote"')"
+check_fault_not_fired "dropping pre-votes that no election happened to send" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "prevote"')"
 check_fault_not_fired "holding snapshots that no node makes" "$kafka, $(timeline_at_10s '"do": "hold", "kinds": "snapshot", "for": "1s"')" \
     --set cluster.raft.snapshot.every=0
 check_fault_not_fired "dropping KRaft's messages under etcd" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "begin_epoch"')"
@@ -47,12 +47,12 @@ check_fault_not_fired "tearing a write at a crash that never comes" "$etcd, $(ti
 check_fault_not_fired "stopping producers that do not exist" "$kafka, $(timeline_at_10s '"do": "produce-stop", "topic": "t"')"
 check_fault_not_fired "stopping the broker heartbeats of a controller" "$kafka, $(timeline_at_10s '"do": "heartbeat-stop", "node": "n7"')"
 down='{"at": "5s", "do": "crash", "node": "n2"}'
-check_fault_not_fired "restarting a node that a crash keeps down" "$etcd, \"timeline\": [$down, {\"at\": \"9s\", \"do\": \"restart\", \"node\": \"n2\"}]"
-check_no_harm "  but after the crash has ended it" "$etcd, \"timeline\": [$down, {\"at\": \"9s\", \"do\": \"restart\", \"node\": \"n2\"}]" \
-    --set 'timeline[0].for=1s'
+paused='{"at": "9s", "do": "pause", "node": "n2", "for": "1s"}'
+check_fault_not_fired "pausing a node that a crash keeps down" "$etcd, \"timeline\": [$down, $paused]"
+check_no_harm "  but after the crash has ended it" "$etcd, \"timeline\": [$down, $paused]" --set 'timeline[0].for=1s'
 check_no_harm "an optional fault that could hit nothing" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "begin_epoch", "optional": true')"
 check_no_harm "a loss too rare to hit" "$etcd, $(timeline_at_10s '"do": "loss", "probability": 0.000001')"
-check_no_harm "a drop between two heartbeats" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "heartbeat", "for": "1us"')"
+check_fault_not_fired "a drop between two heartbeats" "$etcd, $(timeline_at_10s '"do": "drop", "kinds": "heartbeat", "for": "1us"')"
 check_no_harm "a heal with nothing to heal" "$etcd, $(timeline_at_10s '"do": "heal"')"
 
 # Prints the "timeline" and "chaos" keys. Arguments: keys of the chaos entry, timeline entries (optional).
@@ -61,6 +61,10 @@ check_fault_not_fired "chaos that never finds a candidate" "$etcd, $(chaos_keys 
 check_fault_not_fired "chaos that always exceeds its max_down" \
     "$etcd, $(chaos_keys '"every": "4s", "do": "crash", "node": "majority", "for": "1s", "max_down": 1')"
 check_fault_not_fired "chaos whose first turn is always too late" "$etcd, $(chaos_keys '"every": "1h", "do": "restart", "node": "leader"')"
+check_no_harm "chaos that met no message in this run" "$etcd, $(chaos_keys '"every": "5s", "do": "drop", "kinds": "vote", "for": "1s"')"
+holds "  and gets a note" assert_json "[note['name'] for note in got['notes']] == ['changed-nothing']"
+"$program" sweep "$folder/case.json" --runs 3 --objective 'term.last<=5' --format json >"$folder/out"
+holds "  and if it met none in any run, no objective is met" says "had an effect in no run"
 check_no_harm "chaos that drew no time" "$etcd, $(chaos_keys '"every": {"exponential": "10h"}, "do": "restart", "node": "leader"')"
 check_no_harm "chaos whose only turn fell into an election" "$etcd, $(chaos_keys \
     '"every": "5100ms", "until": "6s", "do": "restart", "node": "leader"' '{"at": "5s", "do": "crash", "node": "leader"}')"
@@ -102,7 +106,12 @@ for step in '"transfer", "to": "n1"' '"campaign", "node": "n1"' '"set-timeout", 
     '"clock-drift", "node": "n1", "ppm": 0' '"flap", "node": "n1", "down": "0s", "up": "1s"' '"block-dial"'; do
     steps="$first, {\"at\": \"4s\", \"do\": $step}"
     check_fault_not_fired "a ${step%%,*} that changes nothing" "$etcd, \"timeline\": [$steps]" --set network.transport=tcp
-    check_no_harm "  but before a crash it" "$etcd, \"timeline\": [$steps, $down]" --set network.transport=tcp
+    case $step in
+    # Choosing the leader may only prepare the crash. The peers of the crashed node dial it again.
+    '"transfer"'* | '"campaign"'* | '"set-timeout"'* | '"block-dial"')
+        check_no_harm "  but before a crash it" "$etcd, \"timeline\": [$steps, $down]" --set network.transport=tcp ;;
+    *) check_fault_not_fired "  also before a crash it" "$etcd, \"timeline\": [$steps, $down]" --set network.transport=tcp ;;
+    esac
 done
 # Prints a timeline entry that reassigns partition 0. Arguments: time, three broker numbers.
 reassign_entry() { printf '{"at": "%s", "do": "reassign", "topic": "t", "partition": 0, "to": ["n%s", "n%s", "n%s"]}' "$@"; }

@@ -70,6 +70,7 @@ def random_parameters(chance, names, kraft):
                  "kinds": [chance.choice(["vote", "vote_reply", "metadata_fetch" if kraft else "append"])]},
         "flap": {**random_links(), "down": random_ms(chance, 100, 3000), "up": random_ms(chance, 100, 3000)},
         "heal": chance.choice([{}, {}, {"node": random_nodes()}]),
+        **dict.fromkeys(["resume", "reconnect"], {"node": [one]}),
         "transfer": {"to": one},
         "add-node": {"node": one, "as": chance.choice(["voter", "learner"])},
         "replace-node": {"node": one, "by": other},

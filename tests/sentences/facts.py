@@ -40,6 +40,7 @@ class Fault:
     begin: int
     end: int = NEVER
     healed: frozenset = frozenset()  # A heal has restored the links among these nodes.
+    reconnected: frozenset = frozenset()  # All links of these nodes have been restored.
 
     def cut_links(self, at):
         """Returns the links that this fault keeps down once all events at time `at` have happened."""
@@ -47,7 +48,8 @@ class Fault:
         if self.entry["do"] == "flap":
             down_ns, up_ns = (int(self.entry[key].removesuffix("ms")) * MS for key in ("down", "up"))
             down = (at - self.begin) % (down_ns + up_ns) < down_ns
-        return {link for link in self.links if down and at < self.end and not set(link) <= self.healed}
+        return {link for link in self.links
+                if down and at < self.end and not set(link) <= self.healed and not set(link) & self.reconnected}
 
 
 class Unknown(Exception):
@@ -86,7 +88,7 @@ class Facts:
 
     def begin_fault(self, record):
         """Stores the timeline entry that this trace event starts as a Fault, with the nodes and links that it affects.
-        A heal also marks its nodes as healed in all earlier faults."""
+        A heal or reconnect also marks its nodes as repaired in all earlier faults."""
         entry = self.scenario["timeline"][record["item"]]
         nodes = set(entry["node"]) if isinstance(entry.get("node"), list) else {record["node"]}
         if entry["do"] in ("isolate", "partition"):
@@ -100,6 +102,9 @@ class Facts:
         if entry["do"] == "heal":
             for fault in self.faults.values():
                 fault.healed |= set(entry.get("node", self.names))
+        if entry["do"] == "reconnect":
+            for fault in self.faults.values():
+                fault.reconnected |= nodes & fault.nodes if fault.nodes else nodes
         self.faults[record["item"]] = Fault(entry, nodes if "node" in entry else set(), links, record["at_ns"])
 
     def apply_record(self, record):

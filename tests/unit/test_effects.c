@@ -109,15 +109,21 @@ TEST_EACH(an_action_declares_the_effects_that_it_has_and_no_others, 0, (int)acti
     struct rig rig = {.world = world_new(&broker_hooks)};
     struct error error;
     bool seen[SYMPTOM_COUNT] = {0};
+    /* The first fault is one that the action can end, if it is a repair. */
+    const char *first = !action_does(action, EFFECT(HEALS))
+                            ? "'duplicate', 'from': 'n3', 'to': 'n4'"
+                        : action->repairs & EFFECT(PAUSES) ? "'pause', 'node': 'n2'"
+                                                           : "'cut', 'from': 'n2', 'to': 'n3'";
     text_add(
         &plan,
         "{'duration': '5s', 'cluster': {'nodes': 5, 'voters': 3, 'learners': 1, 'raft': {'preset': "
         "'paper',"
         "'election_timeout': ['10s', '20s']}}, 'network': {'transport': 'tcp', 'latency': '1ms'},"
         "'topics': [{'name': 't', 'partitions': 1}], 'elector': {'rules': 'kraft'},"
-        "'timeline': [{'at': '0s', 'do': 'duplicate', 'from': 'n3', 'to': 'n4'},"
+        "'timeline': [{'at': '0s', 'do': %s},"
         "{'at': '1s', 'do': 'campaign', 'node': 'n1'},"
-        "{'at': '3200ms', 'do': 'propose', 'optional': true}, {'at': '3s', 'do': ");
+        "{'at': '3200ms', 'do': 'propose', 'optional': true}, {'at': '3s', 'do': ",
+        first);
     rig_add_action(&plan, action, "n2");
     text_add(&plan, "}]}");
     ck_assert_msg(quoted_read(text_of(&plan), &rig.scenario, &error), "%s", error.text);
@@ -181,6 +187,14 @@ TEST_EACH(an_action_that_only_causes_delays_is_marked_as_a_background_fault, 0, 
     const struct action *action = action_at((size_t)_i);
     ck_assert_msg(action_does(action, ~delaying_effects) || action->traits & ACTION_BACKGROUND,
                   "%s lacks ACTION_BACKGROUND", action->name);
+}
+
+/* Otherwise the action would be reported as having had an effect, whatever it found. */
+TEST_EACH(an_action_that_can_test_its_effect_says_why_it_may_have_none, 0, (int)action_count())
+{
+    const struct action *action = action_at((size_t)_i);
+    ck_assert_msg(action->no_effect || !(action->acts || action->has_zero_size || action->repairs),
+                  "%s lacks no_effect", action->name);
 }
 
 /* A lasting fault must set `ends_by`. Otherwise a search for active faults would treat it as

@@ -93,7 +93,7 @@ bool fault_never_ends(const struct scenario *scenario, const struct item *fault)
     if (fault->chaos || (fault->for_given && !outlasts_run))
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++)
-        if (fault_has_effect(&scenario->items[i], EFFECT(HEALS)))
+        if (action_repairs(scenario->items[i].action, fault->action))
             return !is_healed_by_end_of_run(scenario, fault);
     return true;
 }

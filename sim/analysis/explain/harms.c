@@ -308,8 +308,11 @@ static void append_why_fault_never_fired(const struct explain *explain, enum har
     const struct item *entry = &explain->page.scenario->items[entry_index];
     text_add(text, "The action \"%s\"", entry->action->name);
     scenario_line_text(explain, entry_index + 1, text);
-    if (entry->chaos ||
-        fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1}))
+    const struct deed *fault =
+        fault_find(explain->run->cluster, (struct fault_query){.item = entry_index + 1});
+    if (fault && fault->no_effect)
+        text_add(text, " was not tested because %s.", no_effect_info(fault->no_effect)->words);
+    else if (fault || entry->chaos)
         text_add(text, " was not tested because it had nothing to act on.");
     else
         text_add(text, " had not started when the run %s at %s.",

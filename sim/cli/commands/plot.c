@@ -4,6 +4,7 @@
 #include "sim/analysis/explain/page/picture/run.h"
 #include "sim/cli/command.h"
 #include "sim/cli/shared_flags.h"
+#include "sim/show/action_notes.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/output_name.h"
@@ -98,6 +99,7 @@ static int run_and_plot(const struct picture_plan *page, struct out_folder *fold
     struct objective_answers answers = run_objectives(run);
     objectives_write(&answers, NULL, &doc);
     notes_print(page->scenario, NULL, &doc);
+    action_notes_print(run, &doc);
     settings_caveat(page->scenario, doc_paragraph(&doc, "", 0));
     doc_write(&doc, stderr); /* stdout has the paths of files */
     strip_free(strip);

@@ -70,6 +70,14 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
+static bool starts_a_node(const struct world *world, const struct deed *deed)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
+        if (node_waits_to_be_added(world, id))
+            return true;
+    return false;
+}
+
 const struct action action_add_node = {
     .name = "add-node",
     .help = "adds the node to the cluster, or switches it between voter and learner",
@@ -78,8 +86,10 @@ const struct action action_add_node = {
     .effects = EFFECT(ADDS_MEMBER),
     .inputs = 1u << RAFT_CONFIGURE,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_MEMBER,
     .fields = fields,
     .params_size = sizeof(struct add),
+    .acts = starts_a_node,
     .begin = begin,
     .wake = wake,
 };

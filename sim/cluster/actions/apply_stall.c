@@ -24,6 +24,17 @@ static void end_apply_stall(struct world *world, struct deed *fault)
     deed_each(world, fault, node_resume_apply);
 }
 
+/* Even with nothing to apply, a stalled leader serves nobody, and a stalled node answers no read.
+ */
+static bool acts(const struct world *world, const struct deed *fault)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));)
+        if ((id == fault->leader || world->state.scenario->any_reads) &&
+            is_first_on_running_node(world, fault, id))
+            return true;
+    return false;
+}
+
 const struct action action_apply_stall = {
     .name = "apply-stall",
     .help = "the node stops applying entries and answering clients, while heartbeats and commits "
@@ -33,8 +44,10 @@ const struct action action_apply_stall = {
     .effects = EFFECT(STALLS_APPLY),
     .inputs = 1u << ABILITY_LATE_APPLY,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_ENTRY,
     .fields = fields,
     .params_size = sizeof(struct apply_stall),
+    .acts = acts,
     .begin = begin_apply_stall,
     .end = end_apply_stall,
 };

@@ -57,6 +57,7 @@ const struct action action_block_dial = {
     .effects = EFFECT(BLOCKS_DIALS),
     .cause = CAUSE_LINK,
     .traits = ACTION_LIVE | ACTION_NEEDS_TCP,
+    .no_effect = NO_EFFECT_NO_DIAL,
     .fields = fields,
     .params_size = sizeof(struct block_dial),
     .begin = begin_blocking_dials,

@@ -27,7 +27,9 @@ const struct action action_campaign = {
     .effects = EFFECT(FORCES_CAMPAIGN),
     .inputs = 1u << RAFT_CAMPAIGN,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_LEADER,
     .fields = fields,
     .params_size = sizeof(struct forced),
+    .acts = hits_other_than_leader,
     .begin = begin,
 };

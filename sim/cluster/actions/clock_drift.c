@@ -62,9 +62,11 @@ const struct action action_clock_drift = {
     .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_ALREADY_DOWN,
     .fields = fields,
     .params_size = sizeof(struct drift),
     .has_zero_size = has_zero_size,
+    .acts = hits_running_node,
     .begin = begin,
     .end = end,
 };

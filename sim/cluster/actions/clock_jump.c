@@ -40,8 +40,10 @@ const struct action action_clock_jump = {
     .effects = EFFECT(CHANGES_CLOCK),
     .cause = CAUSE_CLOCK,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_ALREADY_DOWN,
     .fields = fields,
     .params_size = sizeof(struct clock_leap),
     .has_zero_size = has_zero_size,
+    .acts = hits_running_node,
     .begin = begin,
 };

@@ -30,8 +30,13 @@ static bool begin(struct world *world, struct deed *deed)
     const struct crash *crash = deed->params;
     if (!deed_aim(world, deed, &crash->node) || !deed_begin(world, deed, STOPS_NODES))
         return false;
-    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
-        world->nodes[id].unpowered += crash->power;
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
+        struct node *node = &world->nodes[id];
+        /* It may cut a shutdown short, or take the power from a node that is down. */
+        if (node->state.running || (crash->power && !node->unpowered))
+            took_effect(deed);
+        node->unpowered += crash->power;
+    }
     deed_each(world, deed, node_take_down);
     if (crash->power && world->state.brokers)
         deed_each(world, deed, lose_power);
@@ -56,8 +61,10 @@ const struct action action_crash = {
     .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_DOWN,
     .fields = fields,
     .params_size = sizeof(struct crash),
+    .acts = keeps_node_down,
     .begin = begin,
     .end = end,
 };

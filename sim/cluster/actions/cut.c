@@ -25,8 +25,10 @@ const struct action action_cut = {
     .effects = EFFECT(CUTS_LINKS),
     .cause = CAUSE_LINK,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_CUT,
     .fields = fields,
     .params_size = sizeof(struct cut),
+    .acts = cuts_working_link,
     .begin = begin,
     .end = deed_mend,
 };

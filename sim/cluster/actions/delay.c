@@ -57,6 +57,7 @@ const struct action action_delay = {
     .effects = EFFECT(DELAYS),
     .cause = CAUSE_LINK,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct delay),
     .has_zero_size = has_zero_size,

@@ -33,6 +33,7 @@ const struct action action_disk_full = {
     .ends_by = "freeing disk space and restarting the node",
     .effects = EFFECT(FAILS_WRITES),
     .cause = CAUSE_DISK,
+    .no_effect = NO_EFFECT_NO_WRITE,
     .fields = fields,
     .params_size = sizeof(struct disk_full),
     .begin = begin,

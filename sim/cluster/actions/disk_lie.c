@@ -35,6 +35,7 @@ const struct action action_disk_lie = {
     .ends_by = "making the writes durable",
     .effects = EFFECT(FAKES_DURABILITY),
     .cause = CAUSE_DISK,
+    .no_effect = NO_EFFECT_NO_WRITE,
     .fields = fields,
     .params_size = sizeof(struct disk_lie),
     .begin = begin,

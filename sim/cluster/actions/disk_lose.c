@@ -21,6 +21,7 @@ const struct action action_disk_lose = {
     .help = "the node's next crash loses some of its pending writes, starting with the newest",
     .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(DAMAGES_PENDING),
+    .no_effect = NO_EFFECT_NO_CRASH,
     .fields = fields,
     .params_size = sizeof(struct disk_lose),
     .begin = begin,

@@ -53,6 +53,7 @@ const struct action action_disk_slow = {
     .effects = EFFECT(SLOWS_WRITES),
     .cause = CAUSE_DISK,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_WRITE,
     .fields = fields,
     .params_size = sizeof(struct disk_slow),
     .begin = begin,

@@ -42,6 +42,7 @@ const struct action action_disk_stall = {
     .effects = EFFECT(HANGS_WRITES),
     .cause = CAUSE_DISK,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_WRITE,
     .fields = fields,
     .params_size = sizeof(struct disk_stall),
     .begin = begin,

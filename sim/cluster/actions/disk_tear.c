@@ -22,6 +22,7 @@ const struct action action_disk_tear = {
             "reaches the disk",
     .example = "{\"node\": \"follower\"}",
     .effects = EFFECT(DAMAGES_PENDING),
+    .no_effect = NO_EFFECT_NO_CRASH,
     .fields = fields,
     .params_size = sizeof(struct disk_tear),
     .begin = begin,

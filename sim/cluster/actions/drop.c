@@ -42,6 +42,7 @@ const struct action action_drop = {
     .ends_by = "removing the fault",
     .effects = EFFECT(DROPS_MESSAGES),
     .cause = CAUSE_LINK,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct drop),
     .begin = begin,

@@ -41,6 +41,7 @@ const struct action action_duplicate = {
     .effects = EFFECT(DUPLICATES),
     .cause = CAUSE_LINK,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct duplicate),
     .begin = begin,

@@ -45,6 +45,20 @@ static bool begin(struct world *world, struct deed *deed)
     return true;
 }
 
+/* Only Kafka's rules say in advance which partitions need an election. */
+static bool acts(const struct world *world, const struct deed *deed)
+{
+    const struct elect *elect = deed->params;
+    if (!world->state.scenario->elector->epochs)
+        return true;
+    uint32_t wanted;
+    for (size_t i = 0; i < deed->partition_count; i++)
+        if (partition_needs_election(&world->state, deed->partitions[i], elect->type == UNCLEAN,
+                                     &wanted))
+            return true;
+    return false;
+}
+
 const struct action action_elect = {
     .name = "elect",
     .help = "an operator requests a preferred leader election, or an unclean election if the "
@@ -52,8 +66,10 @@ const struct action action_elect = {
     .example = "{\"topic\": \"orders\", \"partition\": 0}",
     .effects = EFFECT(ELECTS),
     .traits = ACTION_ON_BROKERS,
+    .no_effect = NO_EFFECT_NO_ELECTION,
     .fields = fields,
     .params_size = sizeof(struct elect),
     .check = check,
+    .acts = acts,
     .begin = begin,
 };

@@ -5,6 +5,7 @@
 #include "sim/base/rng.h"
 #include "sim/cluster/brokers/broker.h"
 #include "sim/cluster/world/deed.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/scenario/action.h"
 #include "sim/scenario/bind.h"
 

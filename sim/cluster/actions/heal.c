@@ -1,9 +1,10 @@
 #include "sim/cluster/actions/fields.h"
 #include "sim/cluster/repair.h"
+#include "sim/cluster/world/repair.h"
 
 struct heal {
     struct targets node;
-    bool skips_links, skips_others; /* see heal_limit_to */
+    uint64_t spared; /* faults with these effects go on: see heal_limit_to */
 };
 
 static const struct field fields[] = {
@@ -16,57 +17,33 @@ static const struct field fields[] = {
 
 void heal_limit_to(struct item *entry, enum repair repair)
 {
-    struct heal *heal = entry->params;
-    heal->skips_links = repair < REPAIR_RECONNECT;
-    heal->skips_others = repair < REPAIR_ALL;
+    const uint64_t down =
+        EFFECT(KILLS) | EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN) | EFFECT(ERASES_DISK);
+    const uint64_t repaired[] = {[REPAIR_START] = down,
+                                 [REPAIR_RECONNECT] = down | EFFECTS_ON_LINKS,
+                                 [REPAIR_ALL] = UINT64_MAX};
+    ((struct heal *)entry->params)->spared = ~repaired[repair];
 }
 
-static bool skips(const struct heal *heal, const struct deed *fault)
+/* Calls off the damage that was set for the next crash of its nodes. */
+static void repair_disks(struct world *world, struct deed *deed)
 {
-    if (action_does(fault->action, EFFECT(KEEPS_DOWN)))
-        return false;
-    bool on_links =
-        fault->side_count || raft_set_count(&fault->from) || fault->action->cause == CAUSE_ISOLATE;
-    return on_links ? heal->skips_links : heal->skips_others;
-}
-
-/* A change of members that is still asked for has broken nothing: it goes on. */
-static bool heals(const struct deed *deed, const struct deed *other)
-{
-    return other->running && action_is_lasting_fault(other->action) && other != deed &&
-           !skips(deed->params, other);
-}
-
-/* Links first and all at once, so that nobody sees the network half healed. */
-static void heal_links(struct world *world, const struct deed *heal)
-{
-    bool changed = false;
-    for (uint32_t i = 0; i < world->state.deed_count; i++)
-        if (heals(heal, &world->state.deeds[i]))
-            changed |= deed_mend_core(world, &world->state.deeds[i], &heal->nodes);
-    if (changed)
-        world_emit(world, (struct record){.kind = RECORD_LINKS});
-}
-
-static void forgive_disk(struct world *world, uint32_t id)
-{
-    world->nodes[id].state.disk.lose = world->nodes[id].state.disk.tear = false;
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));) {
+        struct disk *disk = &world->nodes[id].state.disk;
+        if (disk->lose || disk->tear)
+            took_effect(deed);
+        disk->lose = disk->tear = false;
+    }
 }
 
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct heal *heal = deed->params;
-    struct target everyone = {.kind = TARGET_ALL};
-    struct targets usual = {.count = 1, .items = &everyone};
-    if (!deed_aim(world, deed, heal->node.count ? &heal->node : &usual) ||
-        !deed_begin(world, deed, HARMS_NOBODY))
+    if (!repair_begin(world, deed, &heal->node))
         return false;
-    heal_links(world, deed);
-    for (uint32_t i = 0; i < world->state.deed_count; i++)
-        if (heals(deed, &world->state.deeds[i]))
-            deed_heal(world, &world->state.deeds[i], &deed->nodes);
-    if (!heal->skips_others)
-        deed_each(world, deed, forgive_disk);
+    repair_nodes(world, deed, heal->spared);
+    if (!(heal->spared & EFFECT(DAMAGES_PENDING)))
+        repair_disks(world, deed);
     return true;
 }
 
@@ -75,6 +52,8 @@ const struct action action_heal = {
     .help = "undoes the effects of other actions on nodes, links, disks and clocks",
     .example = "{\"node\": \"all\"}",
     .effects = EFFECT(HEALS),
+    .repairs = UINT64_MAX,
+    .no_effect = NO_EFFECT_NO_REPAIR,
     .traits = ACTION_LIVE,
     .fields = fields,
     .params_size = sizeof(struct heal),

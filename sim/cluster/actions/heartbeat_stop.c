@@ -26,6 +26,15 @@ static void end(struct world *world, struct deed *deed)
     deed_each(world, deed, broker_unsilence);
 }
 
+static bool acts(const struct world *world, const struct deed *deed)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
+        if (raft_set_has(&world->state.scenario->brokers, id) &&
+            is_first_on_running_node(world, deed, id))
+            return true;
+    return false;
+}
+
 const struct action action_heartbeat_stop = {
     .name = "heartbeat-stop",
     .help = "the broker stops sending heartbeats, both to the controller (elector) and on its "
@@ -34,9 +43,11 @@ const struct action action_heartbeat_stop = {
     .ends_by = "resuming",
     .effects = EFFECT(SILENCES_BROKER),
     .traits = ACTION_ON_BROKERS,
+    .no_effect = NO_EFFECT_NO_BROKER,
     .fields = fields,
     .params_size = sizeof(struct heartbeat_stop),
     .check = check,
+    .acts = acts,
     .begin = begin,
     .end = end,
 };

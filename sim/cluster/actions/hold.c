@@ -43,6 +43,7 @@ const struct action action_hold = {
     .effects = EFFECT(HOLDS_MESSAGES),
     .cause = CAUSE_LINK,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct hold),
     .begin = begin,

@@ -26,8 +26,10 @@ const struct action action_isolate = {
     .effects = EFFECT(PARTITIONS),
     .cause = CAUSE_ISOLATE,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_CUT,
     .fields = fields,
     .params_size = sizeof(struct isolate),
+    .acts = cuts_working_link,
     .begin = begin,
     .end = deed_mend,
 };

@@ -52,6 +52,11 @@ static struct link_effect link_effect(const void *params)
                                 .choosy = loss->choice.kinds ? "kinds" : NULL};
 }
 
+static bool acts(const struct world *world, const struct deed *deed)
+{
+    return loses_all(deed->params) && cuts_working_link(world, deed);
+}
+
 const struct action action_loss = {
     .name = "loss",
     .help = "drops messages on the links with the given probability",
@@ -61,8 +66,10 @@ const struct action action_loss = {
     .effects = EFFECT(LOSES_PACKETS),
     .cause = CAUSE_LINK,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct loss),
+    .acts = acts,
     .begin = begin,
     .end = deed_mend,
     .on_send = on_send,

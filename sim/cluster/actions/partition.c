@@ -41,8 +41,10 @@ const struct action action_partition = {
     .effects = EFFECT(PARTITIONS),
     .cause = CAUSE_PARTITION,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_CUT,
     .fields = fields,
     .params_size = sizeof(struct partition),
+    .acts = cuts_working_link,
     .begin = begin,
     .end = deed_mend,
 };

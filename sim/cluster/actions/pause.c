@@ -20,6 +20,14 @@ static void end(struct world *world, struct deed *deed)
     deed_each(world, deed, node_release);
 }
 
+static bool acts(const struct world *world, const struct deed *deed)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&deed->nodes, id));)
+        if (is_first_on_running_node(world, deed, id))
+            return true;
+    return false;
+}
+
 const struct action action_pause = {
     .name = "pause",
     .help = "freezes the node's process, which keeps its memory while incoming messages queue up",
@@ -28,8 +36,10 @@ const struct action action_pause = {
     .effects = EFFECT(PAUSES),
     .cause = CAUSE_PAUSE,
     .traits = ACTION_LIVE | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_ALREADY_STOPPED,
     .fields = fields,
     .params_size = sizeof(struct pause),
+    .acts = acts,
     .begin = begin,
     .end = end,
 };

@@ -56,6 +56,17 @@ static void end(struct world *world, struct deed *deed)
     deed_each_partition(world, deed, partition_resume);
 }
 
+static bool acts(const struct world *world, const struct deed *deed)
+{
+    const struct scenario *scenario = world->state.scenario;
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        for (size_t at = 0; at < deed->partition_count; at++)
+            if (scenario->clients[i].kind == CLIENT_PRODUCES &&
+                scenario->clients[i].topic == scenario->layout.topic_of[deed->partitions[at]])
+                return true;
+    return false;
+}
+
 const struct action action_produce_stop = {
     .name = "produce-stop",
     .help = "clients stop producing to a partition, or to all partitions that a broker leads",
@@ -63,9 +74,11 @@ const struct action action_produce_stop = {
     .ends_by = "resuming",
     .effects = EFFECT(STOPS_PRODUCERS),
     .traits = ACTION_ON_BROKERS,
+    .no_effect = NO_EFFECT_NO_PRODUCER,
     .fields = fields,
     .params_size = sizeof(struct produce_stop),
     .check = check,
+    .acts = acts,
     .begin = begin,
     .end = end,
 };

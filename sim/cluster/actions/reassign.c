@@ -118,6 +118,25 @@ static bool begin_reassignment(struct world *world, struct deed *operation)
     return true;
 }
 
+/* A new order counts as a change, because the order decides the preferred leader. */
+static bool changes_replicas(const struct world *world, const struct deed *operation)
+{
+    const struct metadata_layout *layout = &world->state.scenario->layout;
+    const struct metadata_partition *partitions = newest_partitions(&world->state);
+    uint8_t number = ((const struct reassignment *)operation->params)->number;
+    for (size_t i = 0; partitions && i < operation->partition_count; i++) {
+        uint32_t partition = operation->partitions[i];
+        const struct metadata_partition *is = &partitions[partition];
+        if (is->replicas != metadata_target(layout, partition, number))
+            return true;
+        for (uint16_t rest = is->replicas; rest; rest &= (uint16_t)(rest - 1))
+            if (metadata_first(layout, partition, number, rest) !=
+                metadata_first(layout, partition, is->reassignment, rest))
+                return true;
+    }
+    return !partitions;
+}
+
 const struct action action_reassign = {
     .name = "reassign",
     .help = "an operator moves the partition's replicas to other brokers",
@@ -125,9 +144,11 @@ const struct action action_reassign = {
     .ends_by = "completing the reassignment",
     .effects = EFFECT(REASSIGNS),
     .traits = ACTION_ON_BROKERS,
+    .no_effect = NO_EFFECT_ALREADY_THERE,
     .fields = fields,
     .params_size = sizeof(struct reassignment),
     .check = check_reassignment,
+    .acts = changes_replicas,
     .begin = begin_reassignment,
     .wake = poll_reassignment,
 };

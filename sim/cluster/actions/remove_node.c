@@ -42,6 +42,7 @@ const struct action action_remove_node = {
     .inputs = 1u << RAFT_CONFIGURE,
     .cause = CAUSE_REMOVAL,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_NO_MEMBER,
     .fields = fields,
     .params_size = sizeof(struct removal),
     .begin = begin,

@@ -54,6 +54,7 @@ const struct action action_reorder = {
     .effects = EFFECT(REORDERS),
     .cause = CAUSE_LINK,
     .traits = ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_MESSAGE,
     .fields = fields,
     .params_size = sizeof(struct reorder),
     .has_zero_size = has_zero_size,

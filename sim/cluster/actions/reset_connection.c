@@ -22,8 +22,9 @@ static bool reset_connections(struct world *world, struct deed *fault)
         return false;
     for (uint32_t from = 1; from <= world->state.node_count; from++)
         for (uint32_t to = 1; to <= world->state.node_count; to++)
-            if (deed_covers(fault, from, to))
-                transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX);
+            if (deed_covers(fault, from, to) &&
+                transport_reset(world, from, to, reset->kinds ? reset->kinds : UINT64_MAX))
+                took_effect(fault);
     return true;
 }
 
@@ -34,6 +35,7 @@ const struct action action_reset_connection = {
     .effects = EFFECT(RESETS),
     .cause = CAUSE_LINK,
     .traits = ACTION_NEEDS_TCP | ACTION_BACKGROUND,
+    .no_effect = NO_EFFECT_NO_CONNECTION,
     .fields = fields,
     .params_size = sizeof(struct reset_connection),
     .begin = reset_connections,

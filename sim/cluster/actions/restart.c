@@ -1,4 +1,5 @@
 #include "sim/cluster/actions/fields.h"
+#include "sim/cluster/world/repair.h"
 
 struct restart {
     struct targets node;
@@ -14,7 +15,8 @@ static const struct field fields[] = {
     {0},
 };
 
-/* One node after the other: a whole list is not down at once. */
+/* Running nodes restart one after the other, so a list is never down at once. The others start when
+ * the faults that keep them down end. */
 static bool begin(struct world *world, struct deed *deed)
 {
     const struct restart *restart = deed->params;
@@ -24,15 +26,21 @@ static bool begin(struct world *world, struct deed *deed)
         node_take_down(world, id);
         node_change(world, id, restart->set);
         node_let_up(world, id);
+        if (world->nodes[id].state.running || world->nodes[id].starting)
+            took_effect(deed);
     }
+    repair_nodes(world, deed, 0);
     return true;
 }
 
 const struct action action_restart = {
     .name = "restart",
-    .help = "kills the node and restarts it immediately from its disk",
+    .help = "starts the node from its disk, which ends its crash or stop. A node that is running "
+            "is killed first",
     .example = "{\"node\": \"leader\"}",
     .effects = EFFECT(KILLS),
+    .repairs = EFFECT(KILLS) | EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN),
+    .no_effect = NO_EFFECT_STAYS_DOWN,
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
     .fields = fields,

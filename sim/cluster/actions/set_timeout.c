@@ -36,7 +36,9 @@ const struct action action_set_timeout = {
     .effects = EFFECT(SETS_TIMEOUT),
     .inputs = 1u << RAFT_SET_TIMEOUT,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_LEADER,
     .fields = fields,
     .params_size = sizeof(struct set_timeout),
+    .acts = hits_other_than_leader,
     .begin = begin,
 };

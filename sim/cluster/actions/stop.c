@@ -40,8 +40,10 @@ const struct action action_stop = {
     .effects = EFFECT(SHUTS_DOWN) | EFFECT(KEEPS_DOWN),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_DOWN,
     .fields = fields,
     .params_size = sizeof(struct stop),
+    .acts = keeps_node_down,
     .begin = shut_down_nodes,
     .end = restart_nodes,
 };

@@ -36,7 +36,9 @@ const struct action action_transfer = {
     .inputs = 1u << RAFT_TRANSFER,
     .cause = CAUSE_TRANSFER,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_ALREADY_LEADER,
     .fields = fields,
     .params_size = sizeof(struct transfer),
+    .acts = hits_other_than_leader,
     .begin = begin,
 };

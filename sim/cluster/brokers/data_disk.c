@@ -12,6 +12,7 @@
 #include "sim/cluster/brokers/data_disk.h"
 #include "sim/cluster/brokers/parts.h"
 #include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/plan.h"
 
@@ -106,6 +107,8 @@ __attribute__((noinline)) static bool queue_write(struct world *world, struct no
 bool data_disk_try_defer_write(struct world *world, struct node *node, uint32_t record,
                                const struct packet *packet)
 {
+    if (node->state.disk.lies > 0)
+        effect_on_node(world, node->state.id, EFFECT(FAKES_DURABILITY));
     bool takes_time = world->state.brokers->flushes || world->state.writer_count > 0;
     return (takes_time || !is_disk_idle_and_healthy(world, node)) &&
            queue_write(world, node, record, packet);
@@ -116,7 +119,7 @@ void data_disk_written(struct world *world, struct node *node, uint64_t number)
     struct data_disk *disk = &broker_of(world, node->state.id)->disk;
     if (number != disk->writes || disk->batch == 0)
         return;
-    if (node->state.disk.stalls > 0)
+    if (disk_stalls_sync(world, node))
         disk->overdue = true;
     else
         store_batch_and_start_next_write(world, node);

@@ -40,6 +40,29 @@ uint32_t produced_add(struct brokers *brokers, struct produced produced)
     return (uint32_t)brokers->records.count;
 }
 
+const struct metadata_partition *newest_partitions(const struct cluster_state *cluster)
+{
+    const struct broker *brokers = brokers_of(cluster)->items;
+    const struct metadata *newest = &brokers[1].metadata;
+    for (uint32_t id = 2; id <= cluster->node_count; id++)
+        if (!newest->partitions || brokers[id].metadata.applied > newest->applied)
+            newest = &brokers[id].metadata;
+    return newest->partitions;
+}
+
+bool partition_needs_election(const struct cluster_state *cluster, uint32_t partition,
+                              bool only_unclean, uint32_t *wanted)
+{
+    const struct metadata_partition *partitions = newest_partitions(cluster);
+    if (!partitions)
+        return false;
+    const struct metadata_partition *is = &partitions[partition];
+    *wanted = is->leader ? metadata_first(&cluster->scenario->layout, partition, is->reassignment,
+                                          is->replicas)
+                         : 0;
+    return !is->leader || (!only_unclean && is->leader != *wanted);
+}
+
 uint32_t partition_leader(const struct cluster_state *cluster, uint32_t partition)
 {
     const struct brokers *brokers = cluster->brokers;

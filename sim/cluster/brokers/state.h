@@ -261,6 +261,13 @@ static inline struct brokers *brokers_of(const struct cluster_state *cluster)
     return cluster->brokers;
 }
 
+/* Returns the partitions in the newest metadata that a node has, or NULL if none has started. */
+const struct metadata_partition *newest_partitions(const struct cluster_state *cluster);
+/* Returns true if an operator's request would change the partition's leader. `wanted` gets the
+ * preferred replica, or 0 if the partition has no leader and any replica will do. */
+bool partition_needs_election(const struct cluster_state *cluster, uint32_t partition,
+                              bool only_unclean, uint32_t *wanted);
+
 /* Returns the partition's replica at this position in its replica list. */
 static inline struct replica *replica_at(const struct brokers *brokers, uint32_t partition,
                                          uint32_t position)

@@ -1,6 +1,7 @@
 #include "sim/cluster/world/database.h"
 
 #include "sim/backends/ability.h"
+#include "sim/cluster/world/disk.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/plan.h"
 
@@ -136,7 +137,7 @@ void database_handle_event(struct world *world, struct event *event)
         node_keep(node, event);
     } else if (!database_is_committing(node)) {
         begin_database_commit(world, node);
-    } else if (node->state.disk.stalls > 0) {
+    } else if (disk_stalls_sync(world, node)) {
         database->overdue = true;
     } else if (--database->syncs_left > 0) {
         schedule_database_event(world, node, draw_sync_ns(world, node, database->syncs++));

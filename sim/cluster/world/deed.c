@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "sim/cluster/world/effect.h"
+
 uint64_t deed_draw(const struct deed *deed, uint64_t a, uint64_t b, uint64_t n)
 {
     return chance_draw(chance_draw(chance_draw(deed->key, a), b), n);
@@ -23,19 +25,14 @@ void deed_each(struct world *world, const struct deed *deed,
 
 /* ---- links ---- */
 
-/* Does `change` to each link from a node of `among` (NULL: any) to another one that the deed
- * covers. True: there was one. */
-static bool change_links(struct world *world, const struct deed *deed, const struct raft_set *among,
+/* Does `change` to each link that the deed covers. True: there was one. */
+static bool change_links(struct world *world, const struct deed *deed,
                          void (*change)(struct world *world, uint32_t from, uint32_t to,
                                         bool resets))
 {
     bool changed = false;
     for (uint32_t from = 1; from <= world->state.node_count; from++) {
-        if (among && !raft_set_has(among, from))
-            continue;
         struct raft_set peers = deed_peers(deed, from);
-        if (among)
-            set_intersect(&peers, among);
         for (uint32_t to = raft_set_next(&peers, 0); to; to = raft_set_next(&peers, to)) {
             change(world, from, to, deed->resets);
             changed = true;
@@ -44,36 +41,31 @@ static bool change_links(struct world *world, const struct deed *deed, const str
     return changed;
 }
 
-static bool is_cut(const struct deed *deed)
+bool deed_covers_a_link(const struct world *world, const struct deed *deed)
 {
-    return deed->turns & 1;
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
+        struct raft_set peers = deed_peers(deed, from);
+        if (!set_empty(&peers))
+            return true;
+    }
+    return false;
 }
 
 void deed_cut(struct world *world, struct deed *deed)
 {
-    must(!is_cut(deed));
+    must(!deed_is_cut(deed));
     deed->turns++;
-    if (change_links(world, deed, NULL, link_cut))
+    if (change_links(world, deed, link_cut))
         world_emit(world, (struct record){.kind = RECORD_LINKS});
 }
 
 void deed_mend(struct world *world, struct deed *deed)
 {
-    if (!is_cut(deed))
+    if (!deed_is_cut(deed))
         return;
     deed->turns++;
-    if (change_links(world, deed, NULL, link_mend))
+    if (change_links(world, deed, link_mend))
         world_emit(world, (struct record){.kind = RECORD_LINKS});
-}
-
-/* A core healed before and this one are one core from now on: their links heal too. */
-bool deed_mend_core(struct world *world, struct deed *deed, const struct raft_set *core)
-{
-    struct raft_set healed = deed->healed;
-    set_add_all(&healed, core);
-    bool changed = is_cut(deed) && change_links(world, deed, &healed, link_mend);
-    deed->healed = healed;
-    return changed;
 }
 
 void deed_let_go(struct world *world, struct deed *deed, const struct raft_set *core)
@@ -172,14 +164,14 @@ static uint32_t *longer(uint32_t *list, uint32_t room, size_t *grown)
     return make_room(list, grown, room + 1u, sizeof *list);
 }
 
-/* One room for all three lists. */
+/* One room for all four lists. The other three are parts of `active`. */
 static void make_active_room(struct world *world)
 {
     uint32_t room = world->active_room;
     size_t grown = room;
-    if (world->state.sender_count < room && world->state.writer_count < room &&
-        world->state.stepper_count < room)
+    if (world->active_count < room)
         return;
+    world->active = longer(world->active, room, &grown);
     world->state.senders = longer(world->state.senders, room, &grown);
     world->state.writers = longer(world->state.writers, room, &grown);
     world->state.steppers = longer(world->state.steppers, room, &grown);
@@ -189,6 +181,7 @@ static void make_active_room(struct world *world)
 static void enlist(struct world *world, const struct deed *deed)
 {
     make_active_room(world);
+    world->active[world->active_count++] = deed->number;
     if (deed->action->on_send)
         world->state.senders[world->state.sender_count++] = deed->number;
     if (deed->action->on_write)
@@ -223,7 +216,10 @@ bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm)
         return false;
     deed->running = true;
     deed->hit = deed->nodes;
-    enlist(world, deed);
+    deed->leader = cluster_leader(&world->state);
+    if (deed->action->ends_by)
+        enlist(world, deed);
+    effect_begin(world, deed);
     emit(world, deed, RECORD_ACTION_BEGIN);
     return true;
 }
@@ -235,54 +231,13 @@ void deed_end(struct world *world, uint32_t number)
     must(deed->running);
     deed->running = false;
     deed->ended_ns = world->state.now_ns;
+    delist(world->active, &world->active_count, number);
     delist(world->state.senders, &world->state.sender_count, number);
     delist(world->state.writers, &world->state.writer_count, number);
     delist(world->state.steppers, &world->state.stepper_count, number);
     emit(world, deed, RECORD_ACTION_END);
     if (deed->action->end)
         deed->action->end(world, deed);
-}
-
-/* An action's end undoes what it does to deed->nodes, so it ends as well for a part of them. */
-static void end_part(struct world *world, struct deed *deed, const struct raft_set *core)
-{
-    struct deed part = {
-        .number = deed->number,
-        .item = deed->item,
-        .action = deed->action,
-        .params = deed->params,
-        .key = deed->key,
-        .nodes = deed->nodes,
-    };
-    set_intersect(&part.nodes, core);
-    set_remove_all(&deed->nodes, core);
-    if (!set_empty(&part.nodes) && deed->action->end)
-        deed->action->end(world, &part);
-}
-
-static bool holds_besides(const struct world *world, const struct deed *deed,
-                          const struct raft_set *core)
-{
-    struct raft_set nodes = deed->nodes;
-    set_remove_all(&nodes, core);
-    if (!set_empty(&nodes))
-        return true;
-    for (uint32_t from = 1; from <= world->state.node_count; from++) {
-        struct raft_set peers = deed_peers(deed, from);
-        if (!set_empty(&peers))
-            return true;
-    }
-    return false;
-}
-
-void deed_heal(struct world *world, struct deed *deed, const struct raft_set *core)
-{
-    if (!holds_besides(world, deed, core)) {
-        deed_end(world, deed->number);
-        return;
-    }
-    deed_let_go(world, deed, &deed->healed);
-    end_part(world, deed, core);
 }
 
 void deed_wake_at(struct world *world, struct deed *deed, uint64_t at_ns)

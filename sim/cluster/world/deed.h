@@ -40,17 +40,13 @@ struct deed *deed_new(struct world *world, uint32_t item, uint32_t turn);
 /* Its targets are known: it takes effect, and says so, before the world changes. False: that
  * would bring more nodes down, or cut off, than the item allows. */
 bool deed_begin(struct world *world, struct deed *deed, enum deed_harm harm);
-/* Ends that part of a running deed that concerns these nodes and the links among them (which
- * deed_mend_core has mended): the whole deed, if that is all it holds. */
-void deed_heal(struct world *world, struct deed *deed, const struct raft_set *core);
 
+/* Is there a link that it still affects? */
+bool deed_covers_a_link(const struct world *world, const struct deed *deed);
 /* Cuts, or mends, the links that it covers; deed->turns counts these, so odd means cut. Mending
  * what is not cut does nothing. Emits `links`. */
 void deed_cut(struct world *world, struct deed *deed);
 void deed_mend(struct world *world, struct deed *deed);
-/* Mends the links with both ends in `core` for good. True: that changed something; the caller
- * emits `links`. */
-bool deed_mend_core(struct world *world, struct deed *deed, const struct raft_set *core);
 
 /* Sends on what it held back, in order: all of it, or what goes from and to nodes in `core`. */
 void deed_let_go(struct world *world, struct deed *deed, const struct raft_set *core);

@@ -6,6 +6,7 @@
 #include "sim/backends/ability.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/database.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
@@ -350,13 +351,21 @@ static void end_sync(struct world *world, struct node *node)
     node_persisted(world, node);
 }
 
+bool disk_stalls_sync(struct world *world, const struct node *node)
+{
+    if (node->state.disk.stalls == 0)
+        return false;
+    effect_on_node(world, node->state.id, EFFECT(HANGS_WRITES));
+    return true;
+}
+
 void disk_event(struct world *world, const struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     if (event->number != node->state.disk.sync || node->state.disk.batch == 0)
         return;
     world->state.events++;
-    if (node->state.disk.stalls > 0)
+    if (disk_stalls_sync(world, node))
         node->state.disk.overdue = true;
     else
         end_sync(world, node);
@@ -364,6 +373,7 @@ void disk_event(struct world *world, const struct event *event)
 
 void disk_fail(struct world *world, struct node *node)
 {
+    effect_on_node(world, node->state.id, EFFECT(FAILS_WRITES));
     node->state.disk.full_down = true;
     node_take_down(world, node->state.id);
 }
@@ -395,6 +405,7 @@ bool disk_write(struct world *world, struct node *node, const struct raft_write 
         return false;
     }
     if (disk->lies > 0) {
+        effect_on_node(world, node->state.id, EFFECT(FAKES_DURABILITY));
         lie(disk, write, number);
         disk->durable_ticket = write->ticket;
         emit_write(world, node, RECORD_DURABLE, write);
@@ -448,6 +459,7 @@ static void lie_of_pending(struct world *world, struct node *node)
         struct pending *pending = at(disk, i);
         if (pending->done)
             continue;
+        effect_on_node(world, node->state.id, EFFECT(FAKES_DURABILITY));
         lie(disk, &pending->write, pending->number);
         pending->done = true;
         emit_write(world, node, RECORD_DURABLE, &pending->write);

@@ -10,6 +10,8 @@ void disk_free(struct disk *disk);
 /* Erases all that is durable. */
 void disk_wipe(struct disk *disk);
 
+/* Returns true if a fault keeps a sync that is due from completing. */
+bool disk_stalls_sync(struct world *world, const struct node *node);
 /* A write failed: the node stops, until there is room again. */
 void disk_fail(struct world *world, struct node *node);
 

@@ -1,6 +1,7 @@
 #include "sim/cluster/world/members.h"
 
 #include "sim/cluster/world/autopilot.h"
+#include "sim/cluster/world/effect.h"
 
 /* How often it is looked whether the change was made; every so many times the leader is asked
  * again, for it may have refused, being busy with another change, or lost its office. */
@@ -18,6 +19,7 @@ void members_ask(struct world *world, struct deed *deed,
         deed_end(world, deed->number);
         return;
     }
+    took_effect(deed);
     uint32_t leader = cluster_leader(&world->state);
     if (deed->turns % LOOKS_AN_ASKING == 0 && leader)
         node_input(world, leader,

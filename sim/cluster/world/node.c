@@ -6,6 +6,7 @@
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/database.h"
 #include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/plan.h"
@@ -428,6 +429,8 @@ static void await_machine(struct world *world, struct node *node, struct follow 
 {
     node->apply_later =
         max_u64(node->apply_later, max_u64(follow->apply_to, node->snapshots.index));
+    if (node->state.apply_stalls > 0 && node->apply_later > node->state.applied)
+        effect_on_node(world, node->state.id, EFFECT(STALLS_APPLY));
     node->apply_waits = node->state.apply_stalls > 0 || database_is_committing(node) ||
                         (node->snapshots.restoring && !snapshots_try_finish_restore(world, node));
     follow->apply_to = node->apply_waits ? 0 : node->apply_later;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/cluster/world/deed.h"
+#include "sim/cluster/world/effect.h"
 
 /* What the draws of an item's occurrence are for; fixed, so that none moves another. */
 enum item_draw { ITEM_AT, ITEM_AFTER, ITEM_LENGTH, ITEM_EVERY = ITEM_AT };
@@ -35,7 +36,7 @@ static void wait_for(uint8_t *kinds, enum record_kind kind)
 void plan_open(struct world *world)
 {
     const struct scenario *scenario = world->state.scenario;
-    world->state.deed_count = 0;
+    world->state.deed_count = world->active_count = 0;
     world->state.last_heal_ns = 0;
     world->state.sender_count = world->state.writer_count = world->state.stepper_count = 0;
     world->item_turns = zeroed(world->item_turns, scenario->item_count);
@@ -57,6 +58,7 @@ void plan_free(struct world *world)
         free(world->state.deeds[i].partitions);
     }
     free(world->state.deeds);
+    free(world->active);
     free(world->state.senders);
     free(world->state.writers);
     free(world->state.steppers);
@@ -132,6 +134,8 @@ static void begin_item(struct world *world, uint32_t index)
     must(deed->running);
     world->state.events++;
     deed->running = item->action->ends_by != NULL;
+    if (deed->repaired)
+        effect_review(world);
     if (item->for_given)
         queue_push(&world->queue, deed->planned_end_ns,
                    (struct event){.kind = EVENT_END, .number = deed->number});
@@ -158,6 +162,7 @@ void plan_event(struct world *world, const struct event *event)
         deed_end(world, deed->number);
     else
         deed->action->wake(world, deed);
+    effect_review(world);
 }
 
 /* True at the record that is the count-th of those that the condition means. */
@@ -187,22 +192,27 @@ void plan_observe(struct world *world, const struct record *record)
 void plan_send(struct world *world, const struct raft_message *message, struct fate *fate)
 {
     for (uint32_t i = 0; i < world->state.sender_count; i++) {
-        const struct deed *deed = &world->state.deeds[world->state.senders[i]];
+        struct deed *deed = &world->state.deeds[world->state.senders[i]];
         if (fate->cut || fate->copies == 0)
             return;
         if (world->state.tcp && fate->packet == action_does(deed->action, EFFECT(DROPS_MESSAGES)))
             continue;
-        if (deed_covers(deed, message->from, message->to))
-            deed->action->on_send(deed, message, fate);
+        if (!deed_covers(deed, message->from, message->to))
+            continue;
+        if (deed->no_effect)
+            effect_on_message(deed, message, fate);
+        deed->action->on_send(deed, message, fate);
     }
 }
 
 uint64_t plan_write_ns(struct world *world, uint32_t node, uint64_t number, uint64_t fsync_ns)
 {
     for (uint32_t i = 0; i < world->state.writer_count; i++) {
-        const struct deed *deed = &world->state.deeds[world->state.writers[i]];
-        if (raft_set_has(&deed->nodes, node))
-            fsync_ns = deed->action->on_write(deed, node, number, fsync_ns);
+        struct deed *deed = &world->state.deeds[world->state.writers[i]];
+        if (!raft_set_has(&deed->nodes, node))
+            continue;
+        took_effect(deed);
+        fsync_ns = deed->action->on_write(deed, node, number, fsync_ns);
     }
     return fsync_ns;
 }

@@ -5,6 +5,7 @@
 #include "sim/cluster/world/clock.h"
 #include "sim/cluster/world/database.h"
 #include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
@@ -134,6 +135,7 @@ static void start(struct world *world, struct node *node)
                                       .node = node->state.id,
                                       .term = node->state.term,
                                       .detail = (uint8_t)how});
+    effect_review(world);
     node_review_held(world, node);
     node->awaits_start = node->state.holds > 0;
     if (world->state.brokers)
@@ -186,6 +188,8 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
     node->state.role = RAFT_FOLLOWER;
     node->lead = RAFT_NONE;
     bool lies = node->state.disk.lies > 0, loses = node->state.disk.lose || node->state.disk.tear;
+    if (loses)
+        effect_on_crash(world, node->state.id);
     if (node->state.backend.crash)
         node->state.backend.crash(node->state.raft);
     disk_crash(world, node);

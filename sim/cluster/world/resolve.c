@@ -227,16 +227,6 @@ bool deed_aim_running(struct world *world, struct deed *deed, const struct targe
     return !set_empty(&deed->nodes);
 }
 
-static bool covers_any(const struct world *world, const struct deed *deed)
-{
-    for (uint32_t from = 1; from <= world->state.node_count; from++) {
-        struct raft_set peers = deed_peers(deed, from);
-        if (!set_empty(&peers))
-            return true;
-    }
-    return false;
-}
-
 bool deed_aim_links(struct world *world, struct deed *deed, const struct link_params *link)
 {
     struct targets items[2] = {link->from, link->to};
@@ -246,7 +236,7 @@ bool deed_aim_links(struct world *world, struct deed *deed, const struct link_pa
     deed->from = link->from.count ? sets[0] : everyone(world);
     deed->to = link->to.count ? sets[1] : everyone(world);
     deed->both = link->both;
-    return covers_any(world, deed);
+    return deed_covers_a_link(world, deed);
 }
 
 bool deed_aim_around(struct world *world, struct deed *deed)
@@ -266,5 +256,5 @@ bool deed_aim_sides(struct world *world, struct deed *deed, const struct sides *
     deed->side_count = sides->count;
     deed->both = !one_way;
     return resolve(world, deed, &(struct lists){sides->items, deed->sides, sides->count}, NULL) &&
-           covers_any(world, deed);
+           deed_covers_a_link(world, deed);
 }

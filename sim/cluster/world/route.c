@@ -1174,10 +1174,11 @@ void route_hang_up(struct world *world, struct route *route, uint32_t channel)
     route_schedule_due_work(world, route);
 }
 
-void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
+bool route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds)
 {
     const struct connections *connections = &world->state.scenario->connections;
     uint32_t channels = 0;
+    bool any = false;
     kinds &= name == SENDER ? ~connections->replies : connections->replies;
     for (uint32_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
         channels |= (uint32_t)(kinds >> kind & 1) << connections->channel_of[kind];
@@ -1186,8 +1187,10 @@ void route_reset(struct world *world, struct route *route, enum end_name name, u
             continue;
         connection_close(world, &socket->connection, SENDER, DISCONNECT_RESET);
         connection_close(world, &socket->connection, RECEIVER, DISCONNECT_RESET);
+        any = true;
     }
     route_schedule_due_work(world, route);
+    return any;
 }
 
 /* Returns the older of `oldest` and the list's first message of one of these kinds. Returns NULL if

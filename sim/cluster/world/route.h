@@ -99,8 +99,8 @@ void route_on_process_exit(struct world *world, struct route *route, enum end_na
  * address. */
 void route_mark_address_changed(struct route *route, enum end_name name);
 /* Resets the connections on which one end of the route sends any of these message kinds. `name`
- * selects that end: SENDER or RECEIVER. */
-void route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds);
+ * selects that end: SENDER or RECEIVER. Returns false if there is no such connection. */
+bool route_reset(struct world *world, struct route *route, enum end_name name, uint64_t kinds);
 /* Returns the oldest undelivered message of these kinds, or NULL. */
 const struct packet *route_oldest_undelivered(const struct route *route, uint64_t kinds);
 

@@ -253,10 +253,12 @@ void transport_hang_up_if_overdue(struct world *world, const struct raft_message
         route_hang_up(world, route, channel);
 }
 
-void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
+bool transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds)
 {
+    bool any = false;
     if (simulate_packets_if_used(world, route_of(world, from, to)))
-        route_reset(world, route_of(world, from, to), SENDER, kinds);
+        any |= route_reset(world, route_of(world, from, to), SENDER, kinds);
     if (simulate_packets_if_used(world, route_of(world, to, from)))
-        route_reset(world, route_of(world, to, from), RECEIVER, kinds);
+        any |= route_reset(world, route_of(world, to, from), RECEIVER, kinds);
+    return any;
 }

@@ -45,8 +45,9 @@ void transport_change_address(struct world *world, uint32_t id);
  * with channel_rule.negotiates, such as KRaft's. */
 void transport_hang_up_if_overdue(struct world *world, const struct raft_message *label,
                                   uint64_t ns);
-/* Resets the connections that carry these kinds of message from one node to the other. */
-void transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
+/* Resets the connections that carry these kinds of message from one node to the other.
+ * Returns false if there is none. */
+bool transport_reset(struct world *world, uint32_t from, uint32_t to, uint64_t kinds);
 
 /* Returns true if packets are still simulated between two peers whose faults have ended, such as
  * because TCP still has data to retransmit. */

@@ -213,6 +213,8 @@ struct world {
     struct packet *pool[32];  /* free blocks by size class */
     /* Plan. */
     uint32_t deed_room, active_room;
+    uint32_t *active; /* the numbers of the running deeds that have an end, in order */
+    uint32_t active_count;
     uint32_t *item_turns;                 /* how often each item came up */
     struct raft_set *item_visited;        /* the nodes that have had their turn in each item */
     uint32_t *item_seen;                  /* `when`: records counted so far; the last is `until` */
@@ -265,6 +267,12 @@ __attribute__((always_inline)) static inline void world_emit(struct world *world
 
 /* ---- what actions do (sim/cluster/world/process.c, node.c, net.c, disk.c, clock.c) ---- */
 
+/* Has the node exited after its removal, or does it start only when it is added? */
+static inline bool node_waits_to_be_added(const struct world *world, uint32_t id)
+{
+    return world->nodes[id].exited ||
+           (world->state.scenario->nodes[id].start == NODE_NEVER && !world->nodes[id].added);
+}
 /* Counted: a node is down while anything keeps it down. First reason: a crash. */
 void node_take_down(struct world *world, uint32_t id);
 /* The same after SIGTERM: the next process cannot start before this one has exited. */

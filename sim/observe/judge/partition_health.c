@@ -135,7 +135,7 @@ static bool update_hung_disks(struct partition_health *health, const struct clus
                               const struct deed *fault_or_heal)
 {
     struct raft_set stalled = {{0}};
-    if (action_does(fault_or_heal->action, EFFECT(HEALS))) {
+    if (fault_or_heal->action->repairs & EFFECT(HANGS_WRITES)) {
         set_remove_all(&health->hung, &fault_or_heal->nodes);
     } else if (!action_does(fault_or_heal->action, EFFECT(HANGS_WRITES))) {
         return false;

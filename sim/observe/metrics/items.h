@@ -1,5 +1,5 @@
-/* Tracks what effect each of the scenario's faults and operator actions had. No metric comes from
- * this data; the harms fault-not-fired and step-unfinished read it. */
+/* Tracks whether each of the scenario's faults and operator actions began and finished. No metric
+ * comes from this data; the harms fault-not-fired and step-unfinished read it. */
 #ifndef SIM_OBSERVE_METRICS_ITEMS_H
 #define SIM_OBSERVE_METRICS_ITEMS_H
 
@@ -10,11 +10,7 @@ struct action_outcome {
      * have not reached the requested state. */
     uint32_t unfinished;
     uint64_t deadline_ns; /* when the action's "for" time ends, or NS_MAX */
-    /* A counter of writes, commits or membership changes, sampled when the action last began. If
-     * the counter has changed since, the action could take effect. */
-    uint64_t work_before;
-    bool began, had_work; /* had_work: the action met the activity that it needs, or needs none */
-    bool changed; /* The action asked for a state other than the current one at least once. */
+    uint32_t first;       /* 1 + the number of its first deed, or 0 if it never began */
     /* The action was skipped because it found no node to act on. At that moment there was a leader,
      * and no temporary or random fault was active. */
     bool missed_when_calm;
@@ -34,16 +30,17 @@ struct action_outcomes {
     uint64_t campaign_ns; /* time of the latest campaign after that, or 0 */
 };
 
-/* Faults that do nothing until a node writes. */
-#define EFFECTS_ON_NEW_WRITES                                                                      \
-    (EFFECT(HANGS_WRITES) | EFFECT(SLOWS_WRITES) | EFFECT(FAILS_WRITES) | EFFECT(FAKES_DURABILITY))
+enum item_effect {
+    ITEM_FINE, /* it changed something, is optional, or is switched off by "for": "0s" */
+    /* It changed nothing, which may be as intended. That holds for a repair, for a random fault
+     * that may have missed by chance, and for the choice of a leader that prepares another action.
+     */
+    ITEM_NEEDS_NOTE,
+    ITEM_NOT_TESTED /* it changed nothing: the harm fault-not-fired */
+};
 
-#define EFFECTS_ON_TIMER (EFFECT(FORCES_CAMPAIGN) | EFFECT(SETS_TIMEOUT))
-
-/* Returns true if the scenario's action at `index` met the activity that it needs. The action must
- * have begun. A disk fault needs a write, a state machine stall needs a commit, and a membership
- * change needs something to change. For all other actions the result is true. */
-bool action_could_take_effect(const struct action_outcomes *all,
-                              const struct cluster_state *cluster, uint32_t index);
+/* Judges the scenario's action at `index`, which must have begun, by all of its occurrences. */
+enum item_effect judge_item_effect(const struct action_outcomes *all,
+                                   const struct cluster_state *cluster, uint32_t index);
 
 #endif

@@ -136,15 +136,16 @@ static void collect_objective_samples(struct run *run, uint32_t position,
         add_sample(run, position, SAMPLE_MEASURED, NAN);
 }
 
-/* Adds a SAMPLE_NOT_FIRED marker for each random fault that never fired. This is done even without
- * objectives, because objectives can be applied to a results file later. */
+/* Adds a SAMPLE_NOT_FIRED marker for each random fault that never changed anything. This is done
+ * even without objectives, because objectives can be applied to a results file later. */
 static void record_unfired_random_faults(struct run *run)
 {
     const struct action_outcomes *outcomes = measures_state(run->measures, &family_items);
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
         const struct item *entry = &run->scenario->items[i];
         if (entry->chaos && !entry->optional && !action_does(entry->action, EFFECT(HEALS)) &&
-            !outcomes->items[i].began)
+            (!outcomes->items[i].first ||
+             judge_item_effect(outcomes, run->cluster, i) != ITEM_FINE))
             add_sample(run, 0, SAMPLE_NOT_FIRED, i);
     }
 }

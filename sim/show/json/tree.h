@@ -51,6 +51,11 @@ void tree_print(const cJSON *tree, FILE *out);
 /* A plan as people write it: what fits a line stands on one, items of the plan on one each. */
 void tree_write_plan(const cJSON *plan, struct text *text);
 
+/* A list of the nodes' names. The caller owns it. */
+cJSON *tree_of_nodes(const struct scenario *scenario, const struct raft_set *nodes);
+/* Adds "actions": each action that began, the nodes that it hit, and whether it changed anything.
+ */
+void tree_add_actions(cJSON *object, const struct run *run);
 /* Adds "outages", with the first 1,000 rows, and "outage_count". */
 void tree_add_outages(cJSON *object, const struct run *run);
 /* Adds "partitions", with the first 1,000 episodes; nothing to a plan without topics. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/output.h"
@@ -15,20 +16,12 @@ static const char *name_of(const struct scenario *scenario, uint32_t node)
     return scenario->nodes[node].name;
 }
 
-static void add_nodes(cJSON *object, const char *key, const struct scenario *scenario,
-                      const struct raft_set *nodes)
-{
-    cJSON *list = cJSON_AddArrayToObject(object, key);
-    for (uint32_t id = raft_set_next(nodes, 0); id; id = raft_set_next(nodes, id))
-        cJSON_AddItemToArray(list, cJSON_CreateString(name_of(scenario, id)));
-}
-
 static void add_violation(cJSON *list, const struct run *run, const struct judge *judge)
 {
     cJSON *item = cJSON_CreateObject();
     cJSON_AddStringToObject(item, "rule", judge->rule);
     tree_add_ms(item, "at_ms", judge->at_ns);
-    add_nodes(item, "nodes", run->scenario, &judge->nodes);
+    cJSON_AddItemToObject(item, "nodes", tree_of_nodes(run->scenario, &judge->nodes));
     cJSON_AddStringToObject(item, "detail", judge->detail);
     cJSON_AddItemToArray(list, item);
 }
@@ -87,7 +80,7 @@ static cJSON *tree_of_campaign(const struct run *run, const struct campaign *cam
     cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
     cJSON_AddStringToObject(item, "trigger", trigger_name(campaign->trigger));
     if (votes)
-        add_nodes(item, "votes", scenario, &campaign->votes);
+        cJSON_AddItemToObject(item, "votes", tree_of_nodes(scenario, &campaign->votes));
     else
         cJSON_AddNullToObject(item, "votes");
     cJSON_AddStringToObject(item, "result",
@@ -161,6 +154,7 @@ static void add_head(cJSON *object, const struct run *run)
     objectives_add_json(object, &answers);
     tree_add_harms(object, run);
     notes_add_json(object, run->scenario);
+    action_notes_add_json(object, run);
     add_node_behaviour_warning_json(object, silent_node_find(run->silence, run->cluster));
     last_output_add_json(object, run->last_output.text);
     if (run->why[0])
@@ -216,6 +210,7 @@ static void write_json(const struct report *report, FILE *out)
     add_expectations(object, run);
     struct metrics_context context = {cJSON_AddObjectToObject(object, "metrics"), run->measures};
     metric_each(run->measures, add_metric, &context);
+    tree_add_actions(object, run);
     tree_add_outages(object, run);
     add_episodes(object, run);
     tree_add_partitions(object, run);

@@ -50,6 +50,7 @@ static void add_all_parts(const struct page *page)
 {
     page_settings(page);
     page_print_live_run_details(page);
+    page_actions(page);
     page_partitions(page);
     bool partitions_drawn = page_draw_partition_timeline(page);
     page_elections(page);
@@ -73,6 +74,15 @@ static bool has_failed_term(const struct page *page)
     return false;
 }
 
+/* Returns true if the only election was over before an action began, so that its picture would not
+ * show what the scenario is about. */
+static bool is_only_cold_start_before_actions(const struct page *page)
+{
+    const struct cluster_state *cluster = page->report->run->cluster;
+    return page->episode_count == 1 && page->episodes[0].outcome != OUTCOME_OPEN &&
+           cluster->deed_count && cluster->deeds[0].began_ns > page->episodes[0].end_ns;
+}
+
 /* Several outages get a table. One gets a picture, and its terms if any had no winner. */
 static void add_explanation(const struct page *page)
 {
@@ -83,6 +93,8 @@ static void add_explanation(const struct page *page)
         page_elections(page);
         return;
     }
+    if (is_only_cold_start_before_actions(page))
+        return;
     if (!has_failed_term(page) || page_terms(page) <= ROWS_BESIDE_PICTURE)
         page_picture(page);
 }
@@ -92,6 +104,7 @@ static void add_brief_parts(const struct page *page)
     page_expected(page);
     page_panics(page);
     page_settings(page);
+    page_actions(page);
     add_explanation(page);
     page_members(page);
     page_snapshots(page);

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "sim/cluster/faults.h"
 #include "sim/show/ending.h"
 #include "sim/show/terminal/page.h"
 
@@ -64,6 +65,23 @@ void deed_text(const struct page *page, const struct deed *deed, struct text *te
         text_add(text, " with resets");
     if (dial_obstacle(deed))
         text_add(text, " by %s", dial_obstacle(deed));
+}
+
+struct short_text short_whole_ms(uint64_t at_ns)
+{
+    return short_duration(at_ns / NS_PER_MS * NS_PER_MS);
+}
+
+void deed_end_text(const struct page *page, const struct deed *deed, struct text *text)
+{
+    uint64_t end_ns = fault_end_ns(deed);
+    uint64_t partly_ns = fault_partly_healed_ns(page->report->run->cluster, deed);
+    if (end_ns >= NS_MAX)
+        text_add(text, "to the end");
+    else
+        text_add(text, "until %s", short_whole_ms(end_ns).text);
+    if (partly_ns < NS_MAX)
+        text_add(text, ", partly healed at %s", short_whole_ms(partly_ns).text);
 }
 
 bool deed_is_lasting(const struct deed *deed)

@@ -1,6 +1,5 @@
 #include <string.h>
 
-#include "sim/cluster/faults.h"
 #include "sim/cluster/sets.h"
 #include "sim/show/terminal/picture.h"
 
@@ -9,26 +8,6 @@ enum { LINES_MAX = 8 };
 static const struct deed *deed_of(const struct page *page, const struct span *span)
 {
     return &page->report->run->cluster->deeds[span->number];
-}
-
-static struct short_text short_whole_ms(uint64_t at_ns)
-{
-    return short_duration(at_ns / NS_PER_MS * NS_PER_MS);
-}
-
-static void add_until(const struct page *page, const struct deed *deed, struct text *text)
-{
-    if (!deed_is_lasting(deed))
-        return;
-    uint64_t end_ns = fault_end_ns(deed);
-    uint64_t partly_ns = fault_partly_healed_ns(page->report->run->cluster, deed);
-    if (end_ns >= NS_MAX)
-        text_add(text, " (to the end");
-    else
-        text_add(text, " (until %s", short_whole_ms(end_ns).text);
-    if (partly_ns < NS_MAX)
-        text_add(text, ", partly healed at %s", short_whole_ms(partly_ns).text);
-    text_add(text, ")");
 }
 
 static bool joins(const struct cluster_state *cluster, const struct span *a, const struct span *b)
@@ -56,7 +35,11 @@ static size_t add_joined(const struct page *page, const struct span *spans, size
     struct deed joined;
     size_t used = deeds_join(page->report->run->cluster, spans, count, &joined);
     deed_text(page, &joined, text);
-    add_until(page, &joined, text);
+    if (deed_is_lasting(&joined)) {
+        text_add(text, " (");
+        deed_end_text(page, &joined, text);
+        text_add(text, ")");
+    }
     return used;
 }
 
@@ -107,19 +90,4 @@ void picture_faults(const struct page *page, const struct scope *scope)
     }
     if (more)
         doc_print(page->doc, "  .. %s more actions\n", short_count(more).text);
-}
-
-void picture_later_faults(const struct page *page, const struct scope *scope)
-{
-    const struct span *spans;
-    size_t count = strip_spans(page->report->strip, &spans), first = 0;
-    while (first < count && in_scope(page, scope, &spans[first]))
-        first++;
-    if (first == count)
-        return;
-    struct text *text = doc_paragraph(page->doc, "", 2);
-    text_add(text, "Later, at %s: ", short_at(spans[first].begin_ns).text);
-    size_t more = count - first - add_joined(page, spans + first, count - first, text);
-    if (more)
-        text_add(text, ", and %s more action%s", short_count(more).text, more == 1 ? "" : "s");
 }

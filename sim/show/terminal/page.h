@@ -39,6 +39,10 @@ uint64_t episode_length(const struct episode *episode);
 
 /* What an item of the plan did: "crash n1", "partition n1 n2 | n3". */
 void deed_text(const struct page *page, const struct deed *deed, struct text *text);
+/* When a lasting fault ended: "until 8 s", "to the end". */
+void deed_end_text(const struct page *page, const struct deed *deed, struct text *text);
+/* A time, rounded down to whole milliseconds: "5 s", "5.25 s". */
+struct short_text short_whole_ms(uint64_t at_ns);
 /* The "by" of a block-dial: "firewall", "certificate", .. */
 const char *dial_obstacle(const struct deed *deed);
 /* Does it act until it ends, and not at one instant? */
@@ -83,6 +87,7 @@ void page_user_log(const struct page *page);
 void page_elections(const struct page *page);
 /* Returns the number of campaigns that the table covers. */
 uint32_t page_terms(const struct page *page);
+void page_actions(const struct page *page);
 void page_members(const struct page *page);
 void page_snapshots(const struct page *page);
 void page_panics(const struct page *page);

@@ -169,6 +169,4 @@ void page_picture(const struct page *page)
     draw_lanes(page, &lanes);
     lanes_end(&lanes, page->report->brief && !page->zoom ? "COLD START" : title, page->doc);
     picture_faults(page, &scope);
-    if (page->episode_count == 1)
-        picture_later_faults(page, &scope);
 }

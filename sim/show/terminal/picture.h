@@ -25,7 +25,5 @@ bool picture_next_vote_label(const struct page *page, const struct scope *scope,
                              struct lane_words *words);
 /* What the plan did then, a line each. */
 void picture_faults(const struct page *page, const struct scope *scope);
-/* Names the first action after a picture of the cold start. */
-void picture_later_faults(const struct page *page, const struct scope *scope);
 
 #endif

@@ -7,6 +7,7 @@
 #include "sim/observe/measure/outage.h"
 #include "sim/observe/measure/partition_outage.h"
 #include "sim/observe/measure/service.h"
+#include "sim/show/action_notes.h"
 #include "sim/show/default_limit.h"
 #include "sim/show/notes.h"
 #include "sim/show/tally.h"
@@ -282,6 +283,7 @@ void page_verdict(const struct page *page)
                  short_at(known->at_ns).text, known->sentence);
     }
     notes_print(run->scenario, NULL, page->doc);
+    action_notes_print(run, page->doc);
     print_default_limit_if_green(run->scenario, run_verdict_colour(run), page->doc);
     doc_print(page->doc, "\n");
     results_print(&results, page->doc);

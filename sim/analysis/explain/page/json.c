@@ -9,6 +9,7 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/analysis/explain/summary.h"
+#include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/transport.h"
@@ -274,6 +275,7 @@ void explain_json(const struct report *report, struct watch *watch,
     cJSON_AddStringToObject(tree, "scenario", report->run->scenario->given_name);
     tree_add_count(tree, "seed", report->run->seed);
     notes_add_json(tree, report->run->scenario);
+    action_notes_add_json(tree, report->run);
     if (options->at_given) {
         add_instant(&explain, watch, tree);
     } else {

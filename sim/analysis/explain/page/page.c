@@ -8,6 +8,7 @@
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
 #include "sim/analysis/explain/summary.h"
+#include "sim/show/action_notes.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 #include "sim/show/transport.h"
@@ -129,6 +130,7 @@ static void head(const struct explain *explain, const struct advice *advice)
     print_node_behaviour_warning(silent_node_find(explain->run->silence, explain->cluster),
                                  page->doc);
     notes_print(page->scenario, NULL, page->doc);
+    action_notes_print(explain->run, page->doc);
     necessary_causes_text(advice, doc_paragraph(page->doc, "\n", 2));
     if (!is_brief(explain)) /* the next mention of the fault adds its times */
         map_clear(explain->named);

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "sim/analysis/explain/page/picture/parts.h"
+#include "sim/show/action_notes.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
@@ -271,6 +272,7 @@ static void add_verdict_and_summary(const struct page_source *source, cJSON *tre
     cJSON_AddStringToObject(tree, "joint", verdict_joint(run));
     tree_add_harms(tree, run);
     notes_add_json(tree, run->scenario);
+    action_notes_add_json(tree, run);
     add_node_behaviour_warning_json(tree, silent_node_find(run->silence, run->cluster));
     verdict_text(run, &verdict);
     move_text_into_json(tree, "judged", &verdict);

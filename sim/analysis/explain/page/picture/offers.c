@@ -27,6 +27,9 @@ static bool can_offer_as_what_if(const struct scenario *scenario, const struct a
      * before the stall. */
     if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
         return false;
+    /* "heal all" is the menu's only repair. */
+    if (action_does(action, EFFECT(HEALS)) && action->repairs != UINT64_MAX)
+        return false;
     return !action_does(action, UNSEEN_EFFECTS) &&
            (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
            (scenario->elector || !(action->traits & ACTION_ON_BROKERS));

@@ -1,0 +1,164 @@
+#include "sim/cluster/world/effect.h"
+
+#include "sim/cluster/faults.h"
+#include "sim/cluster/sets.h"
+
+static struct deed *active_at(const struct world *world, uint32_t position)
+{
+    return &world->state.deeds[world->active[position]];
+}
+
+static bool has_zero_size(const struct scenario *scenario, const struct deed *deed)
+{
+    const struct item *item = &scenario->items[deed->item];
+    const uint64_t *probability = item_param(item, "probability", FIELD_PROBABILITY);
+    return (probability && !*probability && item_param_is_given(item, "probability")) ||
+           (deed->action->has_zero_size && deed->action->has_zero_size(scenario, deed));
+}
+
+static bool has_placed_client(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->client_count; i++)
+        if (scenario->clients[i].placed)
+            return true;
+    return false;
+}
+
+/* Returns the action's reason, or a more helpful one if the scenario lacks the client it needs. */
+static enum no_effect first_reason(const struct scenario *scenario, const struct deed *deed)
+{
+    const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
+    enum no_effect reason = deed->action->no_effect;
+    if (reason == NO_EFFECT_NO_WRITE && !scenario->client_count)
+        return NO_EFFECT_NO_WRITER;
+    if (reason == NO_EFFECT_NO_MESSAGE && !fault_hits_message_kinds(deed, ~of_clients) &&
+        !has_placed_client(scenario))
+        return NO_EFFECT_NO_CLIENT_THERE;
+    return reason;
+}
+
+static void review(const struct world *world, struct deed *deed)
+{
+    if (deed->no_effect && deed->no_effect != NO_EFFECT_ZERO_SIZE && deed->action->acts &&
+        deed->action->acts(world, deed))
+        took_effect(deed);
+}
+
+void effect_begin(struct world *world, struct deed *deed)
+{
+    const struct scenario *scenario = world->state.scenario;
+    deed->no_effect =
+        has_zero_size(scenario, deed) ? NO_EFFECT_ZERO_SIZE : first_reason(scenario, deed);
+    review(world, deed);
+}
+
+void effect_review(struct world *world)
+{
+    for (uint32_t i = 0; i < world->active_count; i++)
+        review(world, active_at(world, i));
+}
+
+void effect_on_node(struct world *world, uint32_t id, uint64_t effects)
+{
+    for (uint32_t i = 0; i < world->active_count; i++) {
+        struct deed *fault = active_at(world, i);
+        if (!action_does(fault->action, effects) || !raft_set_has(&fault->nodes, id))
+            continue;
+        took_effect(fault);
+        effects &= ~fault->action->effects;
+    }
+}
+
+void effect_on_crash(struct world *world, uint32_t id)
+{
+    /* While clients write, whether the crash meets a pending write is a matter of chance. */
+    if (!world->nodes[id].state.disk.count && !world->state.scenario->client_count)
+        return;
+    const struct fault_query query = {.node = id, .effects = EFFECT(DAMAGES_PENDING)};
+    for (const struct deed *fault = NULL; (fault = fault_next(&world->state, &query, fault));)
+        took_effect(&world->state.deeds[fault->number]);
+}
+
+void effect_on_message(struct deed *fault, const struct raft_message *message,
+                       const struct fate *fate)
+{
+    bool applies = action_does(fault->action, EFFECT(BLOCKS_DIALS))
+                       ? fate->dials
+                       : fault_hits_message_kinds(fault, (uint64_t)!fate->bare << message->kind);
+    if (applies && fault->no_effect != NO_EFFECT_ZERO_SIZE)
+        took_effect(fault);
+}
+
+/* ---- for action->acts ---- */
+
+/* Returns true if no active fault that began earlier has one of these effects on the node. */
+static bool is_first_on_node(const struct world *world, const struct deed *fault, uint32_t id,
+                             uint64_t effects)
+{
+    for (uint32_t i = 0; i < world->active_count && world->active[i] < fault->number; i++)
+        if (action_does(active_at(world, i)->action, effects) &&
+            raft_set_has(&active_at(world, i)->nodes, id))
+            return false;
+    return true;
+}
+
+bool keeps_node_down(const struct world *world, const struct deed *fault)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));)
+        if (!node_waits_to_be_added(world, id) &&
+            is_first_on_node(world, fault, id, EFFECT(KEEPS_DOWN)))
+            return true;
+    return false;
+}
+
+bool hits_running_node(const struct world *world, const struct deed *fault)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));)
+        if (world->nodes[id].state.running)
+            return true;
+    return false;
+}
+
+bool is_first_on_running_node(const struct world *world, const struct deed *fault, uint32_t id)
+{
+    return world->nodes[id].state.running &&
+           is_first_on_node(world, fault, id, fault->action->effects);
+}
+
+/* Returns the nodes to which `from` can send, apart from this fault and later ones. */
+static struct raft_set peers_cut_only_by(const struct world *world, const struct deed *fault,
+                                         uint32_t from)
+{
+    struct raft_set peers = deed_peers(fault, from);
+    for (uint32_t i = 0; i < world->active_count && world->active[i] < fault->number; i++) {
+        const struct deed *earlier = active_at(world, i);
+        if (!action_is_lasting_fault(earlier->action) || !deed_is_cut(earlier))
+            continue;
+        const struct raft_set cut = deed_peers(earlier, from);
+        set_remove_all(&peers, &cut);
+    }
+    return peers;
+}
+
+static bool takes_part(const struct cluster_state *cluster, uint32_t id)
+{
+    return members_have(&cluster->members, id) ||
+           (cluster->brokers && raft_set_has(&cluster->scenario->brokers, id));
+}
+
+bool cuts_working_link(const struct world *world, const struct deed *fault)
+{
+    for (uint32_t from = 1; from <= world->state.node_count; from++) {
+        const struct raft_set peers = peers_cut_only_by(world, fault, from);
+        for (uint32_t to = 0; (to = raft_set_next(&peers, to));)
+            if (takes_part(&world->state, from) || takes_part(&world->state, to))
+                return true;
+    }
+    return false;
+}
+
+bool hits_other_than_leader(const struct world *world, const struct deed *operation)
+{
+    (void)world;
+    return raft_set_count(&operation->hit) > 1 || !raft_set_has(&operation->hit, operation->leader);
+}
