@@ -417,20 +417,13 @@ static bool check_begin(const struct reader *reader, const cJSON *value, const s
 
 static bool check_length(const struct reader *reader, const cJSON *value, const struct item *item)
 {
-    const struct scenario *scenario = reader->scenario;
     const cJSON *length = json_member(value, "for");
-    if (!length)
-        return true;
-    if (!item->action->ends_by && item->action != &unknown_action)
-        return refuse_key(reader, length, "\"%s\" is instantaneous, so it does not accept \"for\"",
-                          item->action->name);
-    if (item->at_given && item->for_given && scenario->duration_given &&
-        distribution_min(&item->at) < scenario->duration_ns &&
-        distribution_min(&item->at) + distribution_min(&item->length) > scenario->duration_ns)
-        return refuse_value(reader, length,
-                            "the action would end after the run does; omit \"for\" to keep it "
-                            "active until the end");
-    return true;
+    return !length || item->action->ends_by || item->action == &unknown_action ||
+           refuse_key(reader, length, "\"%s\" is instantaneous, so it does not accept \"for\"%s",
+                      item->action->name,
+                      action_restarts(item->action)
+                          ? "; to keep a node down for a time, use \"crash\" or \"stop\""
+                          : "");
 }
 
 static bool check_turns(const struct reader *reader, const cJSON *value, const struct item *item)
@@ -463,7 +456,7 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
                           "\"every\" requires a target such as \"each:node\"; to repeat an "
                           "action, move it to \"chaos\", a top-level list like \"timeline\" whose "
                           "items have no \"at\"");
-    if (!is_usable(reader, value, "every at after for"))
+    if (!is_usable(reader, value, "every at after"))
         return false;
     if (!every)
         return refuse_value(reader, node, "%s requires \"every\", the time between turns",
@@ -471,11 +464,9 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
     uint64_t gap_ns = min_u64(distribution_min(&item->every), NS_MAX / item->turns);
     uint64_t last_ns =
         distribution_min(item->at_given ? &item->at : &item->after) + (item->turns - 1) * gap_ns;
-    uint64_t end_ns = last_ns + distribution_min(&item->length);
-    return !scenario->duration_given ||
-           (last_ns < scenario->duration_ns && end_ns <= scenario->duration_ns) ||
+    return !scenario->duration_given || last_ns < scenario->duration_ns ||
            refuse_value(reader, every, "the turns of %s need a \"duration\" of more than %s",
-                        short_counted(item->turns, "node").text, duration_write(end_ns).text);
+                        short_counted(item->turns, "node").text, duration_write(last_ns).text);
 }
 
 /* ---- items ---- */

@@ -58,8 +58,8 @@ not_run "a change that is no text" '--set name=\udcff: expected UTF-8 text' \
     "$plan" --set "name=$(printf '\377')"
 set_refused "a path of nothing" '.=1' 'expected PATH=VALUE'
 not_run "what a change makes wrong elsewhere is said of the file" \
-    'plan.json:4:69: $.timeline[0].for: the action would end after the run does' \
-    "$plan" --set timeline[0].at=8s
+    'plan.json:4:23: $.timeline[0].at: this time must be before the run ends' \
+    "$plan" --set duration=1s
 not_run "a change without a value" "PATH=VALUE" "$plan" --set duration
 
 "$program" run "$plan" --set seed=8730946a --format json >"$folder/hash" 2>"$folder/err"

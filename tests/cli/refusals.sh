@@ -25,7 +25,7 @@ with '' ', "timeline": [{"at": "1s", "do": "crash", "node": "n9"}]' |
     not_run "an unknown node" '$.timeline[0].node'
 with '' ', "timeline": [{"at": "1s", "do": "crahs", "node": "n1"}]' |
     not_run "an unknown action" 'did you mean "crash"?'
-with '' ', "timeline": [{"at": "8s", "do": "crash", "node": "n1", "for": "5s"}]' |
+with '' ', "timeline": [{"at": "80s", "do": "crash", "node": "n1"}]' |
     not_run "an action past the end" '$.timeline[0]'
 with ', "voters": 0' '' | not_run "a quorum of none" '$.cluster.voters'
 with '' ', "network": {"links": [{"from": "n1", "to": "n1", "latency": "1ms"}]}' |

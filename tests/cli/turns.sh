@@ -28,8 +28,9 @@ holds "a larger cluster has more turns" hits_nodes "n1 n3 n4 n5 n2" 1 roll --set
 holds "a node that never starts has no turn" hits_nodes "n1 n2" 1 roll --set cluster.overrides.n3.start=never
 holds "a node that becomes leader between turns is last" hits_nodes "n1 n2 n3" 1 roll \
     --set 'timeline[2]={"at": "11s", "do": "transfer", "to": "n3"}'
-refused "turns that do not fit are refused" 'the turns of 9 nodes need a "duration" of more than 72s' \
+refused "turns that do not fit are refused" 'the turns of 9 nodes need a "duration" of more than 69s' \
     run "$folder/roll.json" --set cluster.nodes=9
+holds "the last turn may end after the run" hits_nodes "n1 n3 n2" 1 roll --set duration=22s
 refused "turns need an interval" 'requires "every"' run "$folder/roll.json" --set 'timeline[1].every=null'
 refused "an interval needs turns" 'move it to "chaos"' run "$folder/roll.json" --set 'timeline[1].node=n1'
 refused "turns cannot be in a list" 'whole value' run "$folder/roll.json" --set 'timeline[1].node=["each:node"]'

@@ -15,7 +15,7 @@ def ordinary_failover(scenario: Json) -> float:
 
 
 def starting_at(time: float) -> Json:
-    """Returns the trigger of a timeline item. With "at", raftsim would refuse a fault that outlasts the duration."""
+    """Returns the trigger of a timeline item. Unlike "at", it stays valid if the duration is shortened."""
     return {"when": {"record": "started"}, "after": format_ms(time), "optional": True}
 
 

@@ -62,7 +62,7 @@ static const struct {
     const char *plan, *ended;
 } ended[] = {
     {"{\"duration\":\"9s\",\"timeline\":[{\"at\":\"1s\",\"for\":\"4s\"},{\"at\":\"3s\"}]}",
-     "{\"duration\":\"3s\",\"timeline\":[{\"at\":\"1s\"}]}"},
+     "{\"duration\":\"3s\",\"timeline\":[{\"at\":\"1s\",\"for\":\"4s\"}]}"},
     {"{\"duration\":\"9s\",\"timeline\":[{\"at\":{\"uniform\":[\"3s\",\"5s\"]}}]}",
      "{\"duration\":\"3s\"}"},
     {"{\"duration\":\"9s\",\"chaos\":[{\"every\":\"1s\",\"until\":\"8s\"},{\"every\":\"1s\","

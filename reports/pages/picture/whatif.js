@@ -10,13 +10,12 @@ function faultStartTime({records}, time) {
   return records.at[firstIndexWhere(records.at, at => at >= time)] === time ? time + 1 : time;
 }
 
-/* Builds the timeline entry that applies the offered action to the picked node or link. "for" is left out if the fault
- * would outlast the run. A heal gets no target and so heals everything, because healing one node would not restore its
- * links. */
+/* Builds the timeline entry that applies the offered action to the picked node or link. A heal gets no target and so
+ * heals everything, because healing one node would not restore its links. */
 function buildFault({facts}, offer, {at, lasts, from, to, both}) {
   const name = node => facts.nodes[node - 1].name, fault = {at: formatExactTime(at), do: offer.name, ...offer.example};
   if (!offer.heals) Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
-  if (fault.for) fault.for = lasts && at + lasts <= (facts.whatIf.duration ?? Infinity) ? formatExactTime(lasts) : undefined;
+  if (fault.for) fault.for = lasts ? formatExactTime(lasts) : undefined;
   return fault;
 }
 

@@ -88,8 +88,10 @@ static bool is_healed_by_end_of_run(const struct scenario *scenario, const struc
 
 bool fault_never_ends(const struct scenario *scenario, const struct item *fault)
 {
+    uint64_t length_ns = distribution_min(&fault->length);
     bool outlasts_run =
-        scenario->duration_ns && distribution_min(&fault->length) >= scenario->duration_ns;
+        scenario->duration_ns && (length_ns >= scenario->duration_ns ||
+                                  distribution_min(&fault->at) + length_ns > scenario->duration_ns);
     if (fault->chaos || (fault->for_given && !outlasts_run))
         return false;
     for (uint32_t i = 0; i < scenario->item_count; i++)

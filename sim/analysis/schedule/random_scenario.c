@@ -502,15 +502,11 @@ static uint64_t duration_at_key(const cJSON *entry, const char *key)
     return ns;
 }
 
-/* Sets the run's duration. Also removes the end time of any fault that would outlast the run,
- * because such a scenario would be invalid. */
+/* Sets the run's duration, and removes each "until" of chaos that would be invalid with it. */
 static void set_run_duration(cJSON *plan, uint64_t end_ns)
 {
     const cJSON *chaos = json_member(plan, "chaos");
     put_value(plan, "duration", exact_duration_json(end_ns));
-    for (cJSON *entry = json_member(plan, "timeline")->child; entry; entry = entry->next)
-        if (duration_at_key(entry, "at") + duration_at_key(entry, "for") > end_ns)
-            cJSON_DeleteItemFromObjectCaseSensitive(entry, "for");
     for (cJSON *entry = chaos ? chaos->child : NULL; entry; entry = entry->next)
         if (duration_at_key(entry, "until") > end_ns)
             cJSON_DeleteItemFromObjectCaseSensitive(entry, "until");

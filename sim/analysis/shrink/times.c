@@ -65,8 +65,6 @@ static void end_items(cJSON *plan, uint64_t end_ns)
             continue;
         }
         drop_late(item, "until", end_ns);
-        if (at && least_of(at) + least_of(json_member(item, "for")) > end_ns)
-            cJSON_DeleteItemFromObjectCaseSensitive(item, "for");
     }
 }
 
