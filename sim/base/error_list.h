@@ -6,7 +6,7 @@
 #include "sim/base/text.h"
 
 enum {
-    ERRORS_SHOWN = 20,
+    ERRORS_SHOWN = 50,
     /* Reading a file stops at ERRORS_MAX errors or FAILURES_MAX failed checks, so that a huge
      * invalid file is refused quickly. */
     ERRORS_MAX = 100,

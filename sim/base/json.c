@@ -55,10 +55,11 @@ bool json_contains(const struct json *json, const cJSON *value, const cJSON *inn
 
 void json_rename(cJSON *member, const char *key)
 {
+    char *copy = copy_text(key); /* `key` may be the old key itself. */
     if (!(member->type & cJSON_StringIsConst))
         free(member->string);
     member->type &= ~cJSON_StringIsConst;
-    member->string = copy_text(key);
+    member->string = copy;
 }
 
 static uint32_t add_mark(struct json *json, cJSON *node, const struct json_mark *mark)
@@ -78,6 +79,18 @@ void json_adopt(struct json *json, cJSON *node, const struct json_mark *mark)
     inner.position = 0;
     for (cJSON *child = node->child; child; child = child->next, inner.position++)
         json_adopt(json, child, &inner);
+}
+
+cJSON *json_add(struct json *json, cJSON *object, const char *key, cJSON *node, const cJSON *origin)
+{
+    const struct json_mark *from = &json->marks[mark_of(json, origin)];
+    must(cJSON_AddItemToObject(object, key, node));
+    json_adopt(json, node,
+               &(struct json_mark){.parent = mark_of(json, object),
+                                   .setting = from->setting,
+                                   .value = from->key,
+                                   .key = from->key});
+    return node;
 }
 
 /* cJSON keeps numbers as doubles; what is bound is the text, so the text takes their place. */

@@ -55,6 +55,9 @@ cJSON *json_parent(const struct json *json, const cJSON *value);
 bool json_contains(const struct json *json, const cJSON *value, const cJSON *inner);
 /* Changes the key of a member. */
 void json_rename(cJSON *member, const char *key);
+/* Adds `node` to an object, and marks it as written where `origin` is. Returns `node`. */
+cJSON *json_add(struct json *json, cJSON *object, const char *key, cJSON *node,
+                const cJSON *origin);
 
 /* The value in one line; the caller frees it. */
 char *json_text(const cJSON *value);

@@ -25,6 +25,8 @@ const char *nearest_of(const char *word, const char *const *known, size_t count)
 
 /* Is `word` in the space-separated list? Case is ignored, and "-" equals "_". */
 bool is_word_of(const char *word, const char *words);
+/* Is `word` another name for `known`, as "faults" is for "timeline"? */
+bool is_synonym(const char *word, const char *known);
 
 /* "; did you mean "x"?", or "". */
 struct hint {

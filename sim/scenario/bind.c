@@ -324,6 +324,26 @@ bool bind_any_list(struct reader *reader, const cJSON *value, size_t most, uint3
     return true;
 }
 
+void correct_missing_list(struct reader *reader, const cJSON *value, const struct field *fields)
+{
+    while (fields->name && !json_member(value, fields->name))
+        fields++;
+    if (!fields->name || !cJSON_IsObject(value))
+        return;
+    refuse_value(reader, value, "expected a list, got an object; write it as [{...}]");
+    struct json_mark mark = reader->json->marks[value->valueint];
+    cJSON *list = mark.node, *entry = cJSON_CreateObject();
+    mark.parent = (uint32_t)list->valueint;
+    mark.position = 0;
+    json_adopt(reader->json, entry, &mark);
+    entry->child = list->child;
+    for (const cJSON *member = entry->child; member; member = member->next)
+        reader->json->marks[member->valueint].parent = (uint32_t)entry->valueint;
+    list->child = NULL;
+    list->type = cJSON_Array | (list->type & cJSON_StringIsConst);
+    must(cJSON_AddItemToArray(list, entry));
+}
+
 static bool bind_range(struct reader *reader, const cJSON *value, uint64_t *member)
 {
     if (!cJSON_IsArray(value) || cJSON_GetArraySize(value) != 2)
@@ -402,10 +422,12 @@ static bool refuse_missing(const struct reader *reader, const cJSON *object,
         inner.example = field;
     if (!is_usable(reader, object, field->name))
         return false;
-    return refuse_value(reader, object, "missing key \"%s\" (%s)%s%s", field->name, field->help,
-                        field->kind == FIELD_KINDS ? "; to drop all messages, use the action cut"
-                                                   : "",
-                        example_hint(&inner).text);
+    return refuse_value(
+        reader, object, "missing key \"%s\" (%s)%s%s", field->name, field->help,
+        field->kind == FIELD_KINDS
+            ? "; to drop all messages, use the action cut, or loss for a share of them"
+            : "",
+        example_hint(&inner).text);
 }
 
 /* A round trip fills the same distribution as an earlier row, so only one of them may be given. */

@@ -14,7 +14,7 @@
 /* What a reader of values may need: the document, the plan as far as it has been read (its nodes
  * and zones, above all), and where to say what is wrong. */
 struct reader {
-    const struct json *json;
+    struct json *json; /* Evident mistakes are corrected in it once they are reported. */
     struct scenario *scenario;
     struct error *error;
     struct error_list *errors;   /* If this is NULL, reading ends at the first error. */
@@ -63,6 +63,8 @@ bool refuse_preset(const struct reader *reader, const cJSON *value);
 bool refuse_got(const struct reader *reader, const cJSON *value, const char *expected);
 /* The same where names may stand: one that looks like a number needs quotes. */
 bool refuse_no_name(const struct reader *reader, const cJSON *value, const char *expected);
+/* The same where a node may stand. For a number, the hint is the name of that node. */
+bool refuse_no_node(const struct reader *reader, const cJSON *value, const char *expected);
 
 /* The path of a file that a scenario names: beside the scenario, unless it begins at the root. The
  * caller frees it. */
@@ -70,11 +72,15 @@ char *path_beside(const char *file, const char *name);
 /* The same of a value; what --set gave is relative to where the command was typed. */
 char *path_given(const struct json *json, const cJSON *value);
 
-/* Does another part of a scenario have this key, which is unknown where it stands? Then adds the
- * end of a sentence that names that part. */
-bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text *text);
-/* Moves such a key there. Returns false if the file lacks that part, or has the key there too. */
-bool key_move(const struct reader *reader, cJSON *value);
+/* Does another part of a scenario have the key `name`, which `value` was meant to have? Then adds
+ * the end of a sentence that names that part. */
+bool key_elsewhere(const struct reader *reader, const cJSON *value, const char *name,
+                   struct text *text);
+/* Moves such a key there, and adds the part if the file lacks it. Returns false if that is not
+ * possible, or the part has the key already. */
+bool key_move(const struct reader *reader, cJSON *value, const char *name);
+/* Offers the keys of all those parts. */
+void suggest_keys_of_parts(struct suggestion *suggestion);
 /* Checks the keys of those parts before any value is read, so that a misplaced key is moved before
  * its own part is bound. */
 void bind_keys_of_parts(struct reader *reader);
@@ -96,8 +102,10 @@ struct keys {
 };
 
 bool keys_have(const struct keys *keys, const char *name);
-/* Refuses unknown keys. One that is misspelt or misplaced is also corrected in the tree. Returns
- * false if an unknown key remains. */
+/* Offers all valid keys. Among equally similar keys, one that the object lacks wins. */
+void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest);
+/* Refuses unknown keys. One whose meaning is evident is also corrected in the tree. Returns false
+ * if an unknown key remains. */
 bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys);
 /* Binds the members of an object whose keys have been checked. */
 bool bind_members(struct reader *reader, const cJSON *object, const struct binding *bindings,
@@ -120,6 +128,9 @@ void bind_close(const struct field *fields, void *target);
 bool bind_list(struct reader *reader, const cJSON *value, size_t most, uint32_t *count);
 /* The same, and it may be empty: nothing of the kind happens. */
 bool bind_any_list(struct reader *reader, const cJSON *value, size_t most, uint32_t *count);
+/* If one object with a key of `fields` stands in place of a list of such objects, refuses it and
+ * puts it into a list, so that it is still checked. */
+void correct_missing_list(struct reader *reader, const cJSON *value, const struct field *fields);
 
 /* One value each; `member` is where it goes (see enum field_kind). */
 bool bind_text(struct reader *reader, const cJSON *value, char **member);
@@ -143,6 +154,8 @@ bool bind_nodes(struct reader *reader, const cJSON *value, struct raft_set *memb
 bool bind_topic(struct reader *reader, const cJSON *value, void *member);   /* uint32_t */
 bool bind_brokers(struct reader *reader, const cJSON *value, void *member); /* broker_list */
 bool bind_options(struct reader *reader, const cJSON *value, struct option_changes **member);
+
+#define ZONE_PREFIX "zone:"
 
 /* The nodes that a name or "zone:NAME" stands for; `value` is the text, or its key is. */
 bool bind_name(struct reader *reader, const cJSON *value, const char *name, struct raft_set *nodes);
@@ -176,5 +189,6 @@ struct target_word {
 };
 size_t target_word_count(void);
 const struct target_word *target_word_at(size_t index);
+const struct target_word *target_word_find(const char *name);
 
 #endif

@@ -4,11 +4,15 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
+#include "sim/scenario/node_hints.h"
+
+enum { TARGETS_MAX = 2 * RAFT_NODES_MAX };
 
 static const struct target_word words[] = {
     {"leader", "the running leader with the highest term", TARGET_LEADER},
     {"controller", "same as leader; the Raft leader is the active controller", TARGET_LEADER},
-    {"follower", "a random running follower", TARGET_FOLLOWER},
+    {"follower", "a random running follower; list it twice for two different ones",
+     TARGET_FOLLOWER},
     {"followers", "all running followers", TARGET_FOLLOWERS},
     {"candidate", "a random running candidate", TARGET_CANDIDATE},
     {"random", "a random running node", TARGET_RANDOM},
@@ -23,7 +27,6 @@ static const struct target_word words[] = {
     {"each:controller", "like each:node, for voters only", TARGET_EACH},
 };
 
-static const char zone_prefix[] = "zone:";
 static const char partition_prefix[] = "partition-leader:";
 static const char same_prefix[] = "same-as:";
 
@@ -38,7 +41,7 @@ const struct target_word *target_word_at(size_t index)
     return &words[index];
 }
 
-static const struct target_word *find_word(const char *name)
+const struct target_word *target_word_find(const char *name)
 {
     for (size_t i = 0; i < countof(words); i++)
         if (strcmp(words[i].word, name) == 0)
@@ -48,78 +51,29 @@ static const struct target_word *find_word(const char *name)
 
 /* ---- nodes by name ---- */
 
-static const struct zone *find_zone(const struct scenario *scenario, const char *name)
-{
-    for (uint32_t i = 0; i < scenario->zone_count; i++)
-        if (strcmp(scenario->zones[i].name, name) == 0)
-            return &scenario->zones[i];
-    return NULL;
-}
-
-static void suggest_nodes(const struct scenario *scenario, struct suggestion *suggestion)
-{
-    for (uint32_t id = 1; id <= scenario->node_count; id++)
-        suggest_try(suggestion, scenario->nodes[id].name);
-    for (uint32_t i = 0; i < scenario->zone_count; i++) {
-        struct text name = {0};
-        text_add(&name, "%s%s", zone_prefix, scenario->zones[i].name);
-        suggest_try(suggestion, text_of(&name));
-        text_close(&name);
-    }
-}
-
-static void add_name_hint(const struct reader *reader, const char *name, bool with_words,
-                          struct text *hint)
-{
-    const struct scenario *scenario = reader->scenario;
-    struct suggestion suggestion = {.word = name};
-    suggest_nodes(scenario, &suggestion);
-    for (size_t i = 0; with_words && i < countof(words); i++)
-        suggest_try(&suggestion, words[i].word);
-    /* The nearest of numbered names is no better a guess than the others. */
-    bool numbered = name[0] == 'n' && name[1] && strspn(name + 1, "0123456789") == strlen(name + 1);
-    bool earlier =
-        is_word_of(name, "old-leader previous-leader former-leader crashed previous same last");
-    bool likely = suggestion.is_synonym || suggest_is_spelling(&suggestion);
-    if (find_zone(scenario, name)) {
-        text_add(hint, "; did you mean \"%s%s\"?", zone_prefix, name);
-    } else if (with_words && earlier) {
-        text_add(
-            hint,
-            "; for the nodes that an earlier item hit, give that item an \"id\" and write \"%sID\"",
-            same_prefix);
-    } else if (likely && !numbered && (with_words || !find_word(name))) {
-        text_add(hint, "%s", suggest_hint(&suggestion).text);
-    } else if (starts_with(name, zone_prefix)) {
-        text_add(hint, "; declare the zone in \"cluster\", as in \"zones\": {\"%s\": [\"%s\"]}",
-                 name + strlen(zone_prefix), scenario->nodes[1].name);
-    } else {
-        text_add(hint, ": this cluster has %s to %s", scenario->nodes[1].name,
-                 scenario->nodes[scenario->node_count].name);
-        if (reader->action && action_does(reader->action, EFFECT(ADDS_MEMBER)))
-            text_add(hint,
-                     "; count the nodes that join later in cluster.nodes, and add \"voters\": %u "
-                     "for the initial members",
-                     scenario->node_count);
-        else if (with_words && !numbered)
-            text_add(
-                hint,
-                "; other targets are leader, follower, random, all%s (see raftsim list targets)",
-                json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
-    }
-}
-
 static bool refuse_name(const struct reader *reader, const cJSON *value, const char *name,
                         bool with_words)
 {
     struct text hint = {0};
     if (!nodes_are_usable(reader) ||
-        (starts_with(name, zone_prefix) && !is_usable(reader, NULL, "cluster.zones")))
+        (starts_with(name, ZONE_PREFIX) && !is_usable(reader, NULL, "cluster.zones")))
         return false;
-    add_name_hint(reader, name, with_words, &hint);
+    add_node_hint(reader, name, with_words, &hint);
     bool is_text = cJSON_IsString(value) && strcmp(value->valuestring, name) == 0;
     (is_text ? refuse_value : refuse_key)(reader, value, "unknown node %s%s", text_shown(name).text,
                                           text_of(&hint));
+    text_close(&hint);
+    return false;
+}
+
+bool refuse_no_node(const struct reader *reader, const cJSON *value, const char *expected)
+{
+    struct text hint = {0};
+    if (!json_number(value) || scenario_node(reader->scenario, json_number(value)))
+        return refuse_no_name(reader, value, expected);
+    add_number_hint(reader, json_number(value), &hint);
+    refuse_value(reader, value, "expected the name of a node, got %s%s", json_shown(value).text,
+                 text_of(&hint));
     text_close(&hint);
     return false;
 }
@@ -128,8 +82,8 @@ static bool name_find(const struct scenario *scenario, const char *name, struct 
 {
     uint32_t id = scenario_node(scenario, name);
     const struct zone *zone = NULL;
-    if (starts_with(name, zone_prefix))
-        zone = find_zone(scenario, name + strlen(zone_prefix));
+    if (starts_with(name, ZONE_PREFIX))
+        zone = scenario_zone(scenario, name + strlen(ZONE_PREFIX));
     if (zone && !raft_set_count(&zone->nodes)) /* The zone's nodes were refused. */
         return false;
     if (zone)
@@ -162,7 +116,7 @@ static bool add_named(struct reader *reader, const cJSON *value, struct raft_set
 {
     struct raft_set more;
     if (!cJSON_IsString(value))
-        return refuse_no_name(reader, value, "a node or \"zone:NAME\"");
+        return refuse_no_node(reader, value, "a node or \"zone:NAME\"");
     return bind_name(reader, value, value->valuestring, &more) &&
            add_nodes(reader, value, &more, nodes);
 }
@@ -200,7 +154,9 @@ static bool add_word(struct reader *reader, const cJSON *value, const struct tar
     if (word->kind == TARGET_LEADER_ZONE && !reader->scenario->zone_count)
         return is_usable(reader, NULL, "cluster.zones") &&
                refuse_value(reader, value, "%s needs cluster.zones", json_shown(value).text);
-    for (uint32_t i = 0; i < targets->count; i++)
+    /* Each repetition of such a word draws another node. */
+    bool draws = word->kind == TARGET_FOLLOWER || word->kind == TARGET_RANDOM;
+    for (uint32_t i = 0; !draws && i < targets->count; i++)
         if (targets->items[i].kind == word->kind)
             return refuse_value(reader, value, "%s is already in this list",
                                 json_shown(value).text);
@@ -295,11 +251,11 @@ static bool add_target(struct reader *reader, const cJSON *value, struct targets
 {
     struct raft_set nodes = {0};
     if (!cJSON_IsString(value))
-        return refuse_no_name(reader, value, field_kind_info(FIELD_TARGETS)->expected);
+        return refuse_no_node(reader, value, field_kind_info(FIELD_TARGETS)->expected);
     const char *name = value->valuestring;
     if (starts_with(name, partition_prefix))
         return add_partition(reader, value, name + strlen(partition_prefix), targets);
-    const struct target_word *word = find_word(name);
+    const struct target_word *word = target_word_find(name);
     bool each = word && word->kind == TARGET_EACH, same = starts_with(name, same_prefix);
     if ((each || same) && current_item(reader)->chaos)
         return refuse_value(reader, value, "%s can be used only in \"timeline\"",
@@ -318,7 +274,7 @@ static bool add_target(struct reader *reader, const cJSON *value, struct targets
 bool bind_targets(struct reader *reader, const cJSON *value, struct targets *member)
 {
     uint32_t count = 1;
-    if (cJSON_IsArray(value) && !bind_list(reader, value, 0, &count))
+    if (cJSON_IsArray(value) && !bind_list(reader, value, TARGETS_MAX, &count))
         return false;
     must(member->items == NULL);
     member->items = allocate(count, sizeof *member->items);
@@ -335,7 +291,10 @@ bool bind_sides(struct reader *reader, const cJSON *value, struct sides *member)
 {
     uint32_t count;
     if (!cJSON_IsArray(value) || cJSON_GetArraySize(value) < 2)
-        return refuse_got(reader, value, field_kind_info(FIELD_SIDES)->expected);
+        return refuse_value(reader, value,
+                            "expected %s, got %s; to cut nodes off from the rest, write "
+                            "[[\"n1\", \"n2\"], \"others\"]",
+                            field_kind_info(FIELD_SIDES)->expected, json_shown(value).text);
     if (!bind_list(reader, value, RAFT_NODES_MAX, &count))
         return false;
     must(member->items == NULL);
@@ -476,7 +435,7 @@ static bool add_brokers(struct reader *reader, const cJSON *value, struct raft_s
     const struct scenario *scenario = reader->scenario;
     struct raft_set more;
     if (!cJSON_IsString(value))
-        return refuse_no_name(reader, value, "a broker or \"zone:NAME\"");
+        return refuse_no_node(reader, value, "a broker or \"zone:NAME\"");
     if (!bind_name(reader, value, value->valuestring, &more) ||
         !add_nodes(reader, value, &more, listed))
         return false;

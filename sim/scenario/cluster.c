@@ -402,10 +402,34 @@ void complete_times(struct reader *reader, const cJSON *cluster)
     scenario->has_election_step = distribution_high(&scenario->election_step) > 0;
 }
 
+/* Kafka's users count brokers and controllers, but not their sum. Refuses that, and adds the sum so
+ * that the names of nodes can be checked. */
+static void correct_missing_nodes(struct reader *reader, const cJSON *cluster)
+{
+    const cJSON *given = json_member(cluster, "brokers");
+    const char *controllers_text = json_number(json_member(cluster, "controllers"));
+    int64_t brokers, controllers = 0;
+    char sum[24];
+    if (json_member(cluster, "nodes") || !is_usable(reader, cluster, "nodes") ||
+        !json_number(given) || !whole_parse(json_number(given), &brokers) || brokers < 1 ||
+        (controllers_text && (!whole_parse(controllers_text, &controllers) || controllers < 1)))
+        return;
+    snprintf(sum, sizeof sum, "%lld", (long long)(brokers + controllers));
+    refuse_value(reader, cluster,
+                 "missing key \"nodes\", which counts brokers and controllers together; write "
+                 "\"nodes\": %s%s",
+                 sum,
+                 controllers ? " if they are separate machines"
+                             : " if the brokers are also the controllers");
+    json_add(reader->json, reader->json->marks[cluster->valueint].node, "nodes",
+             cJSON_CreateRaw(sum), given);
+}
+
 bool read_cluster(struct reader *reader, const cJSON *value, void *member)
 {
     (void)member;
     struct scenario *scenario = reader->scenario;
+    correct_missing_nodes(reader, value);
     bool ok = bind_fields(reader, value, cluster_fields, scenario);
     for (uint32_t id = 1; id <= scenario->node_count; id++)
         if (scenario->nodes[id].backend.lacks >> ABILITY_DISORDER & 1) {

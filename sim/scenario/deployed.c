@@ -452,7 +452,7 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     return ok;
 }
 
-bool check_preset_is_known(const struct json *json, struct error *error)
+bool check_preset_is_known(struct json *json, struct error *error)
 {
     const cJSON *raft = json_member(json_member(json->root, "cluster"), "raft");
     const cJSON *preset = json_member(raft, "preset");

@@ -49,6 +49,6 @@ bool check_settings_file_not_empty(const struct scenario *scenario, struct error
 
 /* Fails if the scenario names an unknown preset. A real system's settings can be interpreted only
  * if the preset says which system they are for. */
-bool check_preset_is_known(const struct json *json, struct error *error);
+bool check_preset_is_known(struct json *json, struct error *error);
 
 #endif

@@ -1,4 +1,7 @@
 /* Finds the part of the scenario in which a misplaced key belongs. */
+#include <stdio.h>
+#include <string.h>
+
 #include "sim/scenario/read.h"
 
 /* A scenario has each of these parts at most once, so a fixed path leads there. */
@@ -34,17 +37,26 @@ static bool is_in_list(const struct json *json, const cJSON *value)
     return false;
 }
 
-bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text *text)
+void suggest_keys_of_parts(struct suggestion *suggestion)
 {
-    const struct part *part = part_with(value->string);
+    for (size_t i = 0; i < countof(parts); i++)
+        suggest_keys(NULL, &parts[i].keys, suggestion);
+}
+
+bool key_elsewhere(const struct reader *reader, const cJSON *value, const char *name,
+                   struct text *text)
+{
+    const struct part *part = part_with(name);
     /* In a list's entry, keys such as "name" and "latency" are about that entry. */
     if (!part || is_in_list(reader->json, value))
         return false;
     if (!*part->path) {
         text_add(text, " here; move it to the top level");
+        if (strcmp(name, value->string) != 0)
+            text_add(text, " as \"%s\"", name);
         return true;
     }
-    text_add(text, " here; did you mean %s.%s", part->path, value->string);
+    text_add(text, " here; did you mean %s.%s", part->path, name);
     /* --set raft.pre_vote=true made an object of one key: that key is what was meant. */
     for (; cJSON_IsObject(value) && value->child && !value->child->next; value = value->child)
         text_add(text, ".%s", value->child->string);
@@ -52,13 +64,18 @@ bool key_elsewhere(const struct reader *reader, const cJSON *value, struct text 
     return true;
 }
 
-/* Returns the part's value, or NULL. `outer` gets the last value on the way there. */
-static cJSON *find_part(const struct json *json, const struct part *part, const cJSON **outer)
+/* Returns the part's value, or NULL. If there is a `misplaced` key that belongs in the part, absent
+ * objects are added on the way. */
+static cJSON *find_part(struct json *json, const struct part *part, const cJSON *misplaced)
 {
     cJSON *value = json->root;
     for (const char *path = part->path; value && *path; path += *path == '.') {
-        *outer = value;
-        value = json_step(value, &path);
+        char key[16];
+        snprintf(key, sizeof key, "%.*s", (int)strcspn(path, "."), path);
+        cJSON *inner = json_step(value, &path);
+        if (!inner && misplaced && cJSON_IsObject(value) && !strchr(key, '['))
+            inner = json_add(json, value, key, cJSON_CreateObject(), misplaced);
+        value = inner;
     }
     return value;
 }
@@ -66,7 +83,7 @@ static cJSON *find_part(const struct json *json, const struct part *part, const 
 void bind_keys_of_parts(struct reader *reader)
 {
     for (size_t i = 0; i < countof(parts); i++) {
-        const cJSON *outer, *object = find_part(reader->json, &parts[i], &outer);
+        const cJSON *object = find_part(reader->json, &parts[i], NULL);
         const struct field *field = field_find(scenario_fields, parts[i].path);
         reader->example = field && field->example ? field : NULL;
         if (cJSON_IsObject(object))
@@ -76,17 +93,17 @@ void bind_keys_of_parts(struct reader *reader)
 }
 
 /* The value keeps its mark, and with it the path that the user wrote. */
-bool key_move(const struct reader *reader, cJSON *value)
+bool key_move(const struct reader *reader, cJSON *value, const char *name)
 {
-    const cJSON *outer = reader->json->root;
-    cJSON *from = json_parent(reader->json, value);
-    cJSON *to = find_part(reader->json, part_with(value->string), &outer);
+    struct json *json = reader->json;
+    cJSON *from = json_parent(json, value), *to = find_part(json, part_with(name), value);
     /* The user meant to give the absent part, so checks must not rely on its defaults. */
     if (!to)
-        reader->json->marks[outer->valueint].has_unknown_key = true;
-    if (!cJSON_IsObject(to) || !from || json_member(to, value->string) ||
-        json_member(from, value->string) != value || json_contains(reader->json, value, to))
+        json->marks[json->root->valueint].has_unknown_key = true;
+    if (!cJSON_IsObject(to) || !from || json_member(to, name) ||
+        json_member(from, value->string) != value || json_contains(json, value, to))
         return false;
+    json_rename(value, name);
     must(cJSON_AddItemToArray(to, cJSON_DetachItemViaPointer(from, value)));
     return true;
 }

@@ -92,10 +92,11 @@ static bool add_bound(struct reader *reader, const cJSON *value, struct expectat
         return refuse_value(reader, value, "expected at most %zu bounds",
                             countof(expectation->bounds));
     struct bound *bound = &expectation->bounds[expectation->bound_count++];
-    if (json_number(value))
+    const char *bare = cJSON_IsString(value) ? value->valuestring : json_number(value);
+    if (json_number(value) || (bare && measure_parse(bare, &bound->number, &bound->time)))
         return refuse_value(reader, value,
-                            "expected a bound such as \"== %s\" or \"<= %s\", got %s",
-                            json_shown(value).text, json_shown(value).text, json_shown(value).text);
+                            "expected a bound such as \"%s %.60s\" or \"<= %.60s\", got %s",
+                            json_number(value) ? "==" : ">=", bare, bare, json_shown(value).text);
     return (cJSON_IsString(value) && parse_bound(value->valuestring, bound)) ||
            refuse_got(reader, value, "a bound such as \"<= 500ms\", \">= 1\" or \"== null\"");
 }

@@ -429,6 +429,7 @@ bool read_clients(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct scenario *scenario = reader->scenario;
     uint32_t count;
+    correct_missing_list(reader, value, client_fields);
     if (!bind_any_list(reader, value, CLIENTS_MAX, &count))
         return false;
     scenario->clients = allocate(count, sizeof *scenario->clients);

@@ -5,7 +5,9 @@
 
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/scenario/item_hints.h"
 #include "sim/scenario/read.h"
+#include "sim/scenario/time_hints.h"
 
 static bool read_record(struct reader *reader, const cJSON *value, void *member);
 static bool read_node(struct reader *reader, const cJSON *value, void *member);
@@ -123,7 +125,7 @@ static bool read_node(struct reader *reader, const cJSON *value, void *member)
 {
     struct raft_set nodes;
     if (!cJSON_IsString(value))
-        return refuse_no_name(reader, value, "the name of a node");
+        return refuse_no_node(reader, value, "the name of a node");
     if (!bind_name(reader, value, value->valuestring, &nodes))
         return false;
     if (raft_set_count(&nodes) != 1)
@@ -181,25 +183,6 @@ static const struct field unknown_fields[] = {
 static const struct action unknown_action = {
     .name = "", .fields = unknown_fields, .params_size = 2 * sizeof(struct targets)};
 
-/* An unknown action is refused, and then read as the nearest one if it is only misspelt. */
-static const struct action *find_action(const struct reader *reader, const cJSON *value)
-{
-    struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
-    const struct action *action = action_find(suggestion.word);
-    if (action)
-        return action;
-    for (size_t i = 0; i < action_count(); i++)
-        suggest_try(&suggestion, action_at(i)->name);
-    const char *nearest = suggest_nearest(&suggestion);
-    refuse_value(reader, value, "unknown action %s (see raftsim list actions)%s",
-                 json_shown(value).text,
-                 nearest ? suggest_hint_with_help(&suggestion, action_find(nearest)->help).text
-                         : "; common ones are crash, restart, pause, isolate, partition, cut, "
-                           "loss, delay, disk-slow and heal");
-    return suggest_is_spelling(&suggestion) && should_continue(reader, false) ? action_find(nearest)
-                                                                              : &unknown_action;
-}
-
 /* bind_item has read the value already, because it selects the item's other keys. */
 static bool read_do(struct reader *reader, const cJSON *value, void *member)
 {
@@ -224,15 +207,18 @@ static bool bind_item(struct reader *reader, const cJSON *value, const struct fi
         return refuse_got(reader, value, "an object");
     reader->action = item->action;
     size_t errors_before = reader->errors->count;
+    correct_nesting(reader, value);
     if (!json_member(value, "do"))
         check_for_unknown_keys(reader, value, &(struct keys){.tables = {do_fields}, .open = true});
     /* That check did not know the item's other keys. */
     reader->json->marks[value->valueint].has_unknown_key = false;
-    if (json_member(value, "do"))
-        reader->action = item->action = find_action(reader, json_member(value, "do"));
-    else if (reader->errors->count == errors_before) /* No other key was taken for "do". */
+    const struct action *action = find_intended_action(reader, value);
+    if (reader->errors->count == errors_before && !json_member(value, "do"))
         refuse_value(reader, value, "missing key \"do\" (the action to perform)%s",
                      example_hint(reader).text);
+    reader->action = item->action = action ? action : &unknown_action;
+    correct_targets(reader, value);
+    correct_times(reader, value, item->chaos);
     item->params = allocate(1, item->action->params_size);
     find_subject(item);
     struct binding bindings[] = {{fields, item}, {item->action->fields, item->params}};
@@ -402,6 +388,9 @@ static bool check_begin(const struct reader *reader, const cJSON *value, const s
         return refuse_value(reader, value, "expected \"at\" or \"when\", got both");
     if (!at && !when && json_member(value, "every") && !item->turns)
         return false; /* check_each reports this and points to "chaos". */
+    if (!at && !when && after)
+        return refuse_key(reader, after,
+                          "\"after\" requires \"when\"; for a fixed time, write \"at\"");
     if (!at && !when)
         return is_usable(reader, value, "at") &&
                refuse_value(reader, value,
@@ -512,6 +501,7 @@ static bool read_items(struct reader *reader, const cJSON *value, const struct f
     struct map named = {0};
     uint32_t count, position = 0;
     size_t room = scenario->item_count;
+    correct_missing_list(reader, value, fields);
     bool ok = bind_any_list(reader, value, ITEMS_MAX, &count);
     if (!ok)
         return false;

@@ -11,6 +11,14 @@ uint32_t scenario_node(const struct scenario *scenario, const char *name)
     return 0;
 }
 
+const struct zone *scenario_zone(const struct scenario *scenario, const char *name)
+{
+    for (uint32_t i = 0; i < scenario->zone_count; i++)
+        if (strcmp(scenario->zones[i].name, name) == 0)
+            return &scenario->zones[i];
+    return NULL;
+}
+
 uint32_t scenario_topic(const struct scenario *scenario, const char *name)
 {
     uint32_t topic = 0;

@@ -351,6 +351,8 @@ struct elector_options kafka_elector_options(const char *preset, uint64_t timeou
 uint64_t broker_heartbeat_timeout_ns(const struct scenario *scenario);
 /* The node of that name, or 0. */
 uint32_t scenario_node(const struct scenario *scenario, const char *name);
+/* Returns the zone of that name, or NULL. */
+const struct zone *scenario_zone(const struct scenario *scenario, const char *name);
 /* Medians: between two nodes, and from a leader to the voter that completes its quorum. ns. */
 uint64_t round_trip_ns(const struct scenario *scenario, uint32_t a, uint32_t b);
 uint64_t quorum_trip_ns(const struct scenario *scenario, const struct raft_set *voters,

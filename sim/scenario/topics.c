@@ -162,6 +162,7 @@ bool read_topics(struct reader *reader, const cJSON *value, void *member)
     (void)member;
     struct scenario *scenario = reader->scenario;
     uint32_t count;
+    correct_missing_list(reader, value, topic_fields);
     if (!bind_list(reader, value, TOPICS_MAX, &count))
         return false;
     scenario->topics = allocate(count, sizeof *scenario->topics);

@@ -1,54 +1,14 @@
-/* Refuses unknown keys with a hint. A misspelt or misplaced key is also corrected in the parsed
- * JSON, so that its value is still validated and the correct key is not reported as missing. The
- * value of any other unknown key is not validated, because the hint may be wrong. */
+/* Refuses unknown keys with a hint. If the hint names the key that was meant, it is also applied to
+ * the parsed JSON. So the errors that the user would meet after following it are reported at once,
+ * and the correct key is not reported as missing. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/json_yaml.h"
+#include "sim/scenario/guesses.h"
 #include "sim/scenario/options.h"
 #include "sim/scenario/read.h"
 #include "sim/scenario/setting_names.h"
-
-/* Lists keys that users often guess, with advice on what to write instead. */
-static const struct {
-    const char *keys, *advice;
-} key_advice[] = {
-    {"jitter variance stddev min-latency max-latency",
-     "for a delay that varies, give a distribution as the value, such as {\"normal\": [\"20ms\", "
-     "\"5ms\"]} or {\"uniform\": [\"15ms\", \"25ms\"]}"},
-    {"clock-drift clock-skew clock-offset drift skew",
-     "clocks are set at the top level, as in \"clock\": {\"n3\": {\"drift_ppm\": 100000, "
-     "\"offset\": \"50ms\"}} (100000 is 10 % fast)"},
-    {"writes-per-second requests-per-second ops-per-second rate write-rate rps qps throughput",
-     "a client's rate is the time between its requests, as in \"clients\": [{\"propose\": "
-     "{\"every\": \"10ms\"}}]"},
-    {"producer producers consumer consumers",
-     "these are clients, as in \"clients\": [{\"produce\": {\"topic\": \"orders\", \"every\": "
-     "\"10ms\"}}, {\"consume\": {\"topic\": \"orders\", \"group\": \"g1\"}}]"},
-    {"between link pair", "a link is written as \"from\": \"n1\", \"to\": \"n2\", \"both\": true"},
-    {"repeat repeats times repetitions",
-     "to repeat an action, put it in \"chaos\" with \"every\" and, to stop it, \"until\""},
-    {"zone rack region datacenter",
-     "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
-     "as in \"node\": \"zone:east\""},
-    {"intra-zone inter-zone cross-zone",
-     "set this in network.links, as in [{\"from\": \"zone:east\", \"to\": \"zone:west\", \"both\": "
-     "true, \"latency\": \"30ms\"}]"},
-    {"vary matrix", "to try several values, use raftsim compare FILE --matrix PATH=A,B"},
-    {"partition partitions",
-     "to split the network, put {\"at\": \"5s\", \"do\": \"partition\", \"sides\": [\"n1\", "
-     "\"others\"]} in \"timeline\"; a topic's partitions are set in topics[0].partitions"},
-    {"kafka", "Kafka needs \"preset\": \"kafka\" in cluster.raft, and at the top level \"topics\": "
-              "[{\"name\": \"orders\", \"partitions\": 6}]"},
-};
-
-static const char *advice_for_key(const char *key)
-{
-    for (size_t i = 0; i < countof(key_advice); i++)
-        if (is_word_of(key, key_advice[i].keys))
-            return key_advice[i].advice;
-    return NULL;
-}
 
 /* Returns true if `name` is one of the valid keys. */
 bool keys_have(const struct keys *keys, const char *name)
@@ -68,9 +28,7 @@ static bool is_similar_and_absent(const cJSON *object, const char *word, const c
     return nearest_of(word, &name, 1) && !json_member(object, name);
 }
 
-/* Offers all valid keys as suggestions. Among equally similar keys, one that the object lacks
- * wins. */
-static void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest)
+void suggest_keys(const cJSON *object, const struct keys *keys, struct suggestion *nearest)
 {
     for (int present = 0; present < 2; present++)
         for (size_t i = 0; i < BINDINGS_MAX; i++)
@@ -119,7 +77,7 @@ static const char *likely_intended_key(const struct reader *reader, const cJSON 
     const char *nearest = suggest_nearest(suggestion);
     if (!nearest || reader->json->marks[value->valueint].setting)
         return nearest;
-    bool far = suggestion->distance > 1 && strlen(value->string) < 6;
+    bool far = suggestion->distance > 1 && strlen(suggestion->word) < 6;
     return far || (reader->action && json_member(object, nearest)) ? NULL : nearest;
 }
 
@@ -152,39 +110,88 @@ static void add_setting_hint(struct text *text, const struct reader *reader, con
              json_member(raft, "preset") ? "" : "choose that system's preset and ", key);
 }
 
+static bool is_lower(char c)
+{
+    return c >= 'a' && c <= 'z';
+}
+
+/* Copies a key with gaps between its words, and without the unit that it may end in: "latency_ms"
+ * and "latencyMs" both become "latency". */
+static void copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
+{
+    size_t size = 0;
+    for (; *key && size < SUGGEST_MAX; key++) {
+        if (size && is_lower(key[-1]) && *key >= 'A' && *key <= 'Z' && is_lower(key[1]))
+            word[size++] = '_';
+        word[size++] = *key;
+    }
+    word[size] = '\0';
+    char *gap = strrchr(word, '_');
+    if (gap && gap != word && is_word_of(gap + 1, "us ms millis s sec secs seconds"))
+        *gap = '\0';
+}
+
+/* Returns the key of another part that a key at the top level or in "cluster" evidently stands for,
+ * or NULL. Users mix up the keys of these levels most. */
+static const char *guess_key_elsewhere(const struct keys *keys, struct suggestion *suggestion)
+{
+    if (keys->tables[0] != scenario_fields && keys->tables[0] != cluster_fields)
+        return NULL;
+    suggest_keys_of_parts(suggestion);
+    return suggestion->is_synonym || suggest_is_spelling(suggestion) ? suggest_nearest(suggestion)
+                                                                     : NULL;
+}
+
+/* The settings file is read before binding, so its key is left only if "raft" was misplaced. */
+static bool is_unread_settings_file(const struct reader *reader, const cJSON *object,
+                                    const char *key)
+{
+    return reader->errors && reader->errors->count && field_find(raft_fields, key) &&
+           object == json_member(json_member(reader->json->root, "cluster"), "raft");
+}
+
 /* Reports an unknown key. Returns true if the key could also be corrected. */
 static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *object, cJSON *value,
                                        const struct keys *keys)
 {
-    const char *key = value->string, *advice = advice_for_key(key);
-    struct suggestion suggestion = {.word = key};
+    char word[SUGGEST_MAX + 2];
+    const char *key = value->string;
+    copy_plain_key(key, word);
+    const struct guess *guess = guess_find(GUESS_KEY, word);
+    struct suggestion suggestion = {.word = word}, anywhere = suggestion;
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
     const char *nearest = likely_intended_key(reader, object, value, &suggestion), *meant = NULL;
-    bool moved = false;
+    const char *moved = NULL, *other = guess_key_elsewhere(keys, &anywhere);
     bool close = nearest && suggestion.distance <= 1;
     const struct field *inner =
         keys->tables[0] == client_fields ? client_operation_with_key(key) : NULL;
     /* `setting` selects the hint that the key belongs in a real system's configuration, as etcd's
      * election-timeout does. Suggesting a similar valid key usually takes priority. But in a Raft
      * options object, it does so only for a boolean or string value: a bare number, for example,
-     * may have another unit under the suggested key. */
-    bool setting = is_setting_name(key) &&
+     * may have another unit under the suggested key, unless the key names its unit. */
+    bool names_unit = strlen(word) < strlen(key) && (close || other);
+    bool setting = is_setting_name(key) && !names_unit &&
                    !(nearest && (!keys->options || cJSON_IsBool(value) || cJSON_IsString(value)));
     if (keys->open && !(close && !json_member(object, nearest) &&
                         (suggestion.distance == 0 || !is_action_key(key))))
         return note_usable(reader, value, false);
+    if (is_unread_settings_file(reader, object, key))
+        return note_usable(reader, value, false);
     if (yaml_key_lacks_space(key))
         text_add(&rest, "; in YAML, " YAML_NEEDS_BLANK);
-    else if (!close && !advice && key_elsewhere(reader, value, &rest))
-        moved = true;
+    else if (!close && !guess && key_elsewhere(reader, value, key, &rest))
+        moved = key;
     else if (inner)
         text_add(&rest, " here; put it inside the client's operation, as in {\"%s\": %s}",
                  inner->name, inner->example);
     else if (setting)
         add_setting_hint(&rest, reader, key);
-    else if (advice && !close)
-        text_add(&rest, "; %s", advice);
+    else if (guess && !close)
+        text_add(&rest, "; %s", guess->advice);
+    else if (!close && other && !keys_have(keys, other) &&
+             key_elsewhere(reader, value, other, &rest))
+        moved = other;
     else if ((meant = nearest))
         text_add(&rest, "%s", suggest_hint(&suggestion).text);
     else
@@ -196,23 +203,30 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     text_close(&rest);
     if (!should_continue(reader, false))
         return false;
-    if (!meant || !suggest_is_spelling(&suggestion) || json_member(object, meant))
-        return moved && key_move(reader, value);
+    if (moved)
+        return key_move(reader, value, moved);
+    if (!meant || !(suggestion.is_synonym || suggest_is_spelling(&suggestion)) ||
+        json_member(object, meant))
+        return false;
     json_rename(value, meant);
     return true;
 }
 
 bool check_for_unknown_keys(struct reader *reader, const cJSON *object, const struct keys *keys)
 {
-    struct json_mark *mark = &reader->json->marks[object->valueint];
+    const struct json_mark before = reader->json->marks[object->valueint];
     bool ok = true;
-    if (mark->keys_checked)
-        return !mark->has_unknown_key;
-    for (cJSON *value = object->child, *next; value && should_continue(reader, ok); value = next) {
-        next = value->next;
-        if (!keys_have(keys, value->string))
-            ok &= report_and_fix_unknown_key(reader, object, value, keys);
-    }
+    if (before.keys_checked)
+        return !before.has_unknown_key;
+    /* Objects come first, so that a misplaced "raft" is in place when "preset" is moved into it. */
+    for (int objects = 1; objects >= 0; objects--)
+        for (cJSON *value = object->child, *next; value && should_continue(reader, ok);
+             value = next) {
+            next = value->next;
+            if (cJSON_IsObject(value) == objects && !keys_have(keys, value->string))
+                ok &= report_and_fix_unknown_key(reader, object, value, keys);
+        }
+    struct json_mark *mark = &reader->json->marks[object->valueint];
     mark->keys_checked = !keys->open;
     mark->has_unknown_key |= !ok;
     return ok;

@@ -80,6 +80,26 @@ holds "whose duration is the same" said "^small: .*, seed 1, 30 s$"
 printf '{"cluster": {"nodes": 1}, "until": {"record": "became_leader"}}' >"$folder/until.json"
 expect "what says more runs until its own end" 0 "$program" run "$folder/until.json"
 
+# Following a hint literally gives what was meant.
+# Writes a scenario of five nodes and 20 s. Arguments: name, its other JSON keys.
+five_nodes() { plan "$1" '{"duration": "20s", "cluster": {"nodes": 5}, '"$2"'}'; }
+# Succeeds if a jq condition holds for the list of a run's records of one kind. Arguments: name, kind, condition.
+records_are() { "$program" run "$folder/$1.json" --format trace | grep "\"record\":\"$2\"" | jq -es "$3"; }
+five_nodes thrice '"timeline": [{"at": "6s", "do": "pause", "node": "n1", "for": "1s", "every": "4s", "count": 3}]'
+check_run_refused "a repetition in the timeline is refused" 'move it to "chaos"' "$folder/thrice.json"
+times=$(sed 's/.*list, with \(.*\) as its only times.*/\1/' "$folder/err")
+five_nodes thrice '"chaos": [{"do": "pause", "node": "n1", "for": "1s", '"$times"'}]'
+holds "and its hint acts at the times that were meant" records_are thrice action_begin 'map(.at_ns / 1e9) == [6, 10, 14]'
+five_nodes two '"timeline": [{"at": "6s", "do": "crash", "node": ["follower", "follower"]}]'
+holds "a follower listed twice is two nodes" records_are two crashed 'map(.node) | unique | length == 2'
+
+# A fault may last longer than the run.
+five_nodes long '"timeline": [{"at": "15s", "do": "crash", "node": "leader", "for": "1m"}]'
+expect "run takes a fault that outlasts the duration" 0 "$program" run "$folder/long.json" --strict
+expect "so does sweep" 0 "$program" sweep "$folder/long.json" --runs 5
+expect "and explain" 0 "$program" explain "$folder/long.json"
+expect "and shrink" 0 "$program" shrink "$folder/long.json" --objective 'failover_ms<=1ms' --out "$folder/short.json"
+
 # A scenario can be given by name instead of by path.
 program=$(realpath "$program")
 holds "a scenario is found by its name" same_run scenarios/split-vote.json -- split-vote

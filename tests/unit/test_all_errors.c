@@ -61,7 +61,7 @@ TEST(errors_from_all_sections_are_reported_in_file_order)
                   "'for': 5}], 'cluster': {'nodes': 3, 'raft': {'pre_vot': 1}}",
                   "bound|unknown metric|before the run ends|'crash'|'n9'|unit|'pre_vote'|true");
     expect_errors(WITH_ENTRY("'time': 5, 'action': 'zzz', 'node': 'n7', 'zzz': 1"),
-                  "'at'|'do'|'n7'");
+                  "'at'|unit|'do'|unknown action|'n7'");
     expect_errors(THREE_NODES "'disk': 1, 'topics': [{'name': 'a', 'partitions': 0, "
                               "'replication_factor': 4}]",
                   "'fsync'|partitions|at most 3");
@@ -121,8 +121,8 @@ TEST(a_name_inside_a_longer_word_is_not_suggested)
 TEST(a_suggested_action_or_metric_comes_with_its_help_text)
 {
     expect_errors(WITH_ENTRY("'at': '1s', 'do': 'stop-partition'"), "'heal'? (undoes");
-    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'controlled_shutdown'"), "'stop'? (shuts");
-    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'stall_disk'"), "'disk-stall'? (the node");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'controlled_shutdown'"), "'node'|'stop'? (shuts");
+    expect_errors(WITH_ENTRY("'at': '1s', 'do': 'stall_disk'"), "'node'|'disk-stall'? (the node");
     expect_errors(WITH_ENTRY("'at': '1s', 'do': 'crsh'"), "'node'|'crash'?\n");
     expect_errors(
         THREE_NODES
@@ -136,7 +136,7 @@ TEST(the_value_of_an_unknown_key_causes_no_second_error)
 {
 #define PAUSE(keys) WITH_ENTRY("'at': '1s', 'do': 'pause', " keys)
     expect_errors(PAUSE("'node': 'n1', 'restart_after': '2s'"), "'for'?");
-    expect_errors(PAUSE("'node': 'n1', 'interval': '2s'"), "unknown key");
+    expect_errors(PAUSE("'node': 'n1', 'interval': '2s'"), "'chaos'");
     expect_errors(PAUSE("'zone': 'west'"), "'node': 'zone:");
     expect_errors(WITH_ENTRY("'at': '1s', 'do': 'flap', 'from': 'n1', 'period': '2s'"),
                   "'down' is required");
@@ -159,6 +159,98 @@ TEST(a_misplaced_key_is_moved_before_values_are_read)
                   "unknown key 'seed'");
 }
 
+TEST(a_guessed_key_hides_no_errors_below_it)
+{
+    expect_errors(
+        "'servers': 3, 'preset': 'etcd', 'raft': {'heartbeat': 20}, 'steps': [{'time': 4, "
+        "'type': 'kill', 'host': 2, 'length': 1}]",
+        "cluster.nodes?|cluster.raft.preset?|cluster.raft.heartbeat?|unit|'timeline'?|"
+        "'at'?|unit|'do'?|'crash'?|'node'?|'n2'?|'for'?|unit");
+    expect_errors("'cluster': {'nodes': 3, 'electionTimeoutMs': [1, '2s']}",
+                  "cluster.raft.election_timeout?|unit");
+    expect_errors(RAFT("'election_timeout_ms': ['1s', 2]"), "'election_timeout'?|unit");
+    expect_errors(THREE_NODES "'clients': {'propose': {'interval': 5}}", "[{...}]|'every'?|unit");
+    expect_errors("'nodes': 3, 'raft': {'settings': 'etcd.yml'}", "cluster.nodes?|cluster.raft");
+}
+
+TEST(brokers_without_nodes_get_the_number_of_nodes)
+{
+    expect_errors("'cluster': {'brokers': 4, 'controllers': 3}, 'clock': {'broker-7': {}}",
+                  "'nodes': 7|'n7'?");
+}
+
+#define AT_4S(keys) WITH_ENTRY("'at': '4s', " keys)
+
+TEST(an_action_as_a_key_is_spelled_out_and_its_value_is_checked)
+{
+    expect_errors(AT_4S("'freeze': 'n2', 'for': 1"), "'do': 'pause', 'node': 'n2'\n|unit");
+    expect_errors(AT_4S("'stop': 'node2'"), "'do': 'stop'|'n2'?");
+    expect_errors(AT_4S("'loss': '10%'"), "'do': 'loss', 'probability': '10%'\n");
+    expect_errors(AT_4S("'cut': ['n1', 'n3']"), "'from': 'n1', 'to': 'n3', 'both': true");
+    expect_errors(AT_4S("'heal': 'all'"), "'do': 'heal'\n");
+    expect_errors(AT_4S("'wipe': {'node': 'n9'}"), "move the keys|'n9'");
+    expect_errors(AT_4S("'do': {'kind': 'wipe', 'node': 'n9'}"), "item itself|'do'?|'n9'");
+    expect_errors(WITH_ENTRY("'start': '4s', 'stop': '6s', 'isolate': 'n1'"),
+                  "'at'?|'for': '2s'|'do': 'isolate'");
+    expect_errors(AT_4S("'crash': '\\u001b[2J'"), "'node': '\\u001b[2J'|unknown node");
+}
+
+TEST(the_hint_for_ending_one_nodes_fault_is_never_heal)
+{
+    expect_errors(AT_4S("'do': 'revive', 'node': 'n1'"), "'do': 'restart'");
+    expect_errors(AT_4S("'do': 'unfreeze', 'node': 'n1'"), "'do': 'resume'");
+    expect_errors(AT_4S("'rejoin': 'n1'"), "'do': 'reconnect'");
+    expect_errors(AT_4S("'heal': 'n1'"), "'reconnect' if");
+    expect_errors(AT_4S("'do': 'heal', 'target': 'n1'"), "'reconnect' if");
+    expect_errors(AT_4S("'do': 'recover'"), "'heal'?");
+}
+
+TEST(a_role_in_a_repair_gets_the_hint_that_it_may_be_another_node)
+{
+    expect_errors(AT_4S("'do': 'start', 'node': 'leader'"), "same-as:x");
+    expect_errors(AT_4S("'kill': 'leader'}, {'at': '6s', 'do': 'restart', 'node': 'leader'"),
+                  "same-as:x");
+    expect_errors(AT_4S("'kill': 'leader'}, {'at': '6s', 'do': 'restart', 'node': 'n1'"),
+                  "'node': 'leader'\n");
+}
+
+TEST(a_number_of_followers_is_spelled_as_a_list)
+{
+#define TWO "'node': ['follower', 'follower'],"
+    expect_errors(AT_4S("'do': 'pause', 'node': 'followers', 'count': 2"), TWO);
+    expect_errors(AT_4S("'do': 'pause', 'node': ['2 followers', 'followers:2', 'two-followers']"),
+                  TWO "|" TWO "|" TWO);
+    expect_errors(AT_4S("'do': 'pause', 'count': 2"), "['random', 'random']");
+}
+
+TEST(one_group_in_a_partition_is_isolated_and_not_made_its_sides)
+{
+#define ISOLATE "'do': 'isolate', 'node': ['n1', 'n3']"
+    expect_errors(AT_4S("'do': 'partition', 'nodes': ['n1', 'n3']"), ISOLATE);
+    expect_errors(AT_4S("'netsplit': ['n1', 'n3']"), ISOLATE);
+    expect_errors(AT_4S("'do': 'split', 'node': 'n1'"), "'isolate'?");
+    expect_errors(AT_4S("'do': 'partition', 'between': ['n1', 'n3']"), "'others']");
+    expect_errors(AT_4S("'do': 'partition', 'sides': [['n1', 'n3']]"), "'others']");
+    expect_errors(AT_4S("'do': 'partition', 'groups': [['n1'], ['n2', 'n3']]"), "'sides'?");
+}
+
+TEST(a_hint_for_a_target_keeps_its_meaning)
+{
+    expect_errors(AT_4S("'do': 'cut', 'node': 'n2'"), "'to': 'n2', 'both': true");
+    expect_errors(AT_4S("'do': 'transfer', 'node': 'leader'"), "'to': 'follower'");
+    expect_errors(AT_4S("'do': 'crash', 'node': 'leader', 'topic': 'logs', 'partition': 2"),
+                  "'partition-leader:logs/2'");
+}
+
+TEST(a_repetition_gets_the_times_of_its_chaos_item)
+{
+#define THRICE "'do': 'wipe', 'node': 'n1', 'times': 3, "
+    expect_errors(AT_4S(THRICE "'every': '3s'"), "'from': '1s', 'every': '3s', 'until': '13s'");
+    expect_errors(AT_4S(THRICE "'every': '5s'"), "in 'timeline' with only 'at': '4s'");
+    expect_errors(AT_4S(THRICE "'every': '9s'"), "'every': '9s' as its only");
+    expect_errors(THREE_NODES "'chaos': [{" THRICE "'every': '2s'}]", "'until': '8s'");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
@@ -176,12 +268,12 @@ TEST(suppressed_errors_count_towards_the_error_limit)
     text_close(&keys);
 }
 
-TEST(errors_after_the_twentieth_are_counted_but_not_printed)
+TEST(errors_after_the_fiftieth_are_counted_but_not_printed)
 {
     static const struct {
         uint32_t count;
         const char *last;
-    } rows[] = {{20, "\"zz19\""}, {21, "x.json: 1 more error\n"}, {5000, "at least 80 more"}};
+    } rows[] = {{50, "\"zz49\""}, {51, "x.json: 1 more error\n"}, {5000, "at least 50 more"}};
     for (size_t i = 0; i < countof(rows); i++) {
         struct text plan = {0};
         size_t count = 0;
@@ -192,7 +284,7 @@ TEST(errors_after_the_twentieth_are_counted_but_not_printed)
         struct text lines = scenario_error_lines(plan.data);
         for (const char *at = lines.data; (at = strchr(at, '\n')); at++)
             count++;
-        ck_assert_uint_eq(count, min_u64(rows[i].count, 21));
+        ck_assert_uint_eq(count, min_u64(rows[i].count, 51));
         ck_assert_ptr_nonnull(strstr(lines.data, rows[i].last));
         text_close(&lines);
         text_close(&plan);

@@ -1,0 +1,452 @@
+#include "sim/scenario/item_hints.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/guesses.h"
+#include "sim/scenario/node_hints.h"
+#include "sim/scenario/read.h"
+
+enum { MEMBERS_MAX = 16, SPELLED_MAX = 80 };
+
+/* ---- members ---- */
+
+cJSON *member_meaning(const cJSON *item, const char *name)
+{
+    cJSON *exact = json_member(item, name), *member = item->child;
+    for (int i = 0; !exact && member && i < MEMBERS_MAX; i++, member = member->next)
+        if (is_synonym(member->string, name))
+            return member;
+    return exact;
+}
+
+cJSON *member_among(const cJSON *item, const char *words)
+{
+    cJSON *member = item->child;
+    for (int i = 0; member && i < MEMBERS_MAX; i++, member = member->next)
+        if (is_word_of(member->string, words))
+            return member;
+    return NULL;
+}
+
+static cJSON *editable(const struct reader *reader, const cJSON *value)
+{
+    return reader->json->marks[value->valueint].node;
+}
+
+void drop_member(const struct reader *reader, const cJSON *item, cJSON *member)
+{
+    if (member)
+        cJSON_Delete(cJSON_DetachItemViaPointer(editable(reader, item), member));
+}
+
+/* Gives a member another key, or drops it if `key` is NULL or taken. */
+static void rename_member(const struct reader *reader, const cJSON *item, cJSON *member,
+                          const char *key)
+{
+    if (key && !json_member(item, key))
+        json_rename(member, key);
+    else
+        drop_member(reader, item, member);
+}
+
+static bool can_unwrap(const cJSON *value)
+{
+    return cJSON_IsObject(value) && cJSON_GetArraySize(value) <= MEMBERS_MAX;
+}
+
+/* Moves the members of `inner` into the item, except those that it has already. */
+static void unwrap(const struct reader *reader, const cJSON *item, cJSON *inner)
+{
+    cJSON_DetachItemViaPointer(editable(reader, item), inner);
+    for (cJSON *member = inner->child, *next; member; member = next) {
+        next = member->next;
+        if (json_member(item, member->string))
+            continue;
+        reader->json->marks[member->valueint].parent = (uint32_t)item->valueint;
+        must(cJSON_AddItemToArray(editable(reader, item),
+                                  cJSON_DetachItemViaPointer(inner, member)));
+    }
+    cJSON_Delete(inner);
+}
+
+void correct_nesting(struct reader *reader, const cJSON *item)
+{
+    cJSON *inner = member_meaning(item, "do");
+    if (!can_unwrap(inner))
+        inner = member_among(item, "params parameters args");
+    if (!can_unwrap(inner) || !inner->child)
+        return;
+    refuse_key(reader, inner, "the keys inside %s belong in the item itself%s",
+               text_shown(inner->string).text, example_hint(reader).text);
+    unwrap(reader, item, inner);
+}
+
+/* ---- targets ---- */
+
+static const char *string_of(const cJSON *value)
+{
+    return cJSON_IsString(value) ? value->valuestring : "";
+}
+
+/* Is it one group of nodes, as opposed to the sides of a partition? */
+static bool is_one_group(const cJSON *value)
+{
+    if (!cJSON_IsArray(value))
+        return cJSON_IsString(value) || json_number(value);
+    for (const cJSON *node = value->child; node; node = node->next)
+        if (cJSON_IsArray(node) || is_word_of(string_of(node), "others rest followers majority"))
+            return false;
+    return true;
+}
+
+/* Appends `, "key": value`. A value that is long or that may be wrong is shown as "...". */
+static void add_member(struct text *hint, const char *key, const cJSON *value)
+{
+    char *text = json_text(value);
+    bool names = text[strspn(text, "[")] == '"' && strlen(text) <= SPELLED_MAX;
+    text_add(hint, ", \"%s\": ", key);
+    for (const char *at = names ? text : "..."; *at; at++)
+        text_add(hint, *at == ',' && at[1] && strchr("\"[", at[1]) ? "%c " : "%c", *at);
+    free(text);
+}
+
+static bool takes(const struct action *action, const char *key)
+{
+    return field_find(action->fields, key) != NULL;
+}
+
+static bool acts_on_links_only(const struct action *action)
+{
+    return takes(action, "both") && !takes(action, "node");
+}
+
+/* Appends the keys that aim the action at these nodes. Returns the key that takes them. */
+static const char *add_targets(struct text *hint, const struct action *action, const cJSON *nodes)
+{
+    const char *key = !action || takes(action, "node") ? "node"
+                      : takes(action, "sides")         ? "sides"
+                      : takes(action, "to")            ? "to"
+                                                       : "topic";
+    bool links = action && acts_on_links_only(action);
+    bool pair = links && cJSON_IsArray(nodes) && cJSON_GetArraySize(nodes) == 2;
+    if (pair)
+        add_member(hint, "from", nodes->child);
+    add_member(hint, key, pair ? nodes->child->next : nodes);
+    text_add(hint, "%s", links ? ", \"both\": true" : "");
+    return key;
+}
+
+/* Returns the member that says which nodes the item is about, or NULL. */
+static cJSON *target_of(const cJSON *item)
+{
+    cJSON *target = member_meaning(item, "node");
+    return target ? target : member_among(item, "group groups minority");
+}
+
+/* ---- what was meant ---- */
+
+struct intent {
+    const struct action *action; /* NULL if no action was evidently meant */
+    const struct guess *guess;   /* NULL if the action's name is hint enough */
+    struct suggestion suggestion;
+};
+
+static void intend(struct intent *intent, const char *name)
+{
+    intent->action = action_find(name);
+    intent->suggestion = (struct suggestion){.word = name};
+    suggest_try(&intent->suggestion, name);
+    intent->suggestion.is_synonym = true;
+}
+
+/* Finds the action that a word stands for, if it is applied to `target`, which may be NULL. */
+static struct intent intent_of(const char *word, const cJSON *target)
+{
+    struct intent intent = {.guess = guess_find(GUESS_ACTION, word), .suggestion.word = word};
+    const char *repair = intent.guess ? intent.guess->repair : NULL;
+    bool everything = !target || is_word_of(string_of(target), "all network cluster");
+    if (repair && strcmp(word, repair) == 0 && target) {
+        intend(&intent, repair);
+    } else if (repair && everything) {
+        intent.guess = NULL;
+        intend(&intent, "heal");
+    } else if (repair) {
+        intend(&intent, repair);
+    } else if (!intent.guess) {
+        for (size_t i = 0; i < action_count(); i++)
+            suggest_try(&intent.suggestion, action_at(i)->name);
+        if (intent.suggestion.is_synonym || suggest_is_spelling(&intent.suggestion))
+            intent.action = action_find(intent.suggestion.nearest);
+    }
+    if (intent.action && takes(intent.action, "sides") && is_one_group(target))
+        intend(&intent, "isolate");
+    return intent;
+}
+
+/* Does a later item end a fault of the same role, as "restart leader" after "crash leader" does? */
+static bool is_repaired_later(const cJSON *item, const char *role)
+{
+    enum { ITEMS_SEARCHED = 20 };
+    item = item->next;
+    for (int i = 0; cJSON_IsObject(item) && i < ITEMS_SEARCHED; i++, item = item->next) {
+        const cJSON *what = member_meaning(item, "do");
+        const struct guess *guess = guess_find(GUESS_ACTION, string_of(what));
+        if (guess && guess->repair && strcmp(string_of(target_of(item)), role) == 0)
+            return action_find(string_of(what)) != NULL; /* Otherwise it gets its own error. */
+    }
+    return false;
+}
+
+/* A role in a repair is valid, but rarely means what the user thinks. */
+static void add_role_warning(struct text *hint, const cJSON *item, const struct intent *intent,
+                             const cJSON *target)
+{
+    const char *role = string_of(target);
+    if (!is_word_of(role, "leader controller follower candidate random"))
+        return;
+    if (intent->guess && intent->guess->repair)
+        text_add(hint,
+                 "; \"%s\" is resolved when the action starts, so give the earlier fault \"id\": "
+                 "\"x\" and write \"node\": \"same-as:x\"",
+                 role);
+    else if (intent->action && intent->action->ends_by && !member_meaning(item, "for") &&
+             is_repaired_later(item, role))
+        text_add(hint,
+                 "; the later \"%s\" will be another node, so end this fault with \"for\", or add "
+                 "\"id\": \"x\" and write \"same-as:x\" there",
+                 role);
+}
+
+/* ---- the value of "do" ---- */
+
+static const struct action *refuse_action(struct reader *reader, const cJSON *item,
+                                          const cJSON *what)
+{
+    const cJSON *target = target_of(item);
+    const struct intent intent = intent_of(string_of(what), target);
+    const char *nearest = suggest_nearest(&intent.suggestion);
+    struct text hint = {0};
+    if (intent.guess)
+        text_add(&hint, "; %s", intent.guess->advice);
+    else if (nearest)
+        text_add(&hint, "%s",
+                 suggest_hint_with_help(&intent.suggestion, action_find(nearest)->help).text);
+    else if (strchr(string_of(what), ' '))
+        text_add(&hint, "; \"do\" is one word, and its nodes go in \"node\"%s",
+                 example_hint(reader).text);
+    else
+        text_add(&hint, "; common ones are crash, restart, pause, isolate, partition, cut, loss, "
+                        "delay, disk-slow and heal");
+    add_role_warning(&hint, item, &intent, target);
+    refuse_value(reader, what, "unknown action %s%s%s", json_shown(what).text,
+                 intent.guess ? "" : " (see raftsim list actions)", text_of(&hint));
+    text_close(&hint);
+    return intent.action;
+}
+
+/* ---- an action as a key ---- */
+
+static bool is_amount(const cJSON *value)
+{
+    uint64_t ns;
+    return duration_parse(string_of(value), &ns) || is_percent(string_of(value));
+}
+
+/* Returns how likely the key of this member is the item's action, or 0 if it is none. A name wins
+ * over a synonym. A key with a time is the last choice, and "start": "5s" is no action at all. */
+static int action_rank(const cJSON *member)
+{
+    const struct intent intent = intent_of(member->string, member);
+    if (action_find(member->string))
+        return is_amount(member) ? 1 : 3;
+    return (intent.guess || intent.action) && !(is_amount(member) && intent.guess)
+               ? 2 - is_amount(member)
+               : 0;
+}
+
+static cJSON *find_action_key(const cJSON *item)
+{
+    cJSON *best = NULL, *member = item->child;
+    for (int i = 0; member && i < MEMBERS_MAX; i++, member = member->next)
+        if (action_rank(member) > (best ? action_rank(best) : 0))
+            best = member;
+    return best;
+}
+
+/* Returns the parameter that an amount was meant for, as "add" in "delay": "200ms". */
+static const char *amount_key(const struct action *action)
+{
+    for (const struct field *field = action->fields; field && field->name; field++)
+        if (field->required && field->kind != FIELD_TARGETS)
+            return field->name;
+    return takes(action, "add") ? "add" : "for";
+}
+
+/* Turns {"crash": "leader"} into {"do": "crash", "node": "leader"}. */
+static const struct action *refuse_action_key(struct reader *reader, const cJSON *item, cJSON *key)
+{
+    bool object = cJSON_IsObject(key),
+         amount = is_amount(key) || (json_number(key) && strchr(json_number(key), '.'));
+    bool names = !amount && (cJSON_IsString(key) || cJSON_IsArray(key) || json_number(key));
+    const cJSON *target = names ? key : target_of(object ? key : item);
+    const struct intent intent = intent_of(key->string, target);
+    const struct action *action = intent.action;
+    const char *parameter = NULL;
+    struct text hint = {0};
+    if (intent.guess) {
+        text_add(&hint, "; %s", intent.guess->advice);
+        parameter = names && intent.guess->repair ? "node" : NULL;
+    } else {
+        text_add(&hint, "; write \"do\": \"%s\"", action->name);
+        if (amount)
+            add_member(&hint, parameter = amount_key(action), key);
+        else if (names && !action_does(action, EFFECT(HEALS)))
+            parameter = add_targets(&hint, action, key);
+        else if (object && key->child)
+            text_add(&hint, ", and move the keys inside it into the item");
+    }
+    add_role_warning(&hint, item, &intent, target);
+    refuse_key(reader, key, "unknown key %s%s", text_shown(key->string).text, text_of(&hint));
+    text_close(&hint);
+    json_add(reader->json, editable(reader, item), "do",
+             cJSON_CreateString(action ? action->name : ""), key);
+    if (can_unwrap(key))
+        unwrap(reader, item, key);
+    else
+        rename_member(reader, item, key, parameter);
+    return action;
+}
+
+/* ---- a partition without sides ---- */
+
+/* Returns the action that was meant. */
+static const struct action *correct_sides(struct reader *reader, const cJSON *item,
+                                          const struct action *action)
+{
+    cJSON *group = target_of(item), *link = member_among(item, "between link from");
+    struct text hint = {0};
+    if (is_one_group(group)) {
+        action = intent_of(action->name, group).action;
+        add_targets(&hint, action, group);
+        refuse_key(reader, group,
+                   "unknown key %s; to cut these nodes off from the rest, write \"do\": \"%s\"%s",
+                   text_shown(group->string).text, action->name, text_of(&hint));
+        if (strcmp(group->string, "node") != 0)
+            rename_member(reader, item, group, "node");
+    } else if (is_one_group(link) && !is_amount(link)) {
+        refuse_key(reader, link,
+                   "unknown key %s; to split the cluster, write \"sides\": [[\"n1\", \"n2\"], "
+                   "\"others\"]; for one link, write \"do\": \"cut\", \"from\": \"n1\", \"to\": "
+                   "\"n2\", \"both\": true",
+                   text_shown(link->string).text);
+        drop_member(reader, item, link);
+        action = NULL;
+    }
+    text_close(&hint);
+    return action;
+}
+
+const struct action *find_intended_action(struct reader *reader, const cJSON *item)
+{
+    const cJSON *what = json_member(item, "do");
+    const struct action *action = action_find(string_of(what));
+    cJSON *key = what ? NULL : find_action_key(item);
+    if (key)
+        action = refuse_action_key(reader, item, key);
+    else if (what && !action)
+        action = refuse_action(reader, item, what);
+    if (action && takes(action, "sides") && !json_member(item, "sides"))
+        return correct_sides(reader, item, action);
+    return action;
+}
+
+/* ---- nodes that the action does not take ---- */
+
+static void correct_link_target(struct reader *reader, const cJSON *item, cJSON *target)
+{
+    struct text hint = {0};
+    const char *key = add_targets(&hint, reader->action, target);
+    refuse_key(reader, target, "unknown key %s; \"%s\" acts on links, so write %s",
+               text_shown(target->string).text, reader->action->name,
+               text_of(&hint) + strlen(", "));
+    rename_member(reader, item, target, key);
+    text_close(&hint);
+}
+
+/* "heal" with "node" repairs only the links between those nodes, so that key is no good hint. */
+static void correct_heal_target(struct reader *reader, const cJSON *item, cJSON *target)
+{
+    struct intent intent = intent_of(reader->action->name, target);
+    struct text hint = {0};
+    text_add(&hint, "; %s", intent.guess ? intent.guess->advice : "remove it to end all faults");
+    add_role_warning(&hint, item, &intent, target);
+    refuse_key(reader, target, "unknown key %s%s", text_shown(target->string).text, text_of(&hint));
+    rename_member(reader, item, target, intent.guess ? "node" : NULL);
+    text_close(&hint);
+}
+
+/* Handles "node": "follower", "count": 2. */
+static void correct_count(struct reader *reader, const cJSON *item, const cJSON *target,
+                          cJSON *count)
+{
+    struct text hint = {0};
+    int64_t number;
+    if (json_number(count) && whole_parse(json_number(count), &number) &&
+        add_count_hint(target ? string_of(target) : "random", number, &hint)) {
+        refuse_key(reader, count, "unknown key %s%s", text_shown(count->string).text,
+                   text_of(&hint));
+        if (!target)
+            json_add(reader->json, editable(reader, item), "node", cJSON_CreateString("random"),
+                     count);
+        drop_member(reader, item, count);
+    }
+    text_close(&hint);
+}
+
+/* Handles "do": "transfer", "node": "leader", where "to": "leader" would be no good hint. */
+static void correct_source(struct reader *reader, const cJSON *item, cJSON *target)
+{
+    refuse_key(reader, target,
+               "unknown key %s; remove it, because \"%s\" always acts on the leader%s",
+               text_shown(target->string).text, reader->action->name,
+               json_member(item, "to") ? "" : ", and write \"to\": \"follower\"");
+    rename_member(reader, item, target, "to");
+}
+
+/* Handles "node": "leader", "topic": "orders", where "leader" alone would be the controller. */
+static void correct_partition_leader(struct reader *reader, const cJSON *item, cJSON *topic)
+{
+    cJSON *number = json_member(item, "partition");
+    refuse_key(reader, topic,
+               "unknown key \"topic\"; for the leader of a partition, write only \"node\": "
+               "\"partition-leader:%.60s/%.10s\"",
+               cJSON_IsString(topic) ? topic->valuestring : "TOPIC",
+               json_number(number) ? json_number(number) : "0");
+    drop_member(reader, item, number);
+    drop_member(reader, item, topic);
+}
+
+void correct_targets(struct reader *reader, const cJSON *item)
+{
+    const struct action *action = reader->action;
+    const struct field *node = field_find(action->fields, "node");
+    cJSON *target = member_meaning(item, "node");
+    cJSON *count = member_among(item, "count number num how-many");
+    const cJSON *from = json_member(item, "from");
+    if (target && acts_on_links_only(action) && (!from || is_amount(from)) &&
+        !json_member(item, "to"))
+        correct_link_target(reader, item, target);
+    else if (target && node && !node->required && action_does(action, EFFECT(HEALS)) &&
+             !json_member(item, "node"))
+        correct_heal_target(reader, item, target);
+    else if (target && !node && action_does(action, EFFECT(TRANSFERS)) &&
+             is_word_of(string_of(target), "leader"))
+        correct_source(reader, item, target);
+    else if (target && node && *action->name && !takes(action, "topic") &&
+             json_member(item, "topic"))
+        correct_partition_leader(reader, item, json_member(item, "topic"));
+    else if (count && node && !takes(action, count->string) && !member_meaning(item, "every"))
+        correct_count(reader, item, target, count);
+}

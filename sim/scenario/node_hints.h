@@ -1,0 +1,16 @@
+/* Hints for what is not the name of a node. Each is appended to the sentence of an error. */
+#ifndef SIM_SCENARIO_NODE_HINTS_H
+#define SIM_SCENARIO_NODE_HINTS_H
+
+#include "sim/scenario/bind.h"
+
+/* `with_words` says that roles such as "leader" are valid there too. */
+void add_node_hint(const struct reader *reader, const char *name, bool with_words,
+                   struct text *hint);
+/* Names the node that a bare number stands for. */
+void add_number_hint(const struct reader *reader, const char *number, struct text *hint);
+/* Spells `count` different nodes of a role, such as "followers". Returns false and adds nothing if
+ * the role cannot be counted. */
+bool add_count_hint(const char *role, int64_t count, struct text *hint);
+
+#endif

@@ -1,0 +1,171 @@
+#include "sim/scenario/time_hints.h"
+
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/scenario/item_hints.h"
+
+/* The times at which the user wants an action. */
+struct series {
+    uint64_t first_ns, every_ns;
+    uint64_t until_ns; /* after the last time; NS_MAX if there is none */
+};
+
+static bool time_of(const cJSON *value, uint64_t *ns)
+{
+    return cJSON_IsString(value) && duration_parse(value->valuestring, ns);
+}
+
+/* Returns the member with one of these keys, unless it is a parameter of the action. */
+static cJSON *stray_member(const struct reader *reader, const cJSON *item, const char *words)
+{
+    cJSON *member = member_among(item, words);
+    return member && !field_find(reader->action->fields, member->string) ? member : NULL;
+}
+
+static cJSON *count_member(const struct reader *reader, const cJSON *item)
+{
+    return stray_member(reader, item, "count times repeat repeats repetitions");
+}
+
+static cJSON *end_member(const struct reader *reader, const cJSON *item)
+{
+    return stray_member(
+        reader, item, "until end ends end-at end-time stop stop-at recover-at restart-at heal-at");
+}
+
+/* Ends the series after `count` times, if that is a number. */
+static void limit_series(struct series *series, const cJSON *count)
+{
+    int64_t times;
+    if (json_number(count) && whole_parse(json_number(count), &times) && times > 0 &&
+        (uint64_t)times <= (NS_MAX - series->first_ns) / series->every_ns)
+        series->until_ns = series->first_ns + (uint64_t)times * series->every_ns;
+}
+
+/* Appends the keys of a chaos item that acts at the times of the series. Chaos first acts at "from"
+ * + "every", so an earlier first time needs an item in the timeline. */
+static void add_chaos_keys(struct text *hint, const struct scenario *scenario,
+                           const struct series *series)
+{
+    bool early = series->first_ns < series->every_ns;
+    uint64_t from_ns = early ? series->first_ns : series->first_ns - series->every_ns;
+    text_add(hint, "\"from\": \"%s\", \"every\": \"%s\"", duration_write(from_ns).text,
+             duration_write(series->every_ns).text);
+    if (series->until_ns < NS_MAX &&
+        (!scenario->duration_given || series->until_ns <= scenario->duration_ns))
+        text_add(hint, ", \"until\": \"%s\"", duration_write(series->until_ns).text);
+    text_add(hint, " as its only times; chaos first acts at \"from\" + \"every\"");
+    if (early)
+        text_add(hint, ", so also keep a copy in \"timeline\" with only \"at\": \"%s\"",
+                 duration_write(series->first_ns).text);
+}
+
+/* Reads the times that the item asks for. Returns false if they are not plain durations. */
+static bool read_series(const struct reader *reader, const cJSON *item, const cJSON *at,
+                        struct series *series)
+{
+    uint64_t from_ns = 0;
+    *series = (struct series){.until_ns = NS_MAX};
+    if (!time_of(member_meaning(item, "every"), &series->every_ns) || !series->every_ns ||
+        (at && !time_of(at, &series->first_ns)))
+        return false;
+    time_of(json_member(item, "from"), &from_ns);
+    if (!at)
+        series->first_ns = min_u64(from_ns + series->every_ns, NS_MAX);
+    time_of(end_member(reader, item), &series->until_ns);
+    limit_series(series, count_member(reader, item));
+    return true;
+}
+
+/* Returns the member that gives the first time, or NULL. "from" has other meanings. */
+static cJSON *start_member(const cJSON *item)
+{
+    cJSON *at = member_meaning(item, "at");
+    return at && strcmp(at->string, "from") != 0 ? at : NULL;
+}
+
+static void correct_repetition_in_timeline(struct reader *reader, const cJSON *item, cJSON *every)
+{
+    const cJSON *at = start_member(item), *from = json_member(item, "from");
+    struct series series;
+    struct text hint = {0};
+    uint64_t ns;
+    if (read_series(reader, item, at, &series))
+        add_chaos_keys(&hint, reader->scenario, &series);
+    else
+        text_add(&hint, "times such as \"from\": \"5s\", \"every\": \"10s\", \"until\": \"40s\", "
+                        "which acts at 15s, 25s and 35s");
+    refuse_key(
+        reader, every,
+        "%s does not repeat an item of the timeline; move it to \"chaos\", a top-level list, "
+        "with %s%s",
+        text_shown(every->string).text, text_of(&hint),
+        from && !time_of(from, &ns)
+            ? "; \"from\" cannot be both a time and a node, so omit the time"
+            : "");
+    text_close(&hint);
+    if (!at && !json_member(item, "when"))
+        json_add(reader->json, json_parent(reader->json, every), "at", cJSON_CreateString("0s"),
+                 every);
+    if (time_of(from, &ns))
+        drop_member(reader, item, json_member(item, "from"));
+    drop_member(reader, item, every);
+    drop_member(reader, item, count_member(reader, item));
+    drop_member(reader, item, end_member(reader, item));
+}
+
+static void correct_repetition_in_chaos(struct reader *reader, const cJSON *item)
+{
+    cJSON *at = start_member(item), *count = count_member(reader, item);
+    struct series series;
+    struct text hint = {0};
+    if ((!at && !count) || !read_series(reader, item, at, &series))
+        return;
+    add_chaos_keys(&hint, reader->scenario, &series);
+    refuse_key(reader, at ? at : count, "unknown key %s; give this item %s",
+               text_shown((at ? at : count)->string).text, text_of(&hint));
+    text_close(&hint);
+    drop_member(reader, item, at);
+    drop_member(reader, item, count);
+}
+
+/* Handles "at": "5s", "until": "8s". */
+static void correct_end(struct reader *reader, const cJSON *item, cJSON *end)
+{
+    uint64_t at_ns, end_ns;
+    bool known =
+        time_of(member_meaning(item, "at"), &at_ns) && time_of(end, &end_ns) && end_ns > at_ns;
+    refuse_key(reader, end, "unknown key %s; give the length of the fault, as in \"for\": \"%s\"",
+               text_shown(end->string).text,
+               duration_write(known ? end_ns - at_ns : 3 * NS_PER_S).text);
+    drop_member(reader, item, end);
+}
+
+/* Is "every" the time between the turns of the nodes, or may it have been meant so? */
+static bool may_take_turns(const struct reader *reader, const cJSON *item)
+{
+    const cJSON *node = member_meaning(item, "node");
+    if (cJSON_IsArray(node))
+        node = node->child;
+    if (cJSON_IsString(node))
+        return starts_with(node->valuestring, "each") || is_word_of(node->valuestring, "all");
+    return !json_number(node) && field_find(reader->action->fields, "node");
+}
+
+void correct_times(struct reader *reader, const cJSON *item, bool chaos)
+{
+    if (chaos) {
+        correct_repetition_in_chaos(reader, item);
+        return;
+    }
+    cJSON *every = member_meaning(item, "every"), *end = end_member(reader, item);
+    uint64_t ns;
+    if (every && !may_take_turns(reader, item))
+        correct_repetition_in_timeline(reader, item, every);
+    else if (end && !every)
+        correct_end(reader, item, end);
+    else if (!every && time_of(end = stray_member(reader, item, "to"), &ns))
+        correct_end(reader, item, end);
+}
