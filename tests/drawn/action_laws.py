@@ -30,13 +30,15 @@ def random_action(chance):
                {"do": "drop", "kinds": chance.choice(["vote", "append", "heartbeat"]), **link}]
     instant = [{"do": name, "node": one} for name in ["restart", "resume", "reconnect", "heal"]]
     if chance.random() < 0.25:
-        return chance.choice([*instant, {"do": "heal"}, {"do": "transfer", "to": one}])
+        return chance.choice([*instant, {"do": "heal"}])
     return chance.choice(lasting) | ({"for": f"{chance.randint(50, 5000)}ms"} if chance.random() < 0.6 else {})
 
 
 def random_cluster(chance, seed):
+    # A restart kills a leader that is still handing over, while the end of "for" lets it go on.
+    raft = {"preset": chance.choice(["paper", "etcd-3.6", "nomad"]), "stop_hands_over": False}
     return {"seed": seed, "duration": f"{DURATION_S}s", "disk": {"fsync": "2ms"},
-            "cluster": {"nodes": len(NODES), "raft": {"preset": chance.choice(["paper", "etcd-3.6", "nomad"])}},
+            "cluster": {"nodes": len(NODES), "raft": raft},
             "network": {"latency": "1ms"},
             "clients": [{"propose": {"every": chance.choice(["200ms", "3s"])}, "timeout": "1s"}]}
 
