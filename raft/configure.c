@@ -67,7 +67,7 @@ static void settle(struct core *core)
         return;
     if (members_vote(&core->members, core->id) || is_paper(core))
         leader_on_members(core);
-    else if (core->options.step_down_on_removal)
+    else if (raft_steps_down(&core->options))
         role_follower(core, core->view.term, RAFT_NONE);
 }
 
@@ -138,7 +138,8 @@ void configure_proposed(struct core *core)
 }
 
 /* Paper: after each step the latest change in the log is in force, and what its commit allows is
- * done: a leader that is no member any more steps down (thesis section 4.2.2). */
+ * done: a leader that is no member any more steps down (thesis section 4.2.2), unless its
+ * options say otherwise. */
 void configure_latest(struct core *core)
 {
     uint64_t latest = latest_change(core);
@@ -160,6 +161,6 @@ void configure_latest(struct core *core)
         return;
     if (core->members.auto_leave)
         leave(core);
-    else if (!votes)
+    else if (!votes && raft_steps_down(&core->options))
         role_follower(core, core->view.term, RAFT_NONE);
 }

@@ -283,6 +283,7 @@ struct raft_options {
     bool candidates_refuse;    /* also the newer term that ends the candidacy; Raft would vote */
     bool pre_vote_ignores_log; /* a pre-vote is granted to an older log too (NuRaft) */
     bool step_down_on_removal;
+    bool step_down_given;   /* false: the flavor may have another default; see raft_steps_down */
     bool unchecked_changes; /* etcd: a leader takes any change of members, also a second one */
     enum raft_read_way read;
     uint64_t read_lease_ns; /* LEASE: so long after the beginning of a round that a quorum answered
@@ -297,6 +298,13 @@ struct raft_options {
     uint64_t inflight_max;     /* appends unacknowledged to one follower; 0: no limit */
     uint64_t entries_max;      /* entries in one append; 0: no limit */
 };
+
+/* Does a leader step down when it is removed or demoted? The paper's does so by default. */
+static inline bool raft_steps_down(const struct raft_options *options)
+{
+    return options->step_down_on_removal ||
+           (options->flavor == RAFT_PAPER && !options->step_down_given);
+}
 
 /* What timers count: a tick, or without ticks a nanosecond. */
 static inline uint64_t timer_unit_ns(const struct raft_options *options)

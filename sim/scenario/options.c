@@ -65,6 +65,12 @@ static void apply_quorum_timeout(struct node_options *options, const struct opti
     options->raft.quorum_timeout = change->bits / timer_unit_ns(&options->raft);
 }
 
+static void apply_step_down(struct node_options *options, const struct option_change *change)
+{
+    options->raft.step_down_on_removal = change->bits;
+    options->raft.step_down_given = true;
+}
+
 /* high: given; else it is drawn. */
 static void apply_tick_phase(struct node_options *options, const struct option_change *change)
 {
@@ -271,8 +277,10 @@ static const struct option options_table[] = {
           "election priority (raft-rs only). A voter rejects candidates with a lower priority, "
           "unless their log is longer",
           .exercise = &split_vote),
-    SWITCH("step_down_on_removal", MEMBER(raft.step_down_on_removal),
-           "a removed or demoted leader steps down", .exercise = &removal),
+    SWITCH("step_down_on_removal", APPLY(apply_step_down),
+           "a removed or demoted leader steps down; default: true for the \"paper\" flavor and "
+           "KRaft, otherwise false",
+           .exercise = &removal),
     SWITCH("unchecked_changes", MEMBER(raft.unchecked_changes),
            "a leader accepts a membership change while another is still in progress",
            .exercise = &two_changes),
@@ -451,14 +459,11 @@ bool option_is_timer(const char *key)
 
 bool option_is_built_in_only(size_t index)
 {
-    static const size_t passed[] = {offsetof(struct raft_options, tick_ns),
-                                    offsetof(struct raft_options, election_min),
-                                    offsetof(struct raft_options, heartbeat),
-                                    offsetof(struct raft_options, pre_vote),
-                                    offsetof(struct raft_options, check_quorum),
-                                    offsetof(struct raft_options, entries_max),
-                                    offsetof(struct raft_options, inflight_max),
-                                    offsetof(struct raft_options, step_down_on_removal)};
+    static const size_t passed[] = {
+        offsetof(struct raft_options, tick_ns),      offsetof(struct raft_options, election_min),
+        offsetof(struct raft_options, heartbeat),    offsetof(struct raft_options, pre_vote),
+        offsetof(struct raft_options, check_quorum), offsetof(struct raft_options, entries_max),
+        offsetof(struct raft_options, inflight_max)};
     _Static_assert(offsetof(struct node_options, raft) == 0, "the offsets of both are the same");
     const struct option *option = &options_table[index];
     if (option->target.apply)

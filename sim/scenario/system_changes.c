@@ -26,7 +26,7 @@ static bool unconfigurable_options_differ(const struct raft_options *a,
            a->votes_for_own_leader != b->votes_for_own_leader ||
            a->separate_heartbeats != b->separate_heartbeats ||
            a->pre_vote_ignores_log != b->pre_vote_ignores_log ||
-           a->step_down_on_removal != b->step_down_on_removal ||
+           raft_steps_down(a) != raft_steps_down(b) ||
            a->unchecked_changes != b->unchecked_changes || a->backoff != b->backoff ||
            a->election_timer != b->election_timer ||
            a->refuse_until_timeout != b->refuse_until_timeout || a->flavor != b->flavor;

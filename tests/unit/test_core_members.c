@@ -269,6 +269,21 @@ TEST_EACH(only_in_raft_rs_a_removed_leader_panics_at_its_next_commit, 0, 3)
     cluster_free(c);
 }
 
+TEST(in_the_paper_a_removed_leader_leads_on_only_if_told_to)
+{
+    struct raft_options options = paper_options();
+    options.step_down_given = true;
+    struct cluster *c = cluster_of(3, options);
+    elect(c, 1);
+    ask(c, 1, "r1");
+    settle(c);
+    ck_assert_str_eq(known_to(c, 1), "2 3");
+    ck_assert_int_eq(c->node[1].view->role, RAFT_LEADER);
+    propose(c, 1, 9);
+    ck_assert(said(c, RAFT_NOTE_PROPOSAL_DROPPED));
+    cluster_free(c);
+}
+
 TEST(in_the_paper_a_removed_leader_steps_down_when_that_is_committed)
 {
     struct cluster *c = cluster_of(3, paper_options());

@@ -55,8 +55,8 @@ static void reset_unused_options(const struct scenario *scenario, const struct n
     if (!scenario_has_action_with_effect(scenario, EFFECT(KILLS) | EFFECT(SHUTS_DOWN)))
         DROP(host.restart_factor);
     if (!scenario_has_action_with_effect(scenario, EFFECT(REMOVES_MEMBER) | EFFECT(ADDS_MEMBER)))
-        DROP(raft.step_down_on_removal), DROP(raft.unchecked_changes), DROP(host.exits),
-            DROP(host.exit_ns);
+        DROP(raft.step_down_on_removal), DROP(raft.step_down_given), DROP(raft.unchecked_changes),
+            DROP(host.exits), DROP(host.exit_ns);
     if (scenario->client_count == 0)
         DROP(host.refuses), DROP(host.request_ns), DROP(host.takeover_ns), DROP(host.proxies),
             DROP(host.awaits_proxied);
@@ -134,7 +134,7 @@ const char *first_differing_option(const struct node_options *a, const struct no
         {"stop_refuses_clients", DIFFERS(host.closes_clients)},
         {"new_leader_waits", DIFFERS(host.takeover_ns)},
         {"priority", DIFFERS(raft.priority)},
-        {"step_down_on_removal", DIFFERS(raft.step_down_on_removal)},
+        {"step_down_on_removal", raft_steps_down(&a->raft) != raft_steps_down(&b->raft)},
         {"unchecked_changes", DIFFERS(raft.unchecked_changes)},
         {"exit_on_removal", DIFFERS(host.exits) || DIFFERS(host.exit_ns)},
         {"read", DIFFERS(raft.read)},
