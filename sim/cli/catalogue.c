@@ -205,7 +205,16 @@ static cJSON *connection_row(size_t index)
 
 static cJSON *option_row(size_t index)
 {
-    return parameter_row(option_at(index));
+    struct field field = *option_at(index);
+    struct text help = {0};
+    option_describe(index, &help);
+    field.help = text_of(&help);
+    cJSON *row = parameter_row(&field), *flavors = cJSON_AddArrayToObject(row, "flavors");
+    for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)
+        if (flavor_has_option(flavor, index))
+            cJSON_AddItemToArray(flavors, cJSON_CreateString(flavor_name(flavor)));
+    text_close(&help);
+    return row;
 }
 
 /* A list of its lines. */

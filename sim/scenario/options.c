@@ -11,6 +11,9 @@
  * that suits both ways, WAY_ANY an option that is no timer. */
 enum way { WAY_ANY, WAY_EITHER, WAY_TICKS, WAY_RANGES };
 
+/* What happens to a scenario that sets an option which its flavor lacks. */
+enum response { REFUSED, FALLS_BACK, IGNORED };
+
 struct option {
     struct field field;
     enum way way;
@@ -19,6 +22,12 @@ struct option {
         size_t offset, size;
         void (*apply)(struct node_options *options, const struct option_change *change);
     } target;
+    struct {
+        uint32_t flavors; /* that lack the option: a bit for each enum flavor */
+        enum response response;
+        /* Do the options have a value that those flavors lack? NULL: the member is not 0. */
+        bool (*is_set)(const struct node_options *options);
+    } lack;
 };
 
 enum { TICKS_MAX = 1000000, BACKOFF_MAX = 16, INFLIGHT_MAX = 1000000 };
@@ -125,6 +134,47 @@ static void apply_snapshot(struct node_options *options, const struct option_cha
            sizeof change->bits);
 }
 
+static bool has_ticks(const struct node_options *options)
+{
+    return options->raft.tick_ns > 0;
+}
+
+static bool has_library_flavor(const struct node_options *options)
+{
+    return options->raft.flavor != RAFT_PAPER;
+}
+
+/* KRaft refuses until the timeout from Kafka 4.0 on, and has no setting for it. */
+static bool refuses_unlike_kraft(const struct node_options *options)
+{
+    return options->raft.refuse_until_timeout != (options->raft.protocol > RAFT_KRAFT_3_9);
+}
+
+static bool leads_after_removal(const struct node_options *options)
+{
+    return !raft_steps_down(&options->raft);
+}
+
+static bool has_async_storage(const struct node_options *options)
+{
+    return options->raft.async_storage;
+}
+
+static bool has_peer_backoff(const struct node_options *options)
+{
+    return options->host.retry_max_ns > 0;
+}
+
+static bool stays_out(const struct node_options *options)
+{
+    return options->host.stays_out;
+}
+
+static bool forwards_commands(const struct node_options *options)
+{
+    return !options->host.refuses;
+}
+
 static const char *const flavors[] = {[RAFT_ETCD] = "etcd",
                                       [RAFT_RAFT_RS] = "raft-rs",
                                       [RAFT_PAPER] = "paper",
@@ -159,22 +209,24 @@ const char *const sync_blocks_names[] = {[SYNC_BLOCKS_WRITES] = "writes",
     (.offset = offsetof(struct node_options, name), .size = sizeof ((struct node_options *)0)->name)
 #define APPLY(function) (.apply = function)
 #define BRACED(...) {__VA_ARGS__}
+#define ROW_OF(timers, how, ...) {.way = timers, .target = BRACED how, __VA_ARGS__}
+/* Which flavors lack a row's option. Each takes the row's `is_set`. */
+#define NOT_IN_KRAFT(is_set) .lack = {1U << FLAVOR_KRAFT, FALLS_BACK, is_set}
+#define IGNORED_BY(flavor, is_set) .lack = {1U << (flavor), IGNORED, is_set}
+#define ONLY_IN(flavor, is_set) .lack = {~(1U << (flavor)), REFUSED, is_set}
 /* clang-format on */
-#define ROW_OF(way, how, ...)                                                                      \
-    {                                                                                              \
-        {__VA_ARGS__}, way, BRACED how                                                             \
-    }
-#define TICKS(key, how, ...)                                                                       \
-    ROW_OF(WAY_TICKS, how, .name = key, .kind = FIELD_COUNT, .low = 1, .high = TICKS_MAX,          \
-           .help = __VA_ARGS__)
-#define SWITCH(key, how, ...)                                                                      \
-    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_BOOL, .help = __VA_ARGS__)
-#define CHOICE(key, list, how, ...)                                                                \
-    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_CHOICE, .choices = list, .help = __VA_ARGS__)
-#define LIMIT(key, most, how, ...)                                                                 \
-    ROW_OF(WAY_ANY, how, .name = key, .kind = FIELD_COUNT, .high = most, .help = __VA_ARGS__)
 #define VALUE(key, what, way, how, ...)                                                            \
-    ROW_OF(way, how, .name = key, .kind = what, .help = __VA_ARGS__)
+    ROW_OF(way, how, .field.name = key, .field.kind = what, .field.help = __VA_ARGS__)
+#define TICKS(key, how, ...)                                                                       \
+    VALUE(key, FIELD_COUNT, WAY_TICKS, how, __VA_ARGS__, .field.low = 1, .field.high = TICKS_MAX,  \
+          NOT_IN_KRAFT(has_ticks))
+#define SWITCH(key, how, ...) VALUE(key, FIELD_BOOL, WAY_ANY, how, __VA_ARGS__)
+#define CHOICE(key, list, how, ...)                                                                \
+    VALUE(key, FIELD_CHOICE, WAY_ANY, how, __VA_ARGS__, .field.choices = list)
+#define LIMIT(key, most, how, ...)                                                                 \
+    VALUE(key, FIELD_COUNT, WAY_ANY, how, __VA_ARGS__, .field.high = most)
+#define SPECIAL(key, how, ...)                                                                     \
+    VALUE(key, FIELD_SPECIAL, WAY_ANY, how, __VA_ARGS__, .field.schema = key)
 
 /* What exercises the options. */
 static const struct exercise leader_loss = {
@@ -202,230 +254,235 @@ static const struct exercise snapshots = {
 
 static const struct option options_table[] = {
     CHOICE("flavor", flavors, MEMBER(raft.flavor),
-           "the Raft implementation whose behaviour is simulated"),
+           "the Raft implementation whose behaviour is simulated",
+           NOT_IN_KRAFT(has_library_flavor)),
     CHOICE("protocol", protocols, MEMBER(raft.protocol),
            "standard Raft, or the fetch-based KRaft protocol of the given Kafka version. With "
            "KRaft, election_timeout is the fetch timeout, and heartbeat is how often an idle "
            "leader writes a no-op record; default: raft"),
     VALUE("tick", FIELD_DURATION, WAY_TICKS, MEMBER(raft.tick_ns),
-          "length of one timer tick, such as 100ms", .exercise = &leader_loss),
+          "length of one timer tick, such as 100ms", .field.exercise = &leader_loss,
+          NOT_IN_KRAFT(has_ticks)),
     TICKS("election_ticks", APPLY(apply_election_ticks),
           "base election timeout in ticks (E). Each timeout is random, from E to 2E - 1 ticks. "
           "Leases and quorum checks use E",
-          .exercise = &leader_loss),
+          .field.exercise = &leader_loss),
     TICKS("min_election_ticks", MEMBER(raft.election_min),
-          "minimum election timeout in ticks; default: election_ticks", .exercise = &leader_loss),
+          "minimum election timeout in ticks; default: election_ticks",
+          .field.exercise = &leader_loss),
     TICKS("max_election_ticks", APPLY(apply_max_election_ticks),
           "the election timeout is always shorter than this many ticks; default: twice "
           "election_ticks",
-          .exercise = &leader_loss),
+          .field.exercise = &leader_loss),
     TICKS("heartbeat_ticks", MEMBER(raft.heartbeat), "ticks between a leader's heartbeats"),
     VALUE("election_timeout", FIELD_RANGE, WAY_RANGES, APPLY(apply_election_timeout),
           "range of the random election timeout, as [min, max] inclusive. Leases and quorum checks "
           "use min",
-          .exercise = &leader_loss),
+          .field.exercise = &leader_loss),
     VALUE("heartbeat", FIELD_DURATION, WAY_RANGES, MEMBER(raft.heartbeat),
           "time between a leader's heartbeats"),
     VALUE("candidate_timeout", FIELD_RANGE, WAY_EITHER, APPLY(apply_candidate_timeout),
           "a separate election timeout for candidates, as [min, max]. If \"tick\" is set, both "
           "must be multiples of it",
-          .exercise = &leader_loss),
+          .field.exercise = &leader_loss),
     CHOICE("election_timer", election_timers, MEMBER(raft.election_timer),
            "how followers time out. With \"restart\", each message from the leader resets the "
            "timer. With \"poll\", the timer keeps running; when it fires, the follower campaigns "
            "if the leader has been silent for the minimum timeout (hashicorp/raft). \"poll-whole\" "
            "requires silence for the whole timeout (Ratis); default: restart",
-           .exercise = &leader_loss),
+           .field.exercise = &leader_loss, NOT_IN_KRAFT(NULL)),
     VALUE("timeout_grain", FIELD_DURATION, WAY_RANGES, MEMBER(raft.grain),
           "timeouts are rounded to the nearest multiple of this, such as 1ms; default: 1ns",
-          .exercise = &split_vote),
+          .field.exercise = &split_vote, NOT_IN_KRAFT(NULL)),
     LIMIT("backoff", BACKOFF_MAX, MEMBER(raft.backoff),
           "maximum number of times that a candidate doubles its timeout range, once per failed "
           "term; 0 disables backoff",
-          .exercise = &split_vote),
+          .field.exercise = &split_vote, NOT_IN_KRAFT(NULL)),
     SWITCH("pre_vote", MEMBER(raft.pre_vote),
            "a node checks that it could win an election before it starts a new term",
-           .exercise = &rejoining),
+           .field.exercise = &rejoining),
     SWITCH("pre_vote_ignores_log", MEMBER(raft.pre_vote_ignores_log),
            "voters grant a pre-vote without comparing logs, so a node that is behind can begin a "
            "term that it cannot win (NuRaft)",
-           .exercise = &rejoining),
+           .field.exercise = &rejoining, NOT_IN_KRAFT(NULL)),
     SWITCH("check_quorum", MEMBER(raft.check_quorum),
            "a leader steps down if it cannot reach a quorum, and voters reject candidates while "
            "they hear from a leader",
-           .exercise = &leader_cut_off),
+           .field.exercise = &leader_cut_off, NOT_IN_KRAFT(NULL)),
     VALUE("quorum_timeout", FIELD_DURATION, WAY_EITHER, APPLY(apply_quorum_timeout),
           "a leader steps down if it has not heard from a quorum for this long. Unlike "
           "check_quorum, this does not make voters reject candidates; default: never",
-          .exercise = &leader_cut_off),
+          .field.exercise = &leader_cut_off),
     SWITCH("sticky", MEMBER(raft.sticky),
            "voters reject candidates while they hear from a leader, even without check_quorum",
-           .exercise = &rejoining),
+           .field.exercise = &rejoining, NOT_IN_KRAFT(NULL)),
     SWITCH("refuse_until_timeout", MEMBER(raft.refuse_until_timeout),
            "with check_quorum or sticky, a voter rejects candidates until its own random election "
            "timeout expires, instead of the minimum timeout (hashicorp/raft, dqlite, Kafka 4)",
-           .exercise = &rejoining),
+           .field.exercise = &rejoining, NOT_IN_KRAFT(refuses_unlike_kraft)),
     SWITCH("votes_for_own_leader", MEMBER(raft.votes_for_own_leader),
            "a voter that rejects other candidates can still vote for its current leader "
            "(hashicorp/raft)",
-           .exercise = &leader_cut_off),
+           .field.exercise = &leader_cut_off, NOT_IN_KRAFT(NULL)),
     SWITCH("candidates_refuse", MEMBER(raft.candidates_refuse),
            "a candidate that gets a vote request for a higher term steps down, but does not grant "
            "the vote (a common bug)",
-           .exercise = &split_vote),
+           .field.exercise = &split_vote, NOT_IN_KRAFT(NULL)),
     VALUE("priority", FIELD_INTEGER, WAY_ANY, MEMBER(raft.priority),
-          "election priority (raft-rs only). A voter rejects candidates with a lower priority, "
-          "unless their log is longer",
-          .exercise = &split_vote),
+          "election priority. A voter rejects candidates with a lower priority, unless their log "
+          "is longer",
+          .field.exercise = &split_vote, ONLY_IN(FLAVOR_RAFT_RS, NULL)),
     SWITCH("step_down_on_removal", APPLY(apply_step_down),
            "a removed or demoted leader steps down; default: true for the \"paper\" flavor and "
            "KRaft, otherwise false",
-           .exercise = &removal),
+           .field.exercise = &removal, IGNORED_BY(FLAVOR_KRAFT, leads_after_removal)),
     SWITCH("unchecked_changes", MEMBER(raft.unchecked_changes),
            "a leader accepts a membership change while another is still in progress",
-           .exercise = &two_changes),
+           .field.exercise = &two_changes, NOT_IN_KRAFT(NULL)),
     CHOICE("read", reads, MEMBER(raft.read),
            "how reads are served. With \"index\", the leader confirms its leadership with a "
            "quorum. With \"lease\", it relies on check_quorum. With \"local\", any node replies "
            "from its own state; default: index",
-           .exercise = &reading),
+           .field.exercise = &reading, NOT_IN_KRAFT(NULL)),
     VALUE("read_lease", FIELD_DURATION, WAY_ANY, MEMBER(raft.read_lease_ns),
           "how long the leader may serve lease reads, counted from when it sent the last heartbeat "
           "that a quorum answered, as in "
           "TiKV; default: no limit, as in etcd",
-          .exercise = &reading),
+          .field.exercise = &reading, NOT_IN_KRAFT(NULL)),
     SWITCH("async_storage", APPLY(apply_async_storage),
            "disk writes are asynchronous, so only votes and acknowledgements wait for them",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk, NOT_IN_KRAFT(has_async_storage)),
     CHOICE("self_vote", self_votes, MEMBER(raft.self_vote_durable),
            "whether a candidate counts its own vote immediately, or only once the vote is on disk",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk, NOT_IN_KRAFT(NULL)),
     SWITCH("leader_writes_first", MEMBER(raft.leader_writes_first),
            "a leader writes entries to disk before it sends them, instead of in parallel",
-           .exercise = &slow_disk),
-    SWITCH("separate_heartbeats", MEMBER(raft.separate_heartbeats),
-           "a leader sends heartbeats separately from appends, and followers reply even while they "
-           "write entries (hashicorp/raft); applies to the \"paper\" flavor",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk, NOT_IN_KRAFT(NULL)),
+    SWITCH(
+        "separate_heartbeats", MEMBER(raft.separate_heartbeats),
+        "a leader sends heartbeats separately from appends, and followers reply even while they "
+        "write entries (hashicorp/raft). The etcd and raft-rs flavors always send them separately",
+        .field.exercise = &slow_disk, NOT_IN_KRAFT(NULL)),
     CHOICE("log_store", log_stores, MEMBER(host.boltdb),
            "how the log is stored. \"wal\" needs one sync per write. \"boltdb\" needs two syncs "
            "for entries, two for a new term and four for a vote; default: wal",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk),
     VALUE("batch_interval", FIELD_DURATION, WAY_ANY, MEMBER(host.batch_interval_ns),
           "time between commits of the state machine's database (etcd). If a commit's two syncs "
           "take over 25 ms, they block applies and reads; default: 0s (no database)",
-          .exercise = &slow_disk),
+          .field.exercise = &slow_disk),
     SWITCH("apply_syncs", MEMBER(host.apply_syncs),
            "each batch of entries is committed to a database before clients get replies (Vault). "
            "A commit takes two syncs; overrides batch_interval",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk),
     SWITCH("applies_between_writes", MEMBER(host.applies_between_writes),
            "a leader applies no entries during a write to its log that takes over 25 ms "
            "(hashicorp/raft)",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk),
     LIMIT("max_inflight", INFLIGHT_MAX, MEMBER(raft.inflight_max),
           "maximum number of unacknowledged appends per follower; 0 means no limit",
-          .exercise = &backlog),
+          .field.exercise = &backlog, NOT_IN_KRAFT(NULL)),
     LIMIT("max_entries", INFLIGHT_MAX, MEMBER(raft.entries_max),
-          "maximum number of entries per append; 0 means no limit", .exercise = &backlog),
-    ROW_OF(WAY_ANY, APPLY(apply_tick_phase), .name = "tick_phase", .kind = FIELD_SPECIAL,
-           .schema = "tick_phase",
-           .help =
-               "offset of the node's ticks within the tick interval, as a duration or \"random\""),
+          "maximum number of entries per append; 0 means no limit", .field.exercise = &backlog),
+    SPECIAL("tick_phase", APPLY(apply_tick_phase),
+            "offset of the node's ticks within the tick interval, as a duration or \"random\"",
+            NOT_IN_KRAFT(has_ticks)),
     CHOICE("missed_ticks", missed_ticks, MEMBER(burst),
            "whether ticks missed during a pause are skipped or delivered in a burst",
-           .exercise = &pausing),
+           .field.exercise = &pausing, NOT_IN_KRAFT(has_ticks)),
     CHOICE("sync_blocks", sync_blocks_names, MEMBER(host.sync_blocks),
            "what a pending disk write blocks, unless disk.blocks is set. \"writes\" blocks only "
            "work that depends on the write, \"loop\" also blocks ticks and outgoing messages "
            "(etcd), and \"node\" blocks everything; default: writes",
-           .exercise = &slow_disk),
+           .field.exercise = &slow_disk),
     CHOICE("timer_clock", timer_clocks, MEMBER(host.monotonic),
            "the clock that timers use. clock-jump affects the \"wall\" clock, but not the "
            "\"monotonic\" clock; default: wall",
-           .exercise = &clock_jump),
+           .field.exercise = &clock_jump),
     SWITCH(
         "skip_first_ticks", MEMBER(host.skip_first_ticks),
         "shortens the first election timeout after startup (etcd). A node fast-forwards all but 2 "
         "of its election_ticks once two peers are connected, or all but 1 if it is the only member",
-        .exercise = &restarting),
+        .field.exercise = &restarting, NOT_IN_KRAFT(has_ticks)),
     VALUE("peer_backoff", FIELD_RANGE, WAY_ANY, APPLY(apply_peer_backoff),
           "how long a leader waits before it retries an unreachable peer, as [min, max]. The wait "
           "doubles each time (hashicorp/raft before 1.3.10); default: the connection's own "
           "backoff, if any",
-          .exercise = &rejoining),
+          .field.exercise = &rejoining, NOT_IN_KRAFT(has_peer_backoff)),
     LIMIT("restart_timeout_factor", 3, MEMBER(host.restart_factor),
           "multiplies the first election timeout after a restart (Vault uses 3). The node picks "
           "two random timeouts and multiplies the shorter one. This has no effect with "
           "peer_backoff; default: a normal timeout",
-          .exercise = &restarting),
+          .field.exercise = &restarting),
     SWITCH("restore_blocks", MEMBER(host.restore_blocks),
            "a follower acknowledges a snapshot only after restoring it, and gets no entries until "
            "then (hashicorp/raft)",
-           .exercise = &snapshots),
+           .field.exercise = &snapshots),
     SWITCH("stop_hands_over", MEMBER(host.hands_over),
            "on SIGTERM a leader transfers its leadership before it exits (etcd)",
-           .exercise = &stopping),
+           .field.exercise = &stopping),
     CHOICE("hand_over_to", successors, MEMBER(host.hands_to_oldest),
            "how stop_hands_over chooses the next leader. \"longest-log\" picks the most up-to-date "
            "voter. \"longest-connected\" picks the voter with the oldest connection, even if it "
            "has been silent for up to 5 s (etcd); default: longest-log",
-           .exercise = &stopping),
+           .field.exercise = &stopping, IGNORED_BY(FLAVOR_KRAFT, NULL)),
     VALUE("hand_over_after", FIELD_DURATION, WAY_ANY, MEMBER(host.parting_ns),
           "with stop_hands_over, how long a leader waits after SIGTERM before it transfers "
           "leadership (Vault); default: 0s",
-          .exercise = &stopping),
+          .field.exercise = &stopping),
     SWITCH("stop_refuses_clients", MEMBER(host.closes_clients),
            "on SIGTERM a node closes its client port before it transfers leadership (etcd, Vault)",
-           .exercise = &stopping),
+           .field.exercise = &stopping),
     SWITCH("stop_leaves", MEMBER(host.leaves),
            "on SIGTERM a node leaves the cluster, and waits up to 5 s for its removal before it "
            "exits (Consul's and Nomad's leave_on_terminate)",
-           .exercise = &stopping),
+           .field.exercise = &stopping, NOT_IN_KRAFT(NULL)),
     VALUE("remove_dead_after", FIELD_DURATION, WAY_ANY, MEMBER(host.dead_after_ns),
           "the leader removes members that have been down or cut off for this long (autopilot's "
           "cleanup_dead_servers). It checks every 10 s and removes fewer than half of the voters; "
           "default: 0s (never)",
-          .exercise = &dead_nodes),
+          .field.exercise = &dead_nodes, NOT_IN_KRAFT(NULL)),
     LIMIT("min_voters", RAFT_VOTERS_MAX, MEMBER(host.min_voters),
           "minimum number of voters that remove_dead_after keeps (autopilot's min_quorum); "
           "default: 0",
-          .exercise = &dead_nodes),
+          .field.exercise = &dead_nodes, IGNORED_BY(FLAVOR_KRAFT, NULL)),
     SWITCH("rejoin", APPLY(apply_rejoin),
            "a node that left or was removed as dead is added again when it returns, and becomes a "
            "voter after 10 to 20 s (Consul, Nomad); default: true",
-           .exercise = &dead_nodes),
+           .field.exercise = &dead_nodes, IGNORED_BY(FLAVOR_KRAFT, stays_out)),
     VALUE("exit_on_removal", FIELD_DURATION, WAY_ANY, APPLY(apply_exit_on_removal),
           "a node exits this long after it learns of its removal (etcd: 100ms); default: the node "
           "keeps running",
-          .exercise = &removal),
+          .field.exercise = &removal),
     CHOICE("followers", followers, APPLY(apply_followers),
            "how a follower handles a command from a client that waits for the reply. This applies "
            "to clients with \"at\", \"timeout\" or \"one_at_a_time\". \"forward\" sends the "
            "command to the leader, \"proxy\" also relays the leader's reply, and \"refuse\" "
            "redirects the client to the leader; default: forward",
-           .exercise = &asking),
+           .field.exercise = &asking, NOT_IN_KRAFT(forwards_commands)),
     VALUE("request_timeout", FIELD_DURATION, WAY_ANY, MEMBER(host.request_ns),
           "a node fails a client's command if it is not applied within this time plus two election "
           "timeouts (etcd). Time spent waiting for a leader counts; default: no limit, but "
           "commands fail immediately if there is no leader",
-          .exercise = &asking),
+          .field.exercise = &asking),
     VALUE("new_leader_waits", FIELD_DURATION, WAY_ANY, MEMBER(host.takeover_ns),
           "after its first commit, a new leader delays commands for up to this long, until it has "
           "heard from every member (Nomad); default: 0s",
-          .exercise = &asking),
+          .field.exercise = &asking),
     SWITCH("new_leader_drains", MEMBER(host.awaits_proxied),
            "a follower keeps forwarding commands to an unresponsive leader until a new leader is "
            "elected. If that follower wins, it accepts no commands until the forwarded commands "
            "have timed out (Vault)",
-           .exercise = &asking),
-    ROW_OF(WAY_ANY, APPLY(apply_snapshot), .name = "snapshot", .kind = FIELD_SPECIAL,
-           .schema = "snapshot",
-           .help = "snapshot and log compaction settings, as {\"every\": entries, \"keep\": "
-                   "entries, \"size\": bytes, \"make\": time, \"restore\": time, \"interval\": "
-                   "time, \"hold\": time}; default: no snapshots",
-           .exercise = &snapshots),
-#define X(id, key, text) SWITCH(key, APPLY(apply_##id), text),
+           .field.exercise = &asking),
+    SPECIAL("snapshot", APPLY(apply_snapshot),
+            "snapshot and log compaction settings, as {\"every\": entries, \"keep\": "
+            "entries, \"size\": bytes, \"make\": time, \"restore\": time, \"interval\": "
+            "time, \"hold\": time}; default: no snapshots",
+            .field.exercise = &snapshots),
+/* KRaft has every fault of the host, except the one that needs ticks. */
+#define X(id, key, text)                                                                           \
+    SWITCH(key, APPLY(apply_##id), text,                                                           \
+           .lack = {(HOST_##id == HOST_OUTPUT_AT_TICKS) << FLAVOR_KRAFT, FALLS_BACK, has_ticks}),
     HOST_FAULTS(X)
 #undef X
 };
@@ -474,6 +531,69 @@ bool option_is_built_in_only(size_t index)
         if (option->target.offset == passed[i])
             return false;
     return option->target.offset < sizeof(struct raft_options);
+}
+
+const char *flavor_name(enum flavor flavor)
+{
+    return flavor == FLAVOR_KRAFT ? "KRaft" : flavors[flavor];
+}
+
+bool flavor_has_option(enum flavor flavor, size_t index)
+{
+    return !(options_table[index].lack.flavors >> flavor & 1);
+}
+
+/* Do the options set this row's option to a value that the flavor lacks, with this response? */
+static bool is_lacked(const struct option *option, const struct node_options *options,
+                      enum flavor flavor, enum response response)
+{
+    static const uint64_t zero = 0;
+    if (!(option->lack.flavors >> flavor & 1) || option->lack.response != response)
+        return false;
+    if (option->lack.is_set)
+        return option->lack.is_set(options);
+    must(!option->target.apply && option->target.size <= sizeof zero);
+    return memcmp((const char *)options + option->target.offset, &zero, option->target.size) != 0;
+}
+
+const char *option_kraft_lacks(const struct node_options *options)
+{
+    for (size_t i = 0; i < countof(options_table); i++)
+        if (is_lacked(&options_table[i], options, FLAVOR_KRAFT, FALLS_BACK))
+            return options_table[i].field.name;
+    return NULL;
+}
+
+void ignored_options_find(struct ignored_options *ignored, const struct node_options *options,
+                          enum flavor flavor)
+{
+    for (size_t i = 0; i < countof(options_table); i++)
+        if (is_lacked(&options_table[i], options, flavor, IGNORED))
+            ignored_options_add(ignored, i);
+}
+
+/* Returns the first flavor that has the option. */
+static enum flavor flavor_with(const struct option *option)
+{
+    enum flavor flavor = FLAVOR_ETCD;
+    while (option->lack.flavors >> flavor & 1)
+        flavor++;
+    return flavor;
+}
+
+void option_describe(size_t index, struct text *text)
+{
+    const struct option *option = &options_table[index];
+    text_add(text, "%s", option->field.help);
+    if (option->lack.response == REFUSED && option->lack.flavors) {
+        text_add(text, ". Only in %s", flavor_name(flavor_with(option)));
+        return;
+    }
+    for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++)
+        if (!flavor_has_option(flavor, index))
+            text_add(text, ". %s %s",
+                     option->lack.response == IGNORED ? "Ignored by" : "Not configurable in",
+                     flavor_name(flavor));
 }
 
 void ignored_options_add(struct ignored_options *ignored, size_t index)
@@ -669,8 +789,10 @@ bool options_check(const struct node_options *options, const struct option_chang
         return refuse(error, "\"skip_first_ticks\" requires \"tick\"");
     if (options->host.retry_max_ns && !options->host.retry_min_ns)
         return refuse(error, "\"peer_backoff\" must be above 0");
-    if (raft->priority && raft->flavor != RAFT_RAFT_RS)
-        return refuse(error, "\"priority\" requires \"flavor\": \"raft-rs\"");
+    for (size_t i = 0; i < countof(options_table); i++)
+        if (is_lacked(&options_table[i], options, (enum flavor)raft->flavor, REFUSED))
+            return refuse(error, "\"%s\" requires \"flavor\": \"%s\"", options_table[i].field.name,
+                          flavor_name(flavor_with(&options_table[i])));
     if (raft->read == RAFT_READ_LEASE && !raft->check_quorum)
         return refuse(error, "\"read\": \"lease\" requires \"check_quorum\": true");
     if (raft->read_lease_ns && raft->read != RAFT_READ_LEASE)

@@ -141,11 +141,29 @@ bool option_is_timer(const char *key);
 /* Is it an option of the protocol that raftsim_node.h does not pass on to any library? */
 bool option_is_built_in_only(size_t index);
 
-/* Options that a scenario sets and its Raft library does not follow. {0}: none. */
+/* The built-in implementations, as far as they differ in their options. */
+enum flavor {
+    FLAVOR_ETCD = RAFT_ETCD,
+    FLAVOR_RAFT_RS = RAFT_RAFT_RS,
+    FLAVOR_PAPER = RAFT_PAPER,
+    FLAVOR_KRAFT,
+    FLAVOR_COUNT
+};
+const char *flavor_name(enum flavor flavor);
+bool flavor_has_option(enum flavor flavor, size_t index);
+/* Adds the option's help, followed by the flavors that lack it. */
+void option_describe(size_t index, struct text *text);
+/* Returns the key of the first of these options that KRaft cannot run with, or NULL. */
+const char *option_kraft_lacks(const struct node_options *options);
+
+/* Options that a scenario sets and its Raft library or flavor does not follow. {0}: none. */
 struct ignored_options {
     uint64_t bits[2]; /* by index */
 };
 void ignored_options_add(struct ignored_options *ignored, size_t index);
+/* Adds those that are set in `options`, and that the flavor ignores. */
+void ignored_options_find(struct ignored_options *ignored, const struct node_options *options,
+                          enum flavor flavor);
 bool ignored_options_have(const struct ignored_options *ignored, size_t index);
 /* Adds their names after `before`, with commas between them; nothing if there are none. */
 void ignored_options_text(const struct ignored_options *ignored, const char *before,

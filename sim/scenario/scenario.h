@@ -227,7 +227,7 @@ struct scenario {
     struct raft_members members;
     struct raft_set brokers; /* hold the partitions of topics */
     char *preset;            /* name of the preset in force, or NULL */
-    const char *kraft_lacks; /* why a KRaft preset runs on the ordinary core; NULL: none does */
+    char kraft_lacks[64];    /* why a KRaft preset runs on the ordinary core; empty: none does */
     char *deployed;          /* what was taken from which file (see deployed.h), or NULL */
     bool deployed_is_empty;
     struct cluster_shape *deployed_shape; /* what that file states, or NULL */
@@ -281,7 +281,8 @@ struct scenario {
     struct expectations expect, sweep_expect, objectives;
     struct error_list errors; /* This is empty unless the scenario was refused. */
     char unsupported[240]; /* of one that is refused: what its Raft library lacks, if that is why */
-    struct ignored_options ignored;
+    struct ignored_options ignored; /* by its Raft library */
+    struct ignored_options ignored_by[FLAVOR_COUNT];
     struct given_names continue_after, accept, expected_harms;
     bool strict; /* a harm that the scenario does not expect fails the run */
     bool seeds_given;
@@ -295,6 +296,9 @@ static inline bool scenario_is_kraft(const struct scenario *scenario)
 {
     return scenario->nodes[1].backend.fetches;
 }
+
+/* Does `changed` ask for something that its flavor lacks, and that `original` does not ask for? */
+bool flavor_lacks_more(const struct scenario *changed, const struct scenario *original);
 
 static inline bool is_offsets_partition(const struct scenario *scenario, uint32_t partition)
 {

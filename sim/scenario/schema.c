@@ -365,8 +365,14 @@ static cJSON *options(const struct field *others)
     cJSON_AddStringToObject(preset, "description",
                             "uses the settings of a real system; other options override them");
     cJSON_AddItemToObject(properties, "preset", preset);
-    for (size_t i = 0; i < option_count(); i++)
-        add_property(properties, option_at(i));
+    for (size_t i = 0; i < option_count(); i++) {
+        struct field field = *option_at(i);
+        struct text help = {0};
+        option_describe(i, &help);
+        field.help = text_of(&help);
+        add_property(properties, &field);
+        text_close(&help);
+    }
     return schema;
 }
 

@@ -53,6 +53,21 @@ static void describe_unsupported_topics(const struct scenario *scenario, struct 
                  scenario->preset, unit, unit);
 }
 
+static void describe_what_flavor_lacks(const struct scenario *scenario, struct text *text)
+{
+    if (*scenario->kraft_lacks)
+        text_add(text, "This scenario runs on the standard Raft core because KRaft has no %s.",
+                 scenario->kraft_lacks);
+    for (enum flavor flavor = 0; flavor < FLAVOR_COUNT; flavor++) {
+        struct text names = {0};
+        ignored_options_text(&scenario->ignored_by[flavor], "", &names);
+        if (names.count)
+            text_add(text, "%sThese options were not tested, because %s ignores them: %s.",
+                     text->count ? " " : "", flavor_name(flavor), text_of(&names));
+        text_close(&names);
+    }
+}
+
 /* Notes that the results are for one Raft group, if the system has many and there are no topics. */
 static void describe_multi_raft_caveat(const struct scenario *scenario, struct text *text)
 {
@@ -103,6 +118,7 @@ static const struct note {
     {"nodes-without-zone", describe_nodes_without_zone},
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
+    {"not-in-flavor", describe_what_flavor_lacks},
     {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
     {"samples-left-out", describe_sample_file_warnings},

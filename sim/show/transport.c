@@ -161,9 +161,6 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
 void warn_of_protocol_differences(const struct scenario *scenario, struct text *text)
 {
     warn_of_real_system_differences(scenario, text);
-    if (scenario->kraft_lacks)
-        text_add(text, "%sThis scenario runs on the standard Raft core because KRaft has no %s.",
-                 text->count ? " " : "", scenario->kraft_lacks);
 }
 
 void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,

@@ -32,6 +32,8 @@ cat >"$folder/leaves.json" <<'END'
 END
 explain "$folder/leaves.json"
 holds "a removed leader that goes on leading is told to step down" advised 1 "cluster.raft.step_down_on_removal=true"
+explain "$folder/leaves.json" --set cluster.raft.flavor=paper
+holds "  and so is one of the paper's flavor" advised 1 "cluster.raft.step_down_on_removal=true"
 
 story lost '' '{"at": "2s", "do": "crash", "node": "n1"},
     {"at": "2s", "do": "drop", "kinds": ["vote_reply"], "to": ["n2"], "for": "200ms"},

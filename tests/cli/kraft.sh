@@ -27,6 +27,27 @@ timeline=[{"at":"5s","do":"drop","kinds":"append"}] appends or heartbeats
 timeline=[{"at":"5s","do":"restart","node":"n1","set":{"backoff":2}}] "backoff"
 END
 
+ignores='These options were not tested, because KRaft ignores them: hand_over_to.'
+choice=hand_over_to=longest-connected
+for setting in "cluster.raft.$choice" "cluster.overrides.n2.$choice" \
+    'timeline=[{"at":"5s","do":"restart","node":"n1","set":{"hand_over_to":"longest-connected"}}]'; do
+    run_on_scenario run --set "$setting"
+    holds "$setting gets a note" says_like "$ignores"
+done
+run_on_scenario run --set cluster.raft.step_down_on_removal=true
+holds "a value that KRaft has anyway gets none" lacks 'KRaft ignores'
+run_on_scenario run --set "cluster.raft.$choice" --set cluster.raft.sticky=true
+holds "nor does an option that the standard core then follows" lacks 'KRaft ignores'
+for command in "sweep --seeds 1..2" "test --quick" "compare --seeds 1..2" explain; do
+    read -ra words <<<"$command"
+    run_on_scenario "${words[@]}" --set "cluster.raft.$choice"
+    holds "$command names an ignored option" says_like "$ignores"
+    run_on_scenario "${words[@]}" --set cluster.raft.sticky=true
+    holds "$command says that the standard core runs" says_like 'KRaft has no "sticky" option'
+done
+run_on_scenario compare --seeds 1..2 --matrix cluster.raft.hand_over_to=longest-log,longest-connected
+holds "a study names an ignored option" says_like "$ignores"
+
 refused "the backend kraft is not replaced silently" 'the kraft backend has no "sticky"' \
     run "$split" --set cluster.backend=kraft --set cluster.raft.sticky=true
 

@@ -102,6 +102,7 @@ static bool is_acceptable_change(const struct scenario *next, const struct scena
 {
     const struct raft_options *options = &next->nodes[1].options;
     return scenario_is_kraft(next) == scenario_is_kraft(before) &&
+           !flavor_lacks_more(next, before) &&
            memcmp(&next->ignored, &before->ignored, sizeof next->ignored) == 0 &&
            (have_same_timers(options, &before->nodes[1].options) ||
             timers_are_usable(options, scenario_is_kraft(next)));

@@ -83,6 +83,8 @@ static uint32_t voter_with_longest_log(const struct world *world, const struct n
 
 uint32_t successor_of(const struct world *world, const struct node *node)
 {
-    return node->state.host.hands_to_oldest ? longest_connected_voter(world, node)
-                                            : voter_with_longest_log(world, node);
+    /* KRaft ranks its successors itself, so for it only the existence of one matters. */
+    return node->state.host.hands_to_oldest && !node->state.backend.fetches
+               ? longest_connected_voter(world, node)
+               : voter_with_longest_log(world, node);
 }

@@ -240,6 +240,7 @@ static bool check_and_fill_in_fix(const struct fixes *fixes, size_t kept, struct
         ok = !variant_equals(&fixes->items[i].variant, &fix->variant);
     ok = ok && apply_variant(&fix->variant, fixes->scenario, &changed) &&
          changed.digest != fixes->scenario->digest &&
+         !flavor_lacks_more(&changed, fixes->scenario) &&
          system_allows_fix(fixes->scenario, &changed, fix);
     if (ok)
         fill_in_flags_and_real_settings(fixes->scenario, &changed, fix);
