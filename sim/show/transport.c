@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "sim/base/quantity.h"
-#include "sim/show/system.h"
 
 static const struct link_class *link_class_of(const struct scenario *scenario, uint32_t from,
                                               uint32_t to)
@@ -156,11 +155,6 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
                      "network.connections.like=%s",
                      style->versions, flag, style->name);
     }
-}
-
-void warn_of_protocol_differences(const struct scenario *scenario, struct text *text)
-{
-    warn_of_real_system_differences(scenario, text);
 }
 
 void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,

@@ -16,8 +16,6 @@ uint64_t least_bandwidth(const struct scenario *scenario);
  * flag for changing a setting, such as "--set". */
 void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
                                       struct text *text);
-/* Adds warnings on how the simulation differs from the real system. */
-void warn_of_protocol_differences(const struct scenario *scenario, struct text *text);
 /* If the scenario stops each run as soon as its failover is over, appends a warning that later
  * events were not measured. */
 void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text);

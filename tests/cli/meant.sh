@@ -64,7 +64,7 @@ check_fault_not_fired "chaos whose first turn is always too late" "$etcd, $(chao
 check_no_harm "chaos that met no message in this run" "$etcd, $(chaos_keys '"every": "5s", "do": "drop", "kinds": "vote", "for": "1s"')"
 holds "  and gets a note" assert_json "[note['name'] for note in got['notes']] == ['changed-nothing']"
 "$program" sweep "$folder/case.json" --runs 3 --objective 'term.last<=5' --format json >"$folder/out"
-holds "  and if it met none in any run, no objective is met" says "had an effect in no run"
+holds "  and if it met none in any run, no objective is met" says "fired in no run"
 check_no_harm "chaos that drew no time" "$etcd, $(chaos_keys '"every": {"exponential": "10h"}, "do": "restart", "node": "leader"')"
 check_no_harm "chaos whose only turn fell into an election" "$etcd, $(chaos_keys \
     '"every": "5100ms", "until": "6s", "do": "restart", "node": "leader"' '{"at": "5s", "do": "crash", "node": "leader"}')"

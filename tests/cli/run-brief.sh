@@ -35,7 +35,7 @@ plan follower '{"duration": "20s", "clients": [{"propose": {"every": "50ms"}}],
  "network": {"links": [{"from": ["zone:b"], "to": ["zone:b"], "latency": "1ms"}]},
  "timeline": [{"at": "5s", "do": "crash", "node": "follower", "for": "5s"}]}'
 expect "a zone of one node may have an inner link, written as a list" 0 "$program" run "$folder/follower.json"
-tells "a fault that cost no leader is still named" "Later, at 5.000 s: crash"
+tells "a fault that cost no leader is still named" "5 s crash n" "(a follower), until 10 s"
 tells "a snapshot that takes no time gets a caveat" "Snapshots have no size"
 "$program" run "$folder/follower.json" >"$folder/out" \
     --set 'timeline=[{"at": "5s", "do": "partition", "sides": [["zone:leader"], ["others"]]}]'

@@ -26,7 +26,7 @@ NOUNS = {
     "campaign": "forced campaign", "set-timeout": "timeout override", "propose": "proposal", "heal": "repair",
     "transfer": "leadership transfer", "add-node": "membership change", "remove-node": "removal",
     "replace-node": "replacement", "heartbeat-stop": "loss of broker heartbeats", "produce-stop": "pause in writes",
-    "elect": "manual election", "reassign": "reassignment"}
+    "elect": "manual election", "reassign": "reassignment", "resume": "repair", "reconnect": "repair"}
 # The trace shows that a leader stepped down by one of these events. A leader may campaign again at once, without an
 # event for becoming a follower.
 STEP_DOWN_EVENTS = ("became_follower", "became_precandidate", "became_candidate")

@@ -8,6 +8,7 @@
 #include "sim/show/default_limit.h"
 #include "sim/show/json/tree.h"
 #include "sim/show/notes.h"
+#include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -64,7 +65,7 @@ static void print_settings(const struct sweep *sweep, struct doc *doc)
 static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
     warn_if_runs_stop_after_failover(scenario, doc_paragraph(doc, "", 0));
-    warn_of_protocol_differences(scenario, doc_paragraph(doc, "", 0));
+    warn_of_real_system_differences(scenario, doc_paragraph(doc, "", 0));
     warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 

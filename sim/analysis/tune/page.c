@@ -7,6 +7,7 @@
 #include "sim/show/gnuplot/diagram.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
+#include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -364,7 +365,7 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
     } else {
         settings_caveat(tune->scenario, head);
     }
-    warn_of_protocol_differences(tune->scenario, doc_paragraph(doc, "", 0));
+    warn_of_real_system_differences(tune->scenario, doc_paragraph(doc, "", 0));
     warn_if_transport_is_unrealistic(tune->scenario, "--set", doc_paragraph(doc, "", 0));
 }
 

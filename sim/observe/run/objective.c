@@ -374,7 +374,7 @@ static void mark_undecided_if_untested(struct objective_answer *result,
             continue;
         result->state = OBJECTIVE_UNDECIDED;
         result->untested = true;
-        snprintf(result->reason, sizeof result->reason, "the random %.24s had an effect in no run",
+        snprintf(result->reason, sizeof result->reason, "the random %.24s fired in no run",
                  tally->scenario->items[i].action->name);
     }
 }

@@ -4,6 +4,7 @@
 
 #include "sim/backends/ability.h"
 #include "sim/base/quantity.h"
+#include "sim/show/system.h"
 #include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
@@ -268,7 +269,7 @@ void page_settings(const struct page *page)
         text_add(doc_paragraph(&lines, "", 0), "Scenario: %s", scenario->description);
     (page->report->brief ? settings_caveat : settings_words)(scenario,
                                                              doc_paragraph(&lines, "", 0));
-    warn_of_protocol_differences(scenario, doc_paragraph(&lines, "", 0));
+    warn_of_real_system_differences(scenario, doc_paragraph(&lines, "", 0));
     warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(&lines, "", 0));
     char *text = doc_take(&lines);
     doc_print(page->doc, "%s%s", *text ? "\n" : "", text);
