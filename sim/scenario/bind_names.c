@@ -250,6 +250,9 @@ static bool add_same_as(struct reader *reader, const cJSON *value, const char *i
 static bool add_target(struct reader *reader, const cJSON *value, struct targets *targets)
 {
     struct raft_set nodes = {0};
+    if (json_number(value) && current_item(reader)->chaos && value->string &&
+        strcmp(value->string, "from") == 0)
+        return refuse_got(reader, value, "a node such as \"n1\", or a time such as \"5s\"");
     if (!cJSON_IsString(value))
         return refuse_no_node(reader, value, field_kind_info(FIELD_TARGETS)->expected);
     const char *name = value->valuestring;
