@@ -154,7 +154,9 @@
     X(ELECTOR_COMMAND, "elector_command", 0, "broker", "", "command", NONE,                        \
       "your elector proposed a command on the Raft leader")                                        \
     X(ELECTOR_CHANGE, "elector_change", 0, "leader", "partition", "", NONE,                        \
-      "your elector's command changes a partition")
+      "your elector's command changes a partition")                                                \
+    X(NO_NODE_RUNS, "no_node_runs", 0, "", "client", "command", NONE,                              \
+      "a client without a timeout found every node down or paused")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

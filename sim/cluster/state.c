@@ -48,9 +48,9 @@ enum changed action_changed(const struct cluster_state *cluster, const struct de
 {
     if (deed->no_effect == TOOK_EFFECT)
         return CHANGED_SOMETHING;
-    bool seen = cluster_knows(cluster, KNOWS_ALL) ||
-                no_effect_info(deed->no_effect)->kind == BECAUSE_STATE ||
-                deed->no_effect == NO_EFFECT_ZERO_SIZE;
+    enum no_effect_kind kind = no_effect_info(deed->no_effect)->kind;
+    bool seen = cluster_knows(cluster, KNOWS_ALL) || kind == BECAUSE_STATE ||
+                kind == BECAUSE_DONE || deed->no_effect == NO_EFFECT_ZERO_SIZE;
     return seen ? CHANGED_NOTHING : CHANGED_UNKNOWN;
 }
 

@@ -51,6 +51,7 @@ struct node_state {
     bool held;
     bool hands_over;      /* it has begun to transfer its leadership before it stops */
     bool leaves;          /* it waits for its removal from the cluster before it stops */
+    bool returns;         /* its stop has ended, but its process exits before it starts again */
     uint8_t departure;    /* enum departure */
     uint32_t incarnation; /* how many times the node has started */
     /* While `held` is set, the time at which the pause or blocking began. For blocking, this is

@@ -151,6 +151,7 @@ struct no_effect_info {
     enum no_effect_kind {
         BECAUSE_ALWAYS, /* the scenario would give the same with every seed */
         BECAUSE_STATE,  /* it found the cluster as it would have left it */
+        BECAUSE_DONE,   /* the same, and that is no mistake: it is done to be sure */
         BECAUSE_TRAFFIC /* it met no message or write; only a simulation can tell that */
     } kind;
     const char *words; /* after "because" */
@@ -187,6 +188,8 @@ struct action {
     enum cause cause;         /* of an outage that it brings about; 0: it takes no leader away */
     uint32_t traits;          /* enum action_trait */
     uint32_t inputs; /* that it gives to nodes, 1 << enum raft_input_kind each; see raft_backend */
+    /* What it is in a run if its nodes are all down: a repair that kills nothing. May be NULL. */
+    const struct action *as_repair;
     const struct field *fields; /* of its parameters; NULL: none */
     size_t params_size;
     /* Do its parameters make sense together? Otherwise refuses the item; see sim/scenario/bind.h.
@@ -249,6 +252,12 @@ static inline bool action_is_lasting_fault(const struct action *action)
 static inline bool action_repairs(const struct action *repair, const struct action *fault)
 {
     return action_is_lasting_fault(fault) && !(fault->effects & ~repair->repairs);
+}
+
+/* Can it end every kind of fault? */
+static inline bool action_heals_all(const struct action *action)
+{
+    return action->repairs == UINT64_MAX;
 }
 
 size_t action_count(void);

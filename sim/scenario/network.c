@@ -280,6 +280,23 @@ static bool make_link(struct reader *reader, const cJSON *value, struct making *
     return ok;
 }
 
+static bool is_reverse_of(const cJSON *link, const cJSON *other)
+{
+    return cJSON_Compare(json_member(link, "from"), json_member(other, "to"), true) &&
+           cJSON_Compare(json_member(link, "to"), json_member(other, "from"), true);
+}
+
+/* Returns true if the entry names two ends, and nothing says that one direction is intended. */
+static bool may_lack_both(const cJSON *links, const cJSON *link)
+{
+    if (!json_member(link, "from") || !json_member(link, "to") || json_member(link, "both"))
+        return false;
+    for (const cJSON *other = links->child; other; other = other->next)
+        if (is_reverse_of(link, other))
+            return false;
+    return true;
+}
+
 static bool make_links(struct reader *reader, const cJSON *links, struct making *making)
 {
     bool ok = true;
@@ -289,6 +306,10 @@ static bool make_links(struct reader *reader, const cJSON *links, struct making 
          link && should_continue(reader, ok) && making->scenario->class_count <= CLASSES_MAX;
          link = link->next)
         ok &= make_link(reader, link, making);
+    uint32_t position = 1;
+    for (const cJSON *link = ok && links ? links->child : NULL; link; link = link->next, position++)
+        if (!making->scenario->one_way_link && may_lack_both(links, link))
+            making->scenario->one_way_link = position;
     reader->example = outer;
     free(making->made);
     return ok;

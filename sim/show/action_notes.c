@@ -32,8 +32,9 @@ static bool was_meant_for(const struct scenario *scenario, const struct deed *re
         return false;
     if (repair->no_effect == NO_EFFECT_NO_REPAIR)
         return true;
+    const struct targets *aim = scenario->items[repair->item].subject;
     if (action_repairs(repair->action, fault->action))
-        return is_role(scenario->items[repair->item].subject) && !targets_are_named(entry->subject);
+        return targets_are_named(entry->subject) ? is_role(aim) : is_role(aim) || !repair->repaired;
     return action_restarts(repair->action) && action_does(fault->action, EFFECT(PAUSES)) &&
            hits_same_node(repair, fault);
 }
@@ -55,7 +56,7 @@ static const struct action *repair_for(const struct action *fault)
 {
     const struct action *best = NULL;
     for (size_t i = 0; i < action_count(); i++)
-        if (action_repairs(action_at(i), fault) && (!best || action_at(i)->repairs < best->repairs))
+        if (action_repairs(action_at(i), fault) && (!best || action_heals_all(best)))
             best = action_at(i);
     must(best != NULL);
     return best;
@@ -72,10 +73,12 @@ static void add_advice(const struct cluster_state *cluster, const struct deed *r
     text_add(text, " The %s%s%s at %s never ended: give it a \"for\", or use \"%s\"",
              fault->action->name, node ? " of " : "", node ? node_name(cluster, node) : "",
              short_at(fault->began_ns).text, cure->name);
-    if (action_does(cure, EFFECT(HEALS)))
-        text_add(text, " without \"node\".");
+    if (!node || action_heals_all(cure))
+        text_add(text, action_does(cure, EFFECT(HEALS)) ? " without \"node\"." : " on its nodes.");
+    else if (targets_are_named(cluster->scenario->items[fault->item].subject))
+        text_add(text, " on %s.", node_name(cluster, node));
     else
-        text_add(text, " on its node (by name, or with an \"id\" and \"same-as:ID\").");
+        text_add(text, " on \"same-as:ID\", where ID is the fault's \"id\".");
 }
 
 /* Returns true if the action chose a follower on which the same action was already active. */

@@ -60,6 +60,15 @@ static void describe_nodes_left_out(const struct scenario *scenario, struct text
     }
 }
 
+static void describe_one_way_link(const struct scenario *scenario, struct text *text)
+{
+    if (scenario->one_way_link)
+        text_add(text,
+                 "network.links[%u] applies in one direction only. Add \"both\": true for both "
+                 "directions, or \"both\": false if that is intended.",
+                 scenario->one_way_link - 1);
+}
+
 static void describe_nodes_without_zone(const struct scenario *scenario, struct text *text)
 {
     struct raft_set nodes = {0};
@@ -170,6 +179,7 @@ static const struct note {
 } notes[] = {
     {"nodes-without-zone", describe_nodes_without_zone},
     {"nodes-left-out", describe_nodes_left_out},
+    {"one-way-link", describe_one_way_link},
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"not-in-flavor", describe_what_flavor_lacks},

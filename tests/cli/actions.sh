@@ -42,7 +42,14 @@ check "restart does not rebuild a destroyed machine" "$(entry 5 destroy '"n2"'),
     '.actions[0].end_ms == null and .harms[0].name == "fault-not-fired" and (.actions[1].why | contains("destroyed"))'
 check "restart says that it does not end a pause" "$(entry 5 pause '"n2"'), $(entry 10 restart '"n2"')" \
     '.notes[0].text | contains("use \"resume\"")'
-check "restarting one node while another is down for good needs no note" "$(entry 5 crash '"n2"'), $(entry 10 restart '"leader"')" "$quiet"
+check "restarting one named node while another is down for good needs no note" "$(entry 5 crash '"n2"'), $(entry 10 restart '"n3"')" "$quiet"
+check "  but it does if the other was chosen by its role" "$(entry 5 crash '"leader"'), $(entry 10 restart '"n3"')" \
+    "$notes == [\"fault-left-in-place\"]"
+run_timeline "$(entry 5 crash '["n1", "n2", "n3"]'), $(entry 20 restart '["n1", "n2", "n3"]')" >/dev/null
+"$program" explain "$folder/case.json" >"$folder/out"
+tells "explain blames the crash, and not the restart that ends it" "Cause: the crash of n1"
+check "a client without a timeout waits while all nodes are down" "$(entry 5 crash '"all"' '"for": "10s"')" \
+    '.exit_status == 1 and .metrics["client.wait_ms"] > 10000' --objective 'client.wait_ms<=5s'
 three="$(entry 5 pause '"n2"'), $(entry 5 isolate '"n2"'), $(entry 5 crash '"n3"')"
 check "resume without a node ends every pause, and nothing else" "$three, {\"at\": \"10s\", \"do\": \"resume\"}" \
     '.actions | map(.end_ms)[:3] == [10000, null, null]'
@@ -70,6 +77,15 @@ for fault in crash stop pause isolate disk-stall disk-full apply-stall; do
     [[ $fault = disk-* ]] && continue # the node's write is already waiting, or has failed
     check "  or outlasts the first" "$twice" 'all(.actions[]; .changed)' --set 'timeline[2].for=12s'
 done
+for fault in crash isolate pause destroy; do
+    check "the same $fault twice is not green" "$(entry 5 "$fault" '"n2"' '"for": "1s"'), $(entry 5 "$fault" '"n2"' '"for": "1s"')" \
+        '.actions | map(.changed) == [true, false]'
+done
+check "isolating a destroyed node changes nothing" "$(entry 5 destroy '"n2"'), $(entry 7 isolate '"n2"')" '.actions[1].changed == false'
+check "stopping a node that exited after its removal gets only a note" "$(entry 5 remove-node '"n2"'), $(entry 15 stop '"n2"')" \
+    ".light == \"green\" and $notes == [\"changed-nothing\"]"
+check "two heals that free a node together both change something" \
+    "$(entry 5 isolate '"n2"'), $(entry 7 heal '"n2"'), $(entry 9 heal '["n1", "n3", "n4", "n5"]')" "$quiet and all(.actions[]; .changed)"
 check "a fault on a node that was chosen by its role is judged too" \
     "$(entry 5 crash '"follower"' '"id": "x"'), $(entry 7 pause '"same-as:x"')" '.light == "amber" and .actions[1].changed == false'
 check "isolating the same follower twice names the way to hit two" \
@@ -89,6 +105,12 @@ check "a partition that leaves nodes out names them" "$(partition '["n2", "n3"]'
 check "  also if its sides are roles" "$(partition '["leader", "follower"]')" '.notes[0].text | contains("3 nodes")'
 for sides in '[["n2", "n3"], "others"]' '["minority", "majority"]' '[["n1", "n2"], ["n3", "n4", "n5"]]'; do
     check "the sides $sides get no note" "$(partition "$sides")" '.notes == []'
+done
+
+link='"from": "n1", "to": "n2", "latency": "30ms"'
+check "a link without \"both\" gets a note" "$(entry 5 pause '"n2"')" "$notes == [\"one-way-link\"]" --set "network.links=[{$link}]"
+for links in "{$link, \"both\": false}" "{$link}, {\"from\": \"n2\", \"to\": \"n1\", \"latency\": \"5ms\"}"; do
+    check "  unless its direction is intended" "$(entry 5 pause '"n2"')" '.notes == []' --set "network.links=[$links]"
 done
 
 # ---- the list of actions ----

@@ -64,7 +64,7 @@ static uint32_t index_of(const struct action *action)
 static void note_deed(struct coverage_watch *watch, const struct cluster_state *cluster,
                       const struct record *record)
 {
-    const struct action *action = cluster->deeds[record->value].action;
+    const struct action *action = cluster->scenario->items[record->index].action;
     uint32_t index = index_of(action);
     bool begins = record->kind == RECORD_ACTION_BEGIN;
     watch->latest = UINT64_C(1) << index;

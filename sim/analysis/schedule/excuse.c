@@ -51,7 +51,10 @@ static bool is_leaderless_after_reconfig(const struct cluster_state *cluster)
 static bool is_leaderless_after_late_fault(const struct cluster_state *cluster)
 {
     const struct fault_query query = {.running = true};
-    const struct deed *heal = fault_find(cluster, (struct fault_query){.effects = EFFECT(HEALS)});
+    const struct fault_query repairs = {.effects = EFFECT(HEALS)};
+    const struct deed *heal = fault_find(cluster, repairs);
+    while (heal && !action_heals_all(heal->action))
+        heal = fault_previous(cluster, &repairs, heal);
     if (!heal || health_of(cluster)->serving)
         return false;
     for (const struct deed *fault = NULL; (fault = fault_previous(cluster, &query, fault));)

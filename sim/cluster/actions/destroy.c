@@ -39,6 +39,14 @@ static void start_replacements(struct world *world, struct deed *fault)
     deed_each(world, fault, replace_machine);
 }
 
+static bool acts(const struct world *world, const struct deed *fault)
+{
+    for (uint32_t id = 0; (id = raft_set_next(&fault->nodes, id));)
+        if (is_first_on_node(world, fault, id, EFFECT(ERASES_DISK)))
+            return true;
+    return false;
+}
+
 const struct action action_destroy = {
     .name = "destroy",
     .help = "destroys the node's machine, including its disk",
@@ -47,8 +55,10 @@ const struct action action_destroy = {
     .effects = EFFECT(KILLS) | EFFECT(KEEPS_DOWN) | EFFECT(ERASES_DISK),
     .cause = CAUSE_CRASH,
     .traits = ACTION_LIVE,
+    .no_effect = NO_EFFECT_DESTROYED,
     .fields = fields,
     .params_size = sizeof(struct destroy),
+    .acts = acts,
     .begin = destroy_machines,
     .end = start_replacements,
 };

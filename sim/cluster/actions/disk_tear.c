@@ -11,8 +11,12 @@ static bool begin(struct world *world, struct deed *deed)
     const struct disk_tear *tear = deed->params;
     if (!deed_aim(world, deed, &tear->node) || !deed_begin(world, deed, HARMS_NOBODY))
         return false;
-    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id))
-        world->nodes[id].state.disk.tear = true;
+    for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
+        struct node *node = &world->nodes[id];
+        if (!node->state.disk.tear)
+            node->tears_by = deed->number;
+        node->state.disk.tear = true;
+    }
     return true;
 }
 

@@ -24,11 +24,22 @@ static bool has_placed_client(const struct scenario *scenario)
     return false;
 }
 
-/* Returns the action's reason, or a more helpful one if the scenario lacks the client it needs. */
-static enum no_effect first_reason(const struct scenario *scenario, const struct deed *deed)
+static bool have_all_exited(const struct world *world, const struct raft_set *nodes)
 {
+    for (uint32_t id = 0; (id = raft_set_next(nodes, id));)
+        if (!world->nodes[id].exited)
+            return false;
+    return true;
+}
+
+/* Returns the action's reason, or a more exact one. */
+static enum no_effect first_reason(const struct world *world, const struct deed *deed)
+{
+    const struct scenario *scenario = world->state.scenario;
     const uint64_t of_clients = RAFT_MSGS_OF_CLIENT | RAFT_MSGS_TO_CLIENT;
     enum no_effect reason = deed->action->no_effect;
+    if (reason == NO_EFFECT_ALREADY_DOWN && have_all_exited(world, &deed->nodes))
+        return NO_EFFECT_ALREADY_REMOVED;
     if (reason == NO_EFFECT_NO_WRITE && !scenario->client_count)
         return NO_EFFECT_NO_WRITER;
     if (reason == NO_EFFECT_NO_MESSAGE && !fault_hits_message_kinds(deed, ~of_clients) &&
@@ -48,14 +59,15 @@ void effect_begin(struct world *world, struct deed *deed)
 {
     const struct scenario *scenario = world->state.scenario;
     deed->no_effect =
-        has_zero_size(scenario, deed) ? NO_EFFECT_ZERO_SIZE : first_reason(scenario, deed);
+        has_zero_size(scenario, deed) ? NO_EFFECT_ZERO_SIZE : first_reason(world, deed);
     review(world, deed);
 }
 
 void effect_review(struct world *world)
 {
     for (uint32_t i = 0; i < world->active_count; i++)
-        review(world, active_at(world, i));
+        if (active_at(world, i)->planned_end_ns > world->state.now_ns) /* or it is about to end */
+            review(world, active_at(world, i));
 }
 
 void effect_on_node(struct world *world, uint32_t id, uint64_t effects)
@@ -74,9 +86,11 @@ void effect_on_crash(struct world *world, uint32_t id)
     /* While clients write, whether the crash meets a pending write is a matter of chance. */
     if (!world->nodes[id].state.disk.count && !world->state.scenario->client_count)
         return;
-    const struct fault_query query = {.node = id, .effects = EFFECT(DAMAGES_PENDING)};
-    for (const struct deed *fault = NULL; (fault = fault_next(&world->state, &query, fault));)
-        took_effect(&world->state.deeds[fault->number]);
+    const struct node *node = &world->nodes[id];
+    if (node->state.disk.lose)
+        took_effect(&world->state.deeds[node->loses_by]);
+    if (node->state.disk.tear)
+        took_effect(&world->state.deeds[node->tears_by]);
 }
 
 void effect_on_message(struct deed *fault, const struct raft_message *message,
@@ -91,9 +105,8 @@ void effect_on_message(struct deed *fault, const struct raft_message *message,
 
 /* ---- for action->acts ---- */
 
-/* Returns true if no active fault that began earlier has one of these effects on the node. */
-static bool is_first_on_node(const struct world *world, const struct deed *fault, uint32_t id,
-                             uint64_t effects)
+bool is_first_on_node(const struct world *world, const struct deed *fault, uint32_t id,
+                      uint64_t effects)
 {
     for (uint32_t i = 0; i < world->active_count && world->active[i] < fault->number; i++)
         if (action_does(active_at(world, i)->action, effects) &&
@@ -132,6 +145,8 @@ static struct raft_set peers_cut_only_by(const struct world *world, const struct
     struct raft_set peers = deed_peers(fault, from);
     for (uint32_t i = 0; i < world->active_count && world->active[i] < fault->number; i++) {
         const struct deed *earlier = active_at(world, i);
+        if (set_empty(&peers))
+            break;
         if (!action_is_lasting_fault(earlier->action) || !deed_is_cut(earlier))
             continue;
         const struct raft_set cut = deed_peers(earlier, from);
@@ -146,12 +161,20 @@ static bool takes_part(const struct cluster_state *cluster, uint32_t id)
            (cluster->brokers && raft_set_has(&cluster->scenario->brokers, id));
 }
 
+/* A node that is down still refuses connections, unless its machine has no power. */
+static bool is_link_in_use(const struct world *world, uint32_t from, uint32_t to)
+{
+    const struct node *one = &world->nodes[from], *other = &world->nodes[to];
+    return (takes_part(&world->state, from) || takes_part(&world->state, to)) &&
+           (one->state.running || other->state.running) && !one->unpowered && !other->unpowered;
+}
+
 bool cuts_working_link(const struct world *world, const struct deed *fault)
 {
     for (uint32_t from = 1; from <= world->state.node_count; from++) {
         const struct raft_set peers = peers_cut_only_by(world, fault, from);
         for (uint32_t to = 0; (to = raft_set_next(&peers, to));)
-            if (takes_part(&world->state, from) || takes_part(&world->state, to))
+            if (is_link_in_use(world, from, to))
                 return true;
     }
     return false;

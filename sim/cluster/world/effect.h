@@ -29,6 +29,9 @@ void effect_on_message(struct deed *fault, const struct raft_message *message,
 
 /* ---- for action->acts ---- */
 
+/* No active fault that began earlier has one of these effects on the node. */
+bool is_first_on_node(const struct world *world, const struct deed *fault, uint32_t id,
+                      uint64_t effects);
 /* One of its nodes would be up without it. */
 bool keeps_node_down(const struct world *world, const struct deed *fault);
 /* One of its nodes is running. */

@@ -289,8 +289,9 @@ void node_start_up(struct world *world, uint32_t id, const struct option_changes
 {
     struct node *node = &world->nodes[id];
     /* A stop that takes time is not called off when the action ends: the process exits first. */
-    if (node->stops > 0 && !node->returns && !world->processes && stop_takes_time(world, node)) {
-        node->returns = true;
+    if (node->stops > 0 && !node->state.returns && !world->processes &&
+        stop_takes_time(world, node)) {
+        node->state.returns = true;
         node->returns_with = changes;
         return;
     }

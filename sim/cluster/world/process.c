@@ -212,8 +212,8 @@ static void stop(struct world *world, struct node *node, enum crash_how how)
                                         lies ? CACHE_LOST : CACHE_LOSES_PART);
     if (world->state.calls)
         call_stop(world, node);
-    if (node->returns) {
-        node->returns = false;
+    if (node->state.returns) {
+        node->state.returns = false;
         node_change(world, node->state.id, node->returns_with);
         let_up_after(world, node, 0);
     }

@@ -62,6 +62,22 @@ static void free_nodes(struct world *world, struct deed *fault, const struct raf
         fault->action->end(world, &part);
 }
 
+/* A heal that freed no link by itself has an effect once a later heal frees its nodes' links. */
+static void credit_earlier_heals(struct world *world, const struct deed *before,
+                                 const struct deed *fault)
+{
+    for (uint32_t i = fault->number + 1; i < world->state.deed_count; i++) {
+        struct deed *heal = &world->state.deeds[i];
+        if (!heal->no_effect || !action_repairs(heal->action, fault->action))
+            continue;
+        for (uint32_t id = 0; (id = raft_set_next(&heal->hit, id));)
+            for (uint32_t peer = 1; peer <= world->state.node_count; peer++)
+                if (deed_covers(before, id, peer) != deed_covers(fault, id, peer) ||
+                    deed_covers(before, peer, id) != deed_covers(fault, peer, id))
+                    took_effect(heal);
+    }
+}
+
 /* The links change first and all at once, so that no node sees the network half repaired. Nodes
  * that were healed separately count as one group, so the links between them are freed too. */
 static void free_links_between_nodes(struct world *world, struct deed *repair, uint64_t spared)
@@ -73,6 +89,10 @@ static void free_links_between_nodes(struct world *world, struct deed *repair, u
         if (!free_links(world, &before, fault))
             continue;
         note_repair(repair);
+        struct raft_set earlier = before.healed;
+        set_remove_all(&earlier, &repair->nodes);
+        if (!set_empty(&earlier))
+            credit_earlier_heals(world, &before, fault);
         changed |= deed_is_cut(fault);
     }
     if (changed)

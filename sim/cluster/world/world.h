@@ -115,16 +115,16 @@ struct node {
     bool starting;       /* its process is there, and its raft does not run yet */
     uint32_t processes;  /* begun so far, if that takes time */
     uint32_t stops;      /* reasons to be down as soon as it has handed over */
-    bool returns;        /* one of them has ended, but its process exits first */
-    const struct option_changes *returns_with;
-    uint64_t let_up_ns;          /* when its last reason to be down ended */
-    uint64_t parts_ns;           /* it got SIGTERM, and hands over from then on */
-    uint64_t stops_by_ns;        /* it stops then in any case */
-    uint32_t exits;              /* processes that have ended; counted over TCP */
-    uint32_t unpowered;          /* reasons why its machine has no power */
-    uint64_t held_own_ns;        /* its own clock when it was held */
-    bool timed;                  /* a timer is wanted */
-    uint64_t deadline_ns;        /* when, by the time that its Raft sees */
+    const struct option_changes *returns_with; /* see state.returns */
+    uint64_t let_up_ns;                        /* when its last reason to be down ended */
+    uint64_t parts_ns;                         /* it got SIGTERM, and hands over from then on */
+    uint64_t stops_by_ns;                      /* it stops then in any case */
+    uint32_t exits;                            /* processes that have ended; counted over TCP */
+    uint32_t loses_by, tears_by;               /* the deeds that set state.disk.lose and .tear */
+    uint32_t unpowered;                        /* reasons why its machine has no power */
+    uint64_t held_own_ns;                      /* its own clock when it was held */
+    bool timed;                                /* a timer is wanted */
+    uint64_t deadline_ns;                      /* when, by the time that its Raft sees */
     bool armed_any;              /* an entry of this node is in the queue and is the live one */
     struct moment wanted, armed; /* when the timer is due; which queue entry is the live one */
     uint64_t steps;              /* of a slow node */

@@ -260,6 +260,10 @@ static struct loss cause_of_crash(const struct cluster_state *cluster, uint32_t 
     if (end.item &&
         !action_does(cluster->scenario->items[loss.item - 1].action, EFFECTS_ENDING_PROCESS))
         return end;
+    /* A shutdown can take so long that the node was elected again after its stop had ended. */
+    const struct fault_query shutdown = {.node = leader, .effects = EFFECT(SHUTS_DOWN)};
+    if (loss.cause == CAUSE_UNPLANNED && cluster->nodes[leader]->returns)
+        loss.item = fault_find(cluster, shutdown)->item + 1;
     if (loss.cause == CAUSE_UNPLANNED)
         loss.cause = CAUSE_CRASH;
     return loss;

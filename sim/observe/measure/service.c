@@ -602,7 +602,7 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
             on_committed(service, record);
         else
             on_proposed(service, (uint32_t)record->index, record->value);
-    } else if (record->kind == RECORD_CALLED) {
+    } else if (record->kind == RECORD_CALLED || record->kind == RECORD_NO_NODE_RUNS) {
         if (record->index) /* client 0 is a command from the timeline */
             on_client_request(service, (struct flow_id){(uint32_t)record->index, record->detail});
     } else if (record->kind == RECORD_ANSWERED) {

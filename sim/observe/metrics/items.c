@@ -112,9 +112,9 @@ enum item_effect judge_item_effect(const struct action_outcomes *all,
             return ITEM_FINE;
     if (entry->optional || (entry->for_given && distribution_high(&entry->length) == 0))
         return ITEM_FINE;
+    enum no_effect_kind kind = no_effect_info(first->no_effect)->kind;
     bool excused =
-        action_does(entry->action, EFFECT(HEALS)) ||
-        (entry->chaos && no_effect_info(first->no_effect)->kind != BECAUSE_ALWAYS) ||
+        kind == BECAUSE_DONE || (entry->chaos && kind != BECAUSE_ALWAYS) ||
         (action_does(entry->action, EFFECTS_CHOOSING_LEADER) && has_tested_something(all, cluster));
     return excused ? ITEM_NEEDS_NOTE : ITEM_NOT_TESTED;
 }

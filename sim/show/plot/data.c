@@ -140,7 +140,7 @@ static uint32_t rank_actions(const struct plot *plot, struct rank *ranks)
     for (size_t i = 0; i < action_count(); i++) {
         struct rank rank = {action_at(i), 0};
         for (size_t k = 0; k < count; k++)
-            rank.count += deed_of(plot, &spans[k])->action == rank.action;
+            rank.count += strcmp(deed_of(plot, &spans[k])->action->name, rank.action->name) == 0;
         if (!rank.count)
             continue;
         uint32_t at = ranked++;

@@ -10,10 +10,12 @@ static bool has_leader_but_not_all(const struct scenario *scenario, const struct
     return raft_set_has(nodes, deed->leader) && raft_set_count(nodes) < scenario->node_count;
 }
 
+/* Returns true if the action sets the leader apart from most or all other nodes. */
 static bool names_leader(const struct scenario *scenario, const struct deed *deed)
 {
-    if (deed->side_count)
-        return deed->leader != 0;
+    for (uint32_t i = 0; i < deed->side_count; i++)
+        if (raft_set_has(&deed->sides[i], deed->leader))
+            return 2 * raft_set_count(&deed->sides[i]) <= scenario->node_count;
     if (raft_set_count(&deed->hit))
         return has_leader_but_not_all(scenario, deed, &deed->hit);
     return has_leader_but_not_all(scenario, deed, &deed->from) ||

@@ -89,8 +89,8 @@ void find_necessary_faults(const struct explain *explain, struct advice *advice,
         const struct item *entry = &scenario->items[fault->item];
         /* Skip actions that are not causes. A heal only ends other faults. A forced campaign, a set
          * timeout or a proposal before the first leader works only sets up the scenario. */
-        bool stages = is_setup_entry(entry) && (fault->began_ns <= outages[0].end_ns ||
-                                                action_does(entry->action, EFFECT(HEALS)));
+        bool stages = action_does(fault->action, EFFECT(HEALS)) ||
+                      (is_setup_entry(entry) && fault->began_ns <= outages[0].end_ns);
         if (seen[fault->item] || stages)
             continue;
         seen[fault->item] = any_fault = true;

@@ -183,7 +183,11 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
     struct trials *trials = &advice->trials;
     measures_episodes(run->measures, &outages);
     *trials = (struct trials){
-        &advice->scenario, goal, run->seed, .jobs = (uint32_t)search->explain->options->jobs,
+        &advice->scenario,
+        goal,
+        run->seed,
+        .jobs = (uint32_t)search->explain->options->jobs,
+        .explained = run->cluster,
         .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
     uint64_t events = run->cluster->events + 1;

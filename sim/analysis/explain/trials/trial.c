@@ -182,6 +182,19 @@ static void delay_faults_and_clients(struct scenario *scenario, uint64_t key, ui
         scenario->duration_ns += 2 * most_ns;
 }
 
+/* Returns true if the entry only started nodes in the explained run. Without their fault, a restart
+ * would kill them instead. */
+static bool was_only_a_repair(const struct trials *trials, const struct item *entry)
+{
+    const struct cluster_state *cluster = trials->explained;
+    if (!cluster || !entry->action->as_repair || entry->chaos || entry->turns)
+        return false;
+    for (uint32_t i = 0; i < cluster->deed_count; i++)
+        if (strcmp(cluster->scenario->items[cluster->deeds[i].item].id, entry->id) == 0)
+            return cluster->deeds[i].action == entry->action->as_repair;
+    return false;
+}
+
 /* Disables timeline entries by moving them past the end of the run. `without` is 1 + the index of
  * one entry, or WITHOUT_ANY_FAULT for all faults, or 0 for none. Also marks all entries as
  * optional, so that an entry that finds no target does not end the run. */
@@ -195,6 +208,8 @@ static void disable_timeline_entries(struct scenario *scenario, const struct tri
          * finished, such as a membership change. An optional action never counts as unfinished, so
          * that problem would vanish. */
         entry->optional |= trials->goal.harm != HARM_step_unfinished;
+        if (was_only_a_repair(trials, entry))
+            entry->action = entry->action->as_repair;
         if (without == WITHOUT_ANY_FAULT
                 ? is_setup_entry(entry)
                 : !without || strcmp(entry->id, original->items[without - 1].id) != 0)

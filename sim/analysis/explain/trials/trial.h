@@ -128,8 +128,9 @@ struct trials {
     uint32_t first_leader; /* the node to elect first; 0 for any */
     uint64_t moved_ns;     /* the maximum random delay added to the start of faults and clients */
     uint32_t jobs;
-    uint64_t event_limit; /* the limit for one run */
-    uint64_t spent;       /* events of all runs so far */
+    uint64_t event_limit;                  /* the limit for one run */
+    uint64_t spent;                        /* events of all runs so far */
+    const struct cluster_state *explained; /* the run that is explained, or NULL */
 };
 
 /* Adds a client that proposes commands. If there are topics, adds a producer for each of the first

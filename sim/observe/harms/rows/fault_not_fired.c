@@ -100,6 +100,8 @@ static void describe_unfired_faults(const struct harm_view *view, const struct h
         text_add(text, " on some nodes");
     if (*why)
         text_add(text, " because %s", why);
+    if (*why && !entry->chaos && !has_unvisited_targets(view->cluster, result->subject))
+        text_add(text, "; mark it \"optional\" if that may happen");
     if (result->count > 1)
         text_add(text, "; %s more also had no effect", short_count(result->count - 1).text);
 }

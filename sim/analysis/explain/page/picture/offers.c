@@ -28,7 +28,7 @@ static bool can_offer_as_what_if(const struct scenario *scenario, const struct a
     if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
         return false;
     /* "heal all" is the menu's only repair. */
-    if (action_does(action, EFFECT(HEALS)) && action->repairs != UINT64_MAX)
+    if (action_does(action, EFFECT(HEALS)) && !action_heals_all(action))
         return false;
     return !action_does(action, UNSEEN_EFFECTS) &&
            (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
