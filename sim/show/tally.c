@@ -246,8 +246,8 @@ static void summarise_rates(const struct pool *pool, const double *elections,
                             struct results *results)
 {
     const struct scenario *scenario = pool->columns->scenario;
-    bool whole = pool->runs && !scenario->until.given && !scenario->until_failover &&
-                 !scenario->recovered_ns && scenario->duration_ns >= RATE_MIN_NS;
+    bool whole =
+        pool->runs && !runs_may_end_early(scenario) && scenario->duration_ns >= RATE_MIN_NS;
     if (!whole && !scenario->measured.given)
         return;
     double *durations_ns = pool_field(pool, &pool->columns->run->ref, POOL_DURATION_NS);

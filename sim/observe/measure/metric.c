@@ -269,6 +269,11 @@ bool metric_is_measured(const struct metric *metric, const struct scenario *scen
     return false;
 }
 
+bool runs_may_end_early(const struct scenario *scenario)
+{
+    return scenario->until.given || scenario->until_failover || scenario->recovered_ns;
+}
+
 bool metric_is_of_failovers(const struct metric_ref *ref)
 {
     return scopes_of[ref->metric->kind].name || families[ref->family] == &family_results;

@@ -111,6 +111,9 @@ struct value partition_value(const struct metric_ref *ref, const struct partitio
 /* Is the metric known for a run of this scenario? One that stops at its failover says nothing of
  * the time after it, so only what describes its elections is. */
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario);
+/* Returns true if "until" may end the scenario's runs early. Such runs have no meaningful rates or
+ * shares of time, so summaries omit these and objectives do not judge them. */
+bool runs_may_end_early(const struct scenario *scenario);
 /* Has the family anything to measure in this run? */
 bool family_takes_part(const struct family *family, const struct measures *measures);
 /* The metric that metric_at gives for this index, without a scope. */

@@ -27,6 +27,9 @@ const char *why_objective_is_unmeasurable(const struct scenario *scenario,
     const char *name = ref->metric->name;
     if (!expectation_is_measured(scenario, objective, ref))
         return "runs stop at their failover";
+    if (runs_may_end_early(scenario) && !objective->window &&
+        metric_list_contains("availability leaderless_share terms.per_minute", name))
+        return "a rate needs whole runs; remove \"until\"";
     if (family_at(ref->family)->of_topics && !scenario->layout.partition_count)
         return "the scenario has no topics";
     if (metric_list_contains("produce.* produce_ms acked_ms", name) && !has_producer(scenario))
