@@ -73,7 +73,6 @@ built_by  = $(if $(clang),clang,gcc) $(shell $(CC) -dumpversion) $(shell $(CC) -
             $(if $(hot_flags),OPTIMIZE=$(OPTIMIZE),CFLAGS=$(CFLAGS))
 
 all: $(BUILD)/raftsim ## build the simulator (the default)
-all sim plot report: $(BUILD)/scenario.schema.json
 sim: $(BUILD)/raftsim ## run SCENARIO=split-vote.json [SEED=7]
 	@$< run $(scenario) $(SEED:%=--seed %) || \
 	    { status=$$?; echo "raftsim: exit status $$status" >&2; exit $$status; }

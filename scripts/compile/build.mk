@@ -154,10 +154,6 @@ $(BUILD)/replay: $(call below,raft) $(call borrowed,$(replay))
 $(BUILD)/fuzz/%: $(BUILD)/tests/fuzz/%.o $(library) $(BUILD)/flags/link
 	@mkdir -p $(@D)
 	$(linking)$(link)
-# Scenarios from `raftsim new` refer to this schema, for editors. Failure is ignored, because a cross-compiled raftsim
-# cannot run here.
-$(BUILD)/scenario.schema.json: $(BUILD)/raftsim
-	@$< schema >$@ || rm -f $@
 
 # An object that was compiled without -Werror is added to `unchecked`, so that a WERROR=1 build compiles it again. A
 # build with the default compiler and flags tries -Werror first, so that a WERROR=1 build can reuse its objects.

@@ -19,7 +19,7 @@ into_leader='{"at": "5s", "do": "cut", "from": "others", "to": "leader", "for": 
 
 # ---- why messages waited ----
 
-"$program" new --preset etcd-3.4 --nodes 3 --fault partition >"$folder/it.json"
+cp tests/cli/schedules/vote-request-held-up.json "$folder/it.json"
 run_on_scenario explain -v --runs 1
 tells "a campaign is not explained by a request of an earlier term" \
     "never got the request. Messages from n3 to n1 had been held up since 6.461 s because a TCP packet was lost"

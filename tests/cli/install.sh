@@ -19,7 +19,8 @@ check_installation()
     check_installed "$1 finds a scenario by its name" 0 run split-vote
     holds "  and prints its elections" said '^ELECTION 2'
     check_installed "  writes a starter" 0 new
-    holds "  which names the installed schema" said '"file://.*/root/share/raftsim/scenario.schema.json"'
+    holds "  which names no installed file" lacks "$folder"
+    holds "  although editors can find the schema" test -s "$folder/root/share/raftsim/scenario.schema.json"
     check_installed "  sweeps a scenario" 0 sweep leader-crash --runs 400
     check_installed "  tests it" 0 test "$folder/root/share/raftsim/scenarios/split-vote.json" --runs 10
     check_installed "  and says what is wrong with a name" 2 run split-votes

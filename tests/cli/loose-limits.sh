@@ -11,7 +11,7 @@ done
 expect "an objective on all failovers is met" 0 "$program" run scenarios/split-vote.json --objective 'failover_ms<=900ms'
 holds "  and replaces the default limit" lacks "Limit:"
 expect "new accepts a very long timeout" 0 "$program" new --election-timeout 50000 --heartbeat-interval 5000
-holds "  and warns of its objectives" complained "allow a failover of 475 s"
-tells "  which have that limit" '"failover_ms": "<= 475s"'
+holds "  and warns of its objectives" complained "allow a failover of 220 s"
+tells "  which have that limit" '"failover_ms": "<= 220s"'
 expect "new accepts Consul's defaults" 0 "$program" new --preset consul
 holds "  without a warning" test ! -s "$folder/err"

@@ -24,7 +24,8 @@ holds "  but the other zone is" harms_satisfy '. == []' --nodes 3 --zones x,y --
 holds "a new member is safe without pre-vote" harms_satisfy '. == []' --preset logcabin --nodes 3 --fault replace
 holds "Consul may remove the dead member itself" harms_satisfy '. == []' --preset consul --nodes 3 --fault replace
 generate_scenario --nodes 3 --fault rolling-restart
-expect "a rolling restart also suits a larger cluster" 0 "$program" run "$folder/new.json" --set cluster.nodes=7
+expect "a rolling restart also suits a larger cluster" 0 "$program" run "$folder/new.json" --set cluster.nodes=5
+refused "  and one that outgrows the duration is refused" "duration" run "$folder/new.json" --set cluster.nodes=7
 generate_scenario --pre-vote=false --fault rejoin
 holds "term churn is not excused if the user turned pre-vote off" scenario_satisfies '.expected_harms == null'
 refused "a single node has no follower" "needs a second node" new --nodes 1 --fault rejoin
@@ -42,21 +43,25 @@ generate_scenario --settings "$folder/etcd.yaml"
 holds "the settings file gives the number of voters" scenario_satisfies '.cluster.nodes == 3'
 generate_scenario --settings "$folder/etcd.yaml" --nodes 7
 holds "  unless a flag does" scenario_satisfies '.cluster.nodes == 7'
-# Prints the duration, clients, timeline and "until" of the pause scenario. Arguments: two settings files.
-pause_scenario_for() { generate_scenario --fault pause --settings "$folder/$1" --also-for "$folder/$2" && scenario_satisfies '[.duration, .clients, .timeline, .until]'; }
+# Prints the duration, clients and timeline of the pause scenario. Arguments: two settings files.
+pause_scenario_for() { generate_scenario --fault pause --settings "$folder/$1" --also-for "$folder/$2" && scenario_satisfies '[.duration, .clients, .timeline]'; }
 holds "--also-for gives two clusters the same fault" test "$(pause_scenario_for etcd.yaml slow.yaml)" = "$(pause_scenario_for slow.yaml slow.yaml)"
 
-generate_scenario --settings "$folder/etcd.yaml" --follow
+generate_scenario --settings "$folder/etcd.yaml"
+holds "a starter does not name the file that its values were copied from" test "$(grep -c etcd.yaml "$folder/new.json")" = 0
+refused "--follow with a path of this machine" "needs a relative path" new --settings "$folder/etcd.yaml" --follow
+program=$(realpath "$program") && cd "$folder" || exit 1
+generate_scenario --settings etcd.yaml --follow
 holds "--follow says that the file is read again" complained "reads that file on every run"
 expect "  and the scenario passes" 0 "$program" run "$folder/new.json"
 echo 'initial-cluster: a=http://a:2380,b=http://b:2380' >"$folder/etcd.yaml"
 expect "  until a member is removed from the file" 1 "$program" run "$folder/new.json"
 refused "--follow without a file" "needs --settings" new --follow
 refused "--follow with a flag that would hide the file's value" "into the settings file" \
-    new --follow --settings "$folder/slow.yaml" --election-timeout 2000
+    new --follow --settings slow.yaml --election-timeout 2000
 
 printf 'default.replication.factor=3\nmin.insync.replicas=2\n' >"$folder/server.properties"
-generate_scenario --preset kraft --settings "$folder/server.properties" --follow
+generate_scenario --preset kraft --settings server.properties --follow
 expect "a Kafka scenario that follows its file passes" 0 "$program" run "$folder/new.json"
 printf 'default.replication.factor=2\nmin.insync.replicas=2\n' >"$folder/server.properties"
 expect "  until a replica is removed from the file" 1 "$program" run "$folder/new.json"

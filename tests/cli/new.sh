@@ -66,19 +66,19 @@ refused "the leader's zone without zones" "needs cluster.zones" run scenarios/le
 tells "advice can move a node out of a listed zone" "Move a voter to a third site"
 refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 
-# ---- the schema for editors ----
+# ---- a starter does what it says ----
 
-mkdir -p "$folder/my tools/bin" "$folder/my tools/share/raftsim"
-cp "$program" "$folder/my tools/bin/raftsim"
-program="$folder/my tools/bin/raftsim"
-generate_scenario
-holds "without a schema file, a starter names none" scenario_satisfies 'has("$schema") | not'
-"$program" schema >"$folder/my tools/share/raftsim/scenario.schema.json"
-generate_scenario
-holds "it names the installed one by its URL" scenario_satisfies '."$schema" |
-    test("^file:///.*/my%20tools/share/raftsim/scenario.schema.json$")'
-rm -r "$folder/my tools/share"
-expect "and runs where that file is missing" 0 "$program" run "$folder/new.json"
+holds "in every starter, an added fault lasts as long as it says, and the run lasts its duration" \
+    python3 -B tests/drawn/starter_laws.py "$program" "$folder" 1
+generate_scenario --preset etcd-3.6 --nodes 3
+holds "a crash starter is short" test "$(wc -l <"$folder/new.json")" -le 15
+expect "a second crash that leaves no quorum fails" 1 "$program" sweep "$folder/new.json" --runs 50 --format json \
+    --set duration=30s --set 'timeline[0].for=25s' --set 'timeline[1]={"at":"5s","do":"crash","node":"leader","for":"20s"}'
+holds "  because the cluster does not survive it" jq -e '.harms[] | select(.name == "not-survived") | .runs >= 45' "$folder/out"
+expect "a share of time is that of the whole duration" 0 "$program" run "$folder/new.json" \
+    --set duration=10m --objective 'leaderless_share<=1%'
+expect "the objectives are near enough to notice a much longer timeout" 1 "$program" sweep "$folder/new.json" --runs 100 \
+    --set election-timeout=3500
 
 for fault in crash rolling-restart; do
     "$program" new --nodes 2 --fault $fault >/dev/null 2>"$folder/out"
@@ -109,5 +109,4 @@ expect "a starter has enough seeds to judge a p99" 0 "$program" sweep "$folder/z
     --objective 'failover_ms.p99<=6s'
 expect "three runs decide its own objectives" 0 "$program" sweep "$folder/zone.json" --runs 3
 holds "every starter limits waits by an objective, and no time by a check" jq -es 'all(.[];
-    (.objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$")) and
-    (.expect + .sweep.expect | keys | all(contains("_ms") | not)))' "$folder"/faults/*.json
+    (.objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$")) and .expect + .sweep.expect == null)' "$folder"/faults/*.json

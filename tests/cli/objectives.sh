@@ -120,7 +120,7 @@ lossy=(sweep "$folder/lossy.json" --strict --seeds 521..560)
 expect "one slow run fails a strict sweep" 1 "$program" "${lossy[@]}"
 expect "but not one that meets its percentile" 0 "$program" "${lossy[@]}" --objective 'client.wait_ms.p90<=5s'
 
-"$program" new --preset etcd-3.6 --nodes 3 --fault crash >"$folder/starter.json"
+jq '.cluster = {nodes: 3, raft: {preset: "etcd-3.6"}}' tests/cli/schedules/released-starter.json >"$folder/starter.json"
 expect "a wait that until cuts off is simulated to its end" 0 \
     "$program" sweep "$folder/starter.json" --set network.loss=0.1 --runs 500
 plan seldom '{"duration": "3s", "cluster": {"nodes": 3},

@@ -12,8 +12,8 @@ results_satisfy() { python3 -c "import json, sys; r = json.load(open('$folder/ou
 
 # ---- results that would depend on the run's length ----
 
-"$program" new --preset etcd-3.5 >"$folder/new.json"
-expect "a starter with a long duration is swept" 0 "$program" sweep -v "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
+cp tests/cli/schedules/released-starter.json "$folder/new.json"
+expect "a scenario with until and a long duration is swept" 0 "$program" sweep -v "$folder/new.json" --runs 5 --set duration=90s --set 'sweep={}'
 holds "runs that until ends have no rate and no share of time" lacks -E "per minute|of the time"
 tells "but have their counts" "Term churn 2 terms per run; 1 leader change"
 "$program" test "$folder/new.json" --runs 5 --summary "$folder/summary.md" >"$folder/out"

@@ -2,7 +2,9 @@
 . tests/cli/lib/claims.sh
 start=$folder/start.json min=$folder/min.json
 check='failover[crash].total_ms.max'
-"$program" new --preset etcd-3.6 --nodes 3 | jq --arg check "$check" 'del(.objectives) | .expect[$check] = "<= 10s"' >"$start"
+# Prints the scenario in which the seeds below have their situations.
+three_nodes() { jq '.cluster = {nodes: 3, raft: {preset: "etcd-3.6"}}' tests/cli/schedules/released-starter.json; }
+three_nodes | jq --arg check "$check" 'del(.objectives) | .expect[$check] = "<= 10s"' >"$start"
 # Shrinks the scenario $start into the file $min. Arguments: flags.
 run_shrink() { rm -f "$min" && "$program" shrink "$start" --out "$min" --jobs 1 "$@"; }
 
@@ -20,6 +22,6 @@ expect "so is a run that misses a check and is then cut off" 0 \
     run_shrink --set 'expect={"campaigns": "<= 0"}' --max-events 100 --budget 1ms
 holds "  to a scenario that expects the miss" jq -e '.expect.campaigns == "> 0"' "$min"
 
-"$program" new --preset etcd-3.6 --nodes 3 >"$start"
+three_nodes >"$start"
 expect "so is a run that misses an objective because no leader ever works" 0 \
     run_shrink --set network.loss=0.45 --seed 4 --budget 1ms

@@ -1,8 +1,8 @@
-# Tests the scenario key "until", which can end a run before its "duration". The scenarios that `raftsim new` generates
-# rely on this key.
+# Tests the scenario key "until", which can end a run before its "duration". The starters of raftsim 0.6 rely on
+# this key.
 . tests/cli/lib/claims.sh
 
-"$program" new --preset etcd-3.5 >"$folder/new.json"
+cp tests/cli/schedules/released-starter.json "$folder/new.json"
 # Sweeps new.json on 5 seeds, and succeeds if the simulated time of every run is within bounds.
 # Arguments: minimum and maximum in seconds, flags.
 runs_last_between()
@@ -11,7 +11,9 @@ runs_last_between()
     "$program" sweep "$folder/new.json" --runs 5 --jobs 1 --store "$folder/runs.db" "${@:3}" >"$folder/out"
     [ "$(sqlite3 "$folder/runs.db" "SELECT count(*) FROM run WHERE simulated_ms BETWEEN $1 * 1000 AND $2 * 1000")" = 5 ]
 }
-holds "the starter ends after the returned leader's first timeout" runs_last_between 2.5 3.9
+expect "a released starter runs" 0 "$program" run "$folder/new.json" --format golden
+tells "and keeps its hash" "0.7.0-dev"
+holds "it ends after the returned leader's first timeout" runs_last_between 2.5 3.9
 holds "and passes" said "^5 runs   5 safe   5 live   0 undecided   0 failed"
 holds "a fault that is added to it is waited for, with its end" \
     runs_last_between 10.2 10.2 --set 'timeline[2]={"at": "8s", "do": "isolate", "node": "follower", "for": "1s"}'
@@ -24,6 +26,10 @@ holds "a run without actions has nothing to recover from" runs_last_between 6 6 
 holds "longer timeouts make the run longer" runs_last_between 5 20 --set cluster.raft.tick=400ms
 holds "and do not fail it" said "0 undecided   0 failed"
 holds "two nodes wait for the old leader's return" runs_last_between 7.5 12 --set cluster.nodes=2
+for objective in 'leaderless_share<=1%' 'availability>=99%' 'terms.per_minute<=1'; do
+    expect "$objective is not judged on runs that end early" 6 "$program" sweep "$folder/new.json" --runs 2 --objective "$objective"
+    tells "  and the answer says why" 'a rate needs whole runs; remove "until"'
+done
 refused "an unknown word" 'expected "failover"' run "$folder/new.json" --set until=elected
 refused "no time to recover" "more than 0s" run "$folder/new.json" --set until.recovered=0s
 

@@ -135,14 +135,15 @@ static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan
     begin_topic_json(plan, "orders", partitions, SPEC_REPLICAS);
     text_add(text, "},\n");
     begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
-    text_add(text, "}\n  ],\n  \"elector\": {\"rules\": \"kraft\"");
-    append_extra_json_members(text,
-                              given->elector && !given->follows ? given->elector->child : NULL);
+    text_add(text, "}\n  ],\n");
+    if (given->elector && !given->follows) {
+        text_add(text, "  \"elector\": {\"rules\": \"kraft\"");
+        append_extra_json_members(text, given->elector->child);
+        text_add(text, "},\n");
+    }
     text_add(text,
-             "},\n"
              "  \"clients\": [\n"
-             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"acks\": \"all\", "
-             "\"from\": \"%s\"}},\n"
+             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"from\": \"%s\"}},\n"
              "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
              "  ],\n"
              "  \"timeline\": [\n",
@@ -160,7 +161,7 @@ static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan
 static struct kafka_times begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
 {
     struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
-    plan_begin_timeline_entry(&plan->keys, NULL, at.begin_ns, plan->timing.broker_heartbeat_ns);
+    plan_begin_timeline_entry(&plan->keys, at.begin_ns, plan->timing.broker_heartbeat_ns);
     return at;
 }
 
@@ -253,6 +254,10 @@ static void plan_controller_fault(struct fault_plan *plan, const char *words, co
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
     finish_fault_plan(plan, at.with_controller_ns,
                       has_combined_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
+    /* A separate controller leads no partition, so only its own election takes time. */
+    if (!has_combined_nodes(plan->given))
+        plan->limits =
+            (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
 }
 
 static void plan_controller_crash(struct fault_plan *plan)

@@ -3,6 +3,8 @@
 #ifndef SIM_ANALYSIS_STARTER_PARTS_H
 #define SIM_ANALYSIS_STARTER_PARTS_H
 
+#include <string.h>
+
 #include "sim/analysis/starter/starter.h"
 
 #define RESTART_NS (3 * NS_PER_S) /* from SIGTERM to the next start */
@@ -20,7 +22,9 @@ struct scenario_timing {
      * heartbeat interval if heartbeats restart the timers, and otherwise one election timeout. */
     uint64_t phase_ns;
     uint64_t slowest_ns; /* the longest timeout of followers and candidates */
-    uint64_t first_ns;   /* the longest first timeout after a restart */
+    /* In practically every run, the first leader is elected within `elected_ns`, and a failed
+     * leader is replaced within `failover_ns`. Both are round numbers. */
+    uint64_t elected_ns, failover_ns;
     uint64_t request_ns; /* the timeout of a Raft client */
     uint64_t session_ns, broker_heartbeat_ns;
     uint64_t voters;
@@ -73,15 +77,26 @@ static inline bool must_inline_value(const struct cluster_spec *given, enum spec
     return !given->follows || origin->kind != SPEC_FROM_FILE || !origin->line;
 }
 
+/* The paper's Raft exchanges plain messages. All real systems use TCP. */
+static inline bool starter_uses_tcp(const struct cluster_spec *given)
+{
+    return strcmp(given->preset->name, "paper") != 0;
+}
+
 /* Rounds up to a whole number of seconds. The result is in ns. */
 static inline uint64_t round_up_to_seconds(uint64_t ns)
 {
     return (ns + NS_PER_S - 1) / NS_PER_S * NS_PER_S;
 }
 
-/* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. The time
- * counts from the trigger `when`, or from the start of the run if `when` is NULL. */
-void plan_begin_timeline_entry(struct text *text, const char *when, uint64_t first_ns,
-                               uint64_t spread_ns);
+/* Rounds up to whole seconds, and above 10 s to a multiple of 5 s. */
+static inline uint64_t round_up_to_plain_time(uint64_t ns)
+{
+    uint64_t step_ns = ns > 10 * NS_PER_S ? 5 * NS_PER_S : NS_PER_S;
+    return (ns + step_ns - 1) / step_ns * step_ns;
+}
+
+/* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. */
+void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns);
 
 #endif

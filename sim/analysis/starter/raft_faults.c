@@ -11,7 +11,6 @@
  * 2 s without a quorum, or over 5 s with a stuck leader, so a shorter fault would hide it. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
 #define FAULT_MIN_NS (8 * NS_PER_S)
-#define SERVING "\"record\": \"serving\""
 
 /* Adds a writing client. It gets a timeout, which makes it wait for replies as a real client
  * does, and as the client of `raftsim live` does. */
@@ -29,50 +28,51 @@ static void add_client_and_begin_timeline(struct fault_plan *plan)
     add_client(plan, WRITE_INTERVAL_NS);
     text_add(&plan->keys, "  \"timeline\": [\n");
     plan->seeds = 100;
-    plan->limits.failover_ns = 5 * plan->timing.slowest_ns;
-    plan->limits.wait_ns = plan->limits.failover_ns + plan->timing.request_ns;
+    plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
 }
 
-/* Closes the "timeline" list, and makes the run stop `recovered_ns` after the cluster recovers. */
-static void end_timeline(struct fault_plan *plan, uint64_t recovered_ns)
+/* Begins the fault's timeline entry, at a random instant after the first election. */
+static void begin_fault_entry(struct fault_plan *plan)
 {
-    text_add(&plan->keys, "\n  ],\n  \"until\": {\"recovered\": \"%s\"},\n",
-             duration_write(recovered_ns).text);
+    plan_begin_timeline_entry(&plan->keys, plan->timing.elected_ns, plan->timing.phase_ns);
 }
 
-/* Plans a leader crash, in the shortest run that measures a failover. The leader crashes soon after
- * it starts serving, and restarts when its successor serves. That is the third "serving" trace
- * event, because one is emitted at each change: old leader, no leader, new leader. The run then
- * continues for the old leader's first election timeout, to see whether the old leader disturbs the
- * new one. A run that does not recover lasts its full duration, so that liveness can be checked. */
+static void begin_fault_plan(struct fault_plan *plan)
+{
+    add_client_and_begin_timeline(plan);
+    begin_fault_entry(plan);
+}
+
+/* Closes the "timeline" list and sets the duration. The faults take `faults_ns` in all. The run
+ * then continues for `after_ns`, which shows the recovery and leaves room for another fault. */
+static void end_timeline(struct fault_plan *plan, uint64_t faults_ns, uint64_t after_ns)
+{
+    text_add(&plan->keys, "\n  ],\n");
+    plan->end_ns = round_up_to_plain_time(plan->timing.elected_ns + faults_ns + after_ns);
+}
+
+/* Plans a leader crash. The old leader returns after the failover, and the run shows whether it
+ * disturbs the new one. */
 static void plan_crash(struct fault_plan *plan)
 {
-    const struct scenario_timing *at = &plan->timing;
-    uint64_t for_ns = max_u64(round_up_to_seconds(3 * at->slowest_ns), CRASH_MIN_NS);
+    uint64_t for_ns = max_u64(plan->timing.failover_ns, CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
-    add_client_and_begin_timeline(plan);
-    plan_begin_timeline_entry(&plan->keys, SERVING, 3 * at->heartbeat_ns, at->phase_ns);
-    text_add(&plan->keys,
-             "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"},\n"
-             "    {\"id\": \"return after the failover\", \"do\": \"heal\",\n"
-             "     \"when\": {" SERVING ", \"count\": 3}, \"after\": \"%s\"}",
-             duration_write(for_ns).text, duration_write(at->heartbeat_ns).text);
-    end_timeline(plan, at->first_ns);
-    plan->limits.wait_ns =
-        max_u64(plan->limits.failover_ns, 3 * at->slowest_ns + plan->timing.request_ns);
-    plan->end_ns = max_u64(round_up_to_seconds(15 * at->slowest_ns), 3 * for_ns);
-    plan->seeds = 1000;
+    begin_fault_plan(plan);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"}",
+             duration_write(for_ns).text);
+    end_timeline(plan, for_ns, for_ns);
+    plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
 /* ---- faults that reset no connection ---- */
 
-/* Adds the client and opens the timeline. Then begins the fault's entry, at a random instant at
- * least two election timeouts after the first leader starts serving. */
-static void begin_fault_plan(struct fault_plan *plan)
+/* Suggests a limit on the wait of a client whose request gets no reply, `timeouts` times in a row.
+ * If the failover may outlast the first timeout, a retry can be lost as well. */
+static void allow_client_timeouts(struct fault_plan *plan, uint64_t timeouts)
 {
-    add_client_and_begin_timeline(plan);
-    plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
-                              plan->timing.phase_ns);
+    uint64_t request_ns = plan->timing.request_ns, failover_ns = plan->limits.failover_ns;
+    plan->limits.wait_ns = round_up_to_plain_time(
+        timeouts * request_ns + (request_ns < failover_ns ? failover_ns : NS_PER_S));
 }
 
 enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
@@ -82,21 +82,23 @@ enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
  * wait. */
 static void finish_fault_plan(struct fault_plan *plan, enum fault_reach reach)
 {
-    uint64_t for_ns =
-        round_up_to_seconds(plan->limits.wait_ns + plan->timing.slowest_ns) + NS_PER_S;
+    uint64_t for_ns = round_up_to_plain_time(plan->limits.wait_ns + 2 * plan->timing.slowest_ns);
     for_ns = max_u64(for_ns, FAULT_MIN_NS);
     text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
     /* After a cut, keep running for as long as the cut lasted: TCP's retransmission backoff can
      * keep the link silent for that long. */
-    end_timeline(plan,
-                 reach == CUTS_LINKS
-                     ? for_ns
-                     : max_u64(round_up_to_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS));
+    end_timeline(plan, for_ns,
+                 reach == CUTS_LINKS ? for_ns : max_u64(plan->timing.failover_ns, CRASH_MIN_NS));
+    /* Without pre-vote, a node that was cut off returns with a higher term and a stale log. It
+     * deposes the leader, and disturbs the next election until all its connections work again. */
+    bool disturbs = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote;
+    if (disturbs) {
+        plan->limits.wait_ns += plan->limits.failover_ns;
+        plan->limits.failover_ns *= 2;
+    }
     /* Expect term churn if the system has no pre-vote by default: a cut-off node then begins a
      * new term at each timeout. If the user turned pre-vote off, the churn is not excused. */
-    plan->churns = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote &&
-                   !preset_options(plan->given->preset).raft.pre_vote;
-    plan->end_ns = 2 * for_ns + round_up_to_seconds(25 * plan->timing.slowest_ns);
+    plan->churns = disturbs && !preset_options(plan->given->preset).raft.pre_vote;
 }
 
 /* Plans a scenario with one temporary fault. `action` holds the JSON members of its timeline
@@ -107,6 +109,7 @@ static void plan_fault(struct fault_plan *plan, enum fault_reach reach, const ch
     text_add(&plan->description, "%s", description);
     begin_fault_plan(plan);
     text_add(&plan->keys, "%s", action);
+    allow_client_timeouts(plan, 1);
     finish_fault_plan(plan, reach);
 }
 
@@ -163,6 +166,7 @@ static void plan_slow_disk(struct fault_plan *plan)
     begin_fault_plan(plan);
     text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
              sync_ms);
+    allow_client_timeouts(plan, 1);
     finish_fault_plan(plan, KEEPS_LINKS);
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
 }
@@ -183,13 +187,11 @@ static void plan_zone_failure(struct fault_plan *plan)
                  "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
                  "\", \"optional\": true},\n",
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
-    plan_begin_timeline_entry(&plan->keys, SERVING, 2 * plan->timing.slowest_ns,
-                              plan->timing.phase_ns);
+    begin_fault_entry(plan);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* Allow clients to wait longer: a client may time out once at each other node of the failed
      * zone. */
-    plan->limits.wait_ns +=
-        (plan->timing.voters - 1) / given->zones.count * plan->timing.request_ns;
+    allow_client_timeouts(plan, 1 + (plan->timing.voters - 1) / given->zones.count);
     finish_fault_plan(plan, CUTS_LINKS);
     if (!plan->row->fault->per_zone)
         plan->seeds = SEEDS_WITH_FAILOVER;
@@ -204,15 +206,13 @@ static void plan_rolling_restart(struct fault_plan *plan)
     uint64_t elect_ns = round_up_to_seconds(3 * plan->timing.slowest_ns);
     uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
     text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
-    add_client_and_begin_timeline(plan);
-    plan_begin_timeline_entry(&plan->keys, SERVING, plan->timing.slowest_ns, plan->timing.phase_ns);
+    begin_fault_plan(plan);
     text_add(&plan->keys,
              "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",
              duration_write(turn_ns).text, duration_write(RESTART_NS).text);
-    end_timeline(plan, elect_ns);
-    /* Allow time for at least 9 nodes, so that the scenario still works if the user enlarges the
-     * cluster. */
-    plan->end_ns = max_u64(plan->timing.voters, 9) * turn_ns + 8 * elect_ns;
+    allow_client_timeouts(plan, 1);
+    /* Leave time for two more turns, so that the scenario also suits the next larger cluster. */
+    end_timeline(plan, plan->timing.voters * turn_ns, 2 * turn_ns);
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
@@ -221,20 +221,20 @@ static void plan_rolling_restart(struct fault_plan *plan)
  * remove a dead member themselves. */
 static void plan_member_replacement(struct fault_plan *plan)
 {
-    uint64_t step_ns = max_u64(round_up_to_seconds(2 * plan->timing.slowest_ns), CRASH_MIN_NS);
+    uint64_t step_ns = max_u64(
+        round_up_to_plain_time(plan->timing.phase_ns + 2 * plan->timing.slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
     begin_fault_plan(plan);
     text_add(&plan->keys,
              "\"do\": \"crash\", \"node\": \"follower\", \"power\": true, \"id\": \"lost\"},\n"
-             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\",\n"
-             "     \"do\": \"remove-node\", \"node\": \"same-as:lost\", \"optional\": true},\n"
-             "    {\"when\": {\"record\": \"crashed\"}, \"after\": \"%s\", \"do\": \"add-node\", "
-             "\"node\": \"n%" PRIu64 "\"}",
-             duration_write(step_ns).text, duration_write(2 * step_ns).text,
-             plan->given->nodes + 1);
-    end_timeline(plan, round_up_to_seconds(plan->limits.wait_ns));
+             "    {\"at\": \"%s\", \"do\": \"remove-node\", \"node\": \"same-as:lost\", "
+             "\"optional\": true},\n"
+             "    {\"at\": \"%s\", \"do\": \"add-node\", \"node\": \"n%" PRIu64 "\"}",
+             duration_write(plan->timing.elected_ns + step_ns).text,
+             duration_write(plan->timing.elected_ns + 2 * step_ns).text, plan->given->nodes + 1);
+    allow_client_timeouts(plan, 1);
+    end_timeline(plan, 2 * step_ns, plan->limits.wait_ns + step_ns);
     plan->has_spare = true;
-    plan->end_ns = round_up_to_seconds(plan->limits.wait_ns) + 12 * step_ns;
 }
 
 /* ---- the table ---- */

@@ -125,8 +125,7 @@ void append_raftsim_new_command(struct text *text, const char *program,
 /* What the generated scenario is for. */
 enum scenario_use {
     SCENARIO_TO_TEST, /* the scenario gets only the user's objectives, and no expected harms */
-    /* The scenario gets suggested objectives if the user gave none, and names the JSON schema. */
-    SCENARIO_TO_EDIT,
+    SCENARIO_TO_EDIT, /* the scenario gets suggested objectives if the user gave none */
 };
 /* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */
 bool write_fault_scenario(struct text *text, const struct cluster_spec *given,

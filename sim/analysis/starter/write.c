@@ -1,12 +1,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
-#include "sim/base/system.h"
 #include "sim/observe/run/objective.h"
 #include "sim/scenario/bind.h"
 
@@ -137,8 +135,8 @@ static void add_links(struct text *text, const struct cluster_spec *given)
 
 static void add_network(struct text *text, const struct cluster_spec *given)
 {
-    bool real = strcmp(given->preset->name, "paper") != 0;
-    text_add(text, "  \"network\": {%s, ", real ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
+    text_add(text, "  \"network\": {%s, ",
+             starter_uses_tcp(given) ? "\"transport\": \"tcp\"" : "\"order\": \"fifo\"");
     if (given->rtt) {
         text_add(text, "\"rtt\": ");
         add_histogram(text, given->rtt);
@@ -173,12 +171,11 @@ static void append_json_string(struct text *text, const char *words)
     cJSON_Delete(string);
 }
 
-/* Adds the "raft" key, with the preset and either the settings file or the options themselves. Then
- * closes the enclosing "cluster" object. */
+/* Adds the "raft" key, with the preset and either the settings file or the options themselves. */
 static void add_raft_options(struct text *text, const struct cluster_spec *given)
 {
     const struct option_text *options = given->setup.texts;
-    text_add(text, "    \"raft\": {\"preset\": \"%s\"", given->preset->name);
+    text_add(text, "\"raft\": {\"preset\": \"%s\"", given->preset->name);
     if (given->follows) {
         text_add(text, ", \"settings\": ");
         append_json_string(text, given->file);
@@ -196,73 +193,57 @@ static void add_raft_options(struct text *text, const struct cluster_spec *given
     if (snapshot.count)
         text_add(text, ",\n             \"snapshot\": {%s}", text_of(&snapshot));
     text_close(&snapshot);
-    text_add(text, "}\n  },\n");
+    text_add(text, "}");
 }
 
-static void add_file_url(struct text *text, const char *path)
+/* Adds the "cluster" key, on one line if it has only a size and a preset. */
+static void add_cluster(struct text *text, const struct fault_plan *plan)
 {
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                "_-./";
-    text_add(text, "file://");
-    for (const char *at = path; *at; at++)
-        if (strchr(plain, *at))
-            text_bytes(text, at, 1);
-        else
-            text_add(text, "%%%02X", (unsigned char)*at);
-}
-
-/* Adds "$schema" for editors. The schema has no public URL, so this points to the file that
- * `make` or `make install` wrote, and is omitted if that is missing. The key comes last, so that
- * the other line numbers are the same on every machine. */
-static void add_schema_key(struct text *text)
-{
-    /* Look beside the program first, then in ../share/raftsim. */
-    static const char *const places[] = {"", "/share/raftsim"};
-    char folder[4096];
-    struct text path = {0};
-    bool found = false, known = system_program_path(folder, sizeof folder);
-    for (size_t i = 0; known && !found && i < countof(places) && strchr(folder, '/'); i++) {
-        *strrchr(folder, '/') = '\0';
-        text_clear(&path);
-        text_add(&path, "%s%s/scenario.schema.json", folder, places[i]);
-        found = access(text_of(&path), R_OK) == 0;
-    }
-    if (found) {
-        text_add(text, ",\n  \"$schema\": \"");
-        add_file_url(text, text_of(&path));
-        text_add(text, "\"");
-    }
-    text_close(&path);
+    const struct cluster_spec *given = plan->given;
+    bool brief = !given->brokers && !given->zones.count && !given->setup.count && !given->follows &&
+                 !plan->has_spare;
+    text_add(text, "  \"cluster\": {%s", brief ? "" : "\n");
+    if (brief)
+        text_add(text, "\"nodes\": %" PRIu64 ", ", given->nodes);
+    else if (plan->has_spare)
+        text_add(text,
+                 "    \"nodes\": %" PRIu64 ", \"voters\": %" PRIu64 ", \"overrides\": {\"n%" PRIu64
+                 "\": {\"start\": \"never\"}},\n",
+                 given->nodes + 1, given->nodes, given->nodes + 1);
+    else
+        add_node_keys(text, given);
+    add_zones(text, given);
+    text_add(text, "%s", brief ? "" : "    ");
+    add_raft_options(text, given);
+    text_add(text, "%s},\n", brief ? "" : "\n  ");
 }
 
 static void add_given_objectives(struct text *text, const cJSON *objectives)
 {
-    text_add(text, "  \"objectives\": {\n");
+    text_add(text, "  \"objectives\": {");
     for (const cJSON *limit = objectives->child; limit; limit = limit->next) {
         char *value = json_text(limit);
-        text_add(text, "    ");
         append_json_string(text, limit->string);
-        text_add(text, ": %s%s\n", value, limit->next ? "," : "");
+        text_add(text, ": %s%s", value, limit->next ? ", " : "");
         free(value);
     }
-    text_add(text, "  },\n");
+    text_add(text, "},\n");
 }
 
 /* Adds the suggested limits as objectives. They use no percentile, so even a small sweep can
  * decide them. */
 static void add_suggested_objectives(struct text *text, struct suggested_limits limits)
 {
-    text_add(text, "  \"objectives\": {\n");
+    text_add(text, "  \"objectives\": {");
     if (limits.failover_ns)
-        text_add(text, "    \"failover_ms\": \"<= %s\",\n",
-                 duration_write(round_up_to_seconds(limits.failover_ns)).text);
-    text_add(text, "    \"client.wait_ms\": \"<= %s\"\n  },\n",
-             duration_write(round_up_to_seconds(limits.wait_ns)).text);
+        text_add(text, "\"failover_ms\": \"<= %s\", ",
+                 duration_write(round_up_to_plain_time(limits.failover_ns)).text);
+    text_add(text, "\"client.wait_ms\": \"<= %s\"},\n",
+             duration_write(round_up_to_plain_time(limits.wait_ns)).text);
 }
 
-/* Adds objectives and expectations. Time limits never go into "expect", because an outage that
- * stays within a limit there counts as an expected harm. A fault that the cluster does not survive
- * could then pass. */
+/* Adds what the runs are judged by. Safety and liveness are always checked, and "strict" makes any
+ * harm a failure, such as lost data or a lost quorum. */
 static void add_checks(struct text *text, const struct fault_plan *plan, enum scenario_use use)
 {
     const struct cluster_spec *given = plan->given;
@@ -272,9 +253,7 @@ static void add_checks(struct text *text, const struct fault_plan *plan, enum sc
         add_given_objectives(text, given->objectives);
     else if (use == SCENARIO_TO_EDIT && plan->limits.wait_ns)
         add_suggested_objectives(text, plan->limits);
-    text_add(text, "  \"expect\": {\"safety\": \"holds\"%s%s}",
-             given->changes.count ? "" : ", \"liveness\": \"holds\"",
-             given->brokers ? ", \"produce.lost\": \"== 0\"" : "");
+    text_add(text, "  \"strict\": true");
 }
 
 static void add_scenario_name(struct text *text, const struct cluster_spec *given,
@@ -323,18 +302,8 @@ bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
     text_add(text, "{\n");
     add_scenario_name(text, given, row);
     text_add(text, "  \"description\": \"%s\",\n", text_of(&plan.description));
-    text_add(text, "  \"seed\": 1,\n  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
-    text_add(text, "  \"strict\": true,\n");
-    text_add(text, "  \"cluster\": {\n");
-    if (plan.has_spare)
-        text_add(text,
-                 "    \"nodes\": %" PRIu64 ", \"voters\": %" PRIu64 ", \"overrides\": {\"n%" PRIu64
-                 "\": {\"start\": \"never\"}},\n",
-                 given->nodes + 1, given->nodes, given->nodes + 1);
-    else
-        add_node_keys(text, given);
-    add_zones(text, given);
-    add_raft_options(text, given);
+    text_add(text, "  \"duration\": \"%s\",\n", duration_write(plan.end_ns).text);
+    add_cluster(text, &plan);
     add_network(text, given);
     add_disk(text, given);
     text_add(text, "%s", text_of(&plan.keys));
@@ -343,10 +312,7 @@ bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
     bool ok = validate_partial_scenario(text_of(text) + begin, &seeds, error);
     if (seeds > plan.seeds && row->fault->per_zone && !given->brokers)
         seeds *= 2; /* in some runs the leader is in another zone, so there is no failover */
-    text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}", seeds);
-    if (use == SCENARIO_TO_EDIT)
-        add_schema_key(text);
-    text_add(text, "\n}\n");
+    text_add(text, ",\n  \"sweep\": {\"seeds\": \"1..%" PRIu64 "\"}\n}\n", seeds);
     fault_plan_close(&plan);
     return ok;
 }
@@ -356,5 +322,5 @@ uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
 {
     struct fault_plan plan = plan_standard_fault(given, row);
     fault_plan_close(&plan);
-    return given->objectives ? 0 : round_up_to_seconds(plan.limits.failover_ns);
+    return given->objectives ? 0 : round_up_to_plain_time(plan.limits.failover_ns);
 }

@@ -85,7 +85,8 @@ static const struct usage usage = {
             "voters, or 3 controllers and 3 brokers. If you omit --fault and the --metrics file "
             "shows leader changes, you get a long run without faults. You "
             "can also pass the system's own settings as flags, such as etcd's --election-timeout. "
-            "\"$schema\" points editors to the schema on this machine; raftsim ignores it.",
+            "For completion in an editor, save the output of `raftsim schema` beside the scenario, "
+            "and name that file in a \"$schema\" key.",
     .examples = "faults:  crash, power     the leader (Kafka: a broker) crashes, or loses power\n"
                 "         pause, hung-disk it freezes, or its disk hangs\n"
                 "         partition        it is cut off; one-way: in one direction only\n"
@@ -111,6 +112,9 @@ static bool follow_file(struct cluster_spec *cluster_spec, struct error *error)
 {
     if (!cluster_spec->file || input_is_stream(cluster_spec->file))
         return refuse(error, "--follow needs --settings with a file that can be read again");
+    if (*cluster_spec->file == '/')
+        return refuse(error, "--follow needs a relative path, so that the scenario works on other "
+                             "machines: give --settings as seen from the scenario's folder");
     if (cluster_spec->origins[SPEC_TIMERS].kind == SPEC_FROM_FLAG)
         return refuse(error, "--follow: put the system's own flags into the settings file");
     cluster_spec->follows = true;
@@ -130,8 +134,8 @@ static void print_settings_note(const struct cluster_spec *cluster_spec,
     bool states_nodes = cluster_spec->brokers || strcmp(row->name, "replace") == 0 ||
                         cluster_spec->origins[SPEC_VOTERS].kind != SPEC_FROM_FILE;
     fprintf(stderr,
-            "The scenario reads that file on every run%s.\nThe fault's times%s stay as written.\n",
-            *cluster_spec->file == '/' ? "" : ", so save it in the current folder",
+            "The scenario reads that file on every run, so save it in the current folder.\n"
+            "The fault's times%s stay as written.\n",
             states_nodes ? " and the number of nodes" : "");
 }
 
