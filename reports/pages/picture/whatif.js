@@ -38,10 +38,10 @@ function addFault(scene, offer) {
   if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
   const fault = buildFault(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
   if (!inPlayground) return copyCommand(whatIf, offer, fault);
-  const endless = 'for' in fault && !fault.for, endsEarly = run.facts.end < (whatIf.duration ?? 0);
+  const endless = 'for' in fault && !fault.for;
   /* The playground reruns the scenario and keeps the time cursor, so move the cursor to where the fault begins. */
   setCursor(scene, at);
-  return postToPlayground({fault, endless, cutShort: endsEarly && 'for' in fault && (endless || at + lasts > run.facts.end)});
+  return postToPlayground({fault, endless});
 }
 
 /* Shows the raftsim command that plots the run with the fault added, and copies it to the clipboard. If copying fails,

@@ -2,7 +2,7 @@
 import {CurveChart} from './curve.js';
 import {$, columnsOf, download, element, showOutput} from './dom.js';
 import {Editor} from './editor.js';
-import {changesToAddToTimeline, changesToRemoveKey, changesToSetKey, valueAt} from './edits.js';
+import {changesToAddToTimeline, changesToSetKey, valueAt} from './edits.js';
 import {Engine} from './engine.js';
 import {PlotFrame} from './frame.js';
 import {parseFragment, gunzipBase64, scenarioToFragment} from './link.js';
@@ -75,13 +75,12 @@ class Playground {
     this.chart.forget();
   }
 
-  /* Adds a fault to the timeline. It also removes "until" if that would end the run before the fault is over. */
-  #addFault({fault, endless, cutShort}) {
+  /* Adds a fault to the timeline. */
+  #addFault({fault, endless}) {
     const {text} = this.editor;
     if (this.#sourceOf.election !== text) return showMessage('This picture is of an earlier edit, so the fault was not added.');
-    const until = cutShort ? changesToRemoveKey(text, 'until') : [];
-    this.editor.change([...changesToAddToTimeline(text, fault), ...until]);
-    return showMessage(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}${until.length ? ', and removed "until" so that the run goes on' : ''}.`);
+    this.editor.change(changesToAddToTimeline(text, fault));
+    return showMessage(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}.`);
   }
 
   #showSeed(seed) {

@@ -3,18 +3,6 @@
 import {spawnSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
-import {ChangeSet, Text} from '@codemirror/state';
-import {changesToRemoveAction, changesToRemoveKey} from './edits.js';
-
-const applyChanges = (text, changes) =>
-  ChangeSet.of(changes, text.length).apply(Text.of(text.split('\n'))).toString();
-
-/* Adapts a scenario from `raftsim new` to the playground. Removes "$schema", which is a path on this machine. Also
- * removes the "heal" action, which only shortens the run and would end the faults that a user adds. */
-function adaptGeneratedScenario(text) {
-  const portable = applyChanges(text, changesToRemoveKey(text, '$schema'));
-  return applyChanges(portable, changesToRemoveAction(portable, 'heal'));
-}
 
 /* Runs raftsim in the repository's root, `top`. Returns its version, schema, shipped scenarios and presets with
  * faults. */
@@ -25,7 +13,7 @@ export function makeCatalogue(program, top) {
    * preset, and are dropped. */
   const faultsOf = preset => runJson('test', '--preset', preset, '--runs', '1').rows
     .map(({keys, title}) => ({name: keys.fault, title, text: raftsim('new', '--preset', preset, '--fault', keys.fault)}))
-    .filter(({text}) => text).map(fault => ({...fault, text: adaptGeneratedScenario(fault.text)}));
+    .filter(({text}) => text);
   return {
     version: raftsim('--version').trim().split(' ')[1],
     schema: JSON.parse(raftsim('schema')),
