@@ -24,12 +24,6 @@ SLOWER = {
 PAUSES = [{"when": {"record": "serving"}, "after": f"{ms}ms", "do": "pause", "node": "leader", "for": "3ms"} for ms in (20, 50, 80)]
 
 
-def with_pauses(timeline):
-    """Adds the pauses. An item that counts how often a leader began to serve must skip their ends."""
-    return [{**item, "when": {**item["when"], "count": item["when"]["count"] + 2 * len(PAUSES)}}
-            if "count" in item.get("when", {}) else item for item in timeline] + PAUSES
-
-
 def main():
     program, folder = sys.argv[1], pathlib.Path(sys.argv[2])
     trials = range(int(sys.argv[3]), int(sys.argv[4]) + 1)
@@ -44,7 +38,7 @@ def main():
         path = folder / f"{trial}.json"
         path.write_text(json.dumps(starter))
         for kind, changes in ("equivalent", ["timeline[0].id=redrawn"]), ("slower", SLOWER[preset]):
-            for name, timeline in (kind, starter["timeline"]), (f"{kind} with pauses", with_pauses(starter["timeline"])):
+            for name, timeline in (kind, starter["timeline"]), (f"{kind} with pauses", starter["timeline"] + PAUSES):
                 before_s = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
                 done = subprocess.run([program, "compare", path, "--strict", "--jobs", "1", f"--both=timeline={json.dumps(timeline)}",
                                        *(f"--set={change}" for change in changes)], capture_output=True, text=True, check=False)
