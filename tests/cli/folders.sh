@@ -190,7 +190,7 @@ touch gate/page/runs/fault-crash.baseline
 holds "so is one that the user gave a baseline" jq -e '.rows | length == 2 and all(.light == "green")' \
     <("$program" test --quick gate --format json)
 rm gate/page/runs/fault-crash.baseline
-sed -i 's/"seed": 1/"seed": 2/' gate/page/runs/fault-pause.json
+sed -i 's/"strict": true/"strict": false/' gate/page/runs/fault-pause.json
 cp a.json gate/page/runs/mine.json
 holds "an edited scenario and the user's own are not skipped" tests_scenarios 3 gate/
 refused "  or replaced" "fault-pause.json, which was changed" "${faults[@]}" --out gate/page

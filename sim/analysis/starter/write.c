@@ -237,7 +237,7 @@ static void add_suggested_objectives(struct text *text, struct suggested_limits 
     text_add(text, "  \"objectives\": {");
     if (limits.failover_ns)
         text_add(text, "\"failover_ms\": \"<= %s\", ",
-                 duration_write(round_up_to_plain_time(limits.failover_ns)).text);
+                 duration_write(round_up_to_seconds(limits.failover_ns)).text);
     text_add(text, "\"client.wait_ms\": \"<= %s\"},\n",
              duration_write(round_up_to_plain_time(limits.wait_ns)).text);
 }
@@ -322,5 +322,5 @@ uint64_t suggested_failover_limit_ns(const struct cluster_spec *given,
 {
     struct fault_plan plan = plan_standard_fault(given, row);
     fault_plan_close(&plan);
-    return given->objectives ? 0 : round_up_to_plain_time(plan.limits.failover_ns);
+    return given->objectives ? 0 : round_up_to_seconds(plan.limits.failover_ns);
 }
