@@ -66,19 +66,19 @@ refused "the leader's zone without zones" "needs cluster.zones" run scenarios/le
 tells "advice can move a node out of a listed zone" "Move a voter to a third site"
 refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 
-# ---- the schema for editors ----
+# ---- a starter does what it says ----
 
-mkdir -p "$folder/my tools/bin" "$folder/my tools/share/raftsim"
-cp "$program" "$folder/my tools/bin/raftsim"
-program="$folder/my tools/bin/raftsim"
-generate_scenario
-holds "without a schema file, a starter names none" scenario_satisfies 'has("$schema") | not'
-"$program" schema >"$folder/my tools/share/raftsim/scenario.schema.json"
-generate_scenario
-holds "it names the installed one by its URL" scenario_satisfies '."$schema" |
-    test("^file:///.*/my%20tools/share/raftsim/scenario.schema.json$")'
-rm -r "$folder/my tools/share"
-expect "and runs where that file is missing" 0 "$program" run "$folder/new.json"
+holds "in every starter, an added fault lasts as long as it says, and the run lasts its duration" \
+    python3 -B tests/drawn/starter_laws.py "$program" "$folder" 1
+generate_scenario --preset etcd-3.6 --nodes 3
+holds "a crash starter is short" test "$(wc -l <"$folder/new.json")" -le 15
+expect "a second crash that leaves no quorum fails" 1 "$program" sweep "$folder/new.json" --runs 50 --format json \
+    --set duration=30s --set 'timeline[0].for=25s' --set 'timeline[1]={"at":"5s","do":"crash","node":"leader","for":"20s"}'
+holds "  because the cluster does not survive it" jq -e '.harms[] | select(.name == "not-survived") | .runs >= 45' "$folder/out"
+expect "a share of time is that of the whole duration" 0 "$program" run "$folder/new.json" \
+    --set duration=10m --objective 'leaderless_share<=1%'
+expect "the objectives are near enough to notice a much longer timeout" 1 "$program" sweep "$folder/new.json" --runs 100 \
+    --set election-timeout=3500
 
 for fault in crash rolling-restart; do
     "$program" new --nodes 2 --fault $fault >/dev/null 2>"$folder/out"
@@ -95,10 +95,14 @@ done
 holds "a round trip of minutes is taken for a mistyped unit" \
     says "; for milliseconds, write a time as in 30ms." \
     "On such a slow network, connections time out and each run takes seconds."
-"$program" new --nodes 3 --rtt 1h >"$folder/slow.json" 2>/dev/null
+# Makes the crash of the starter on standard input wait for a leader, so that a run without one lasts its duration.
+wait_for_leader() { jq '.timeline[0] |= del(.at) + {when: {record: "serving"}}'; }
+"$program" new --nodes 3 --rtt 1h 2>/dev/null | wait_for_leader >"$folder/slow.json"
 expect "a run ends although each dial is under way for half an hour" 1 "$program" run "$folder/slow.json"
-"$program" new --nodes 3 --rtt 2s >"$folder/slow.json" 2>"$folder/out"
+"$program" new --nodes 3 --rtt 2s >"$folder/new.json" 2>"$folder/out"
 tells "a round trip as long as the election timeout gets a warning" "may never elect a leader"
+expect "its crash finds no leader, so the run does not pass" 6 "$program" run "$folder/new.json"
+wait_for_leader <"$folder/new.json" >"$folder/slow.json"
 expect "a scenario that elects nobody fails its test" 1 "$program" test "$folder/slow.json" scenarios/split-vote.json
 tells "without its long sweep, and the next scenario still runs" "seed 1, sweep skipped" "1 passed, 1 failed"
 expect "a starter with a usual round trip is written" 0 "$program" new --rtt 200ms
@@ -109,5 +113,4 @@ expect "a starter has enough seeds to judge a p99" 0 "$program" sweep "$folder/z
     --objective 'failover_ms.p99<=6s'
 expect "three runs decide its own objectives" 0 "$program" sweep "$folder/zone.json" --runs 3
 holds "every starter limits waits by an objective, and no time by a check" jq -es 'all(.[];
-    (.objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$")) and
-    (.expect + .sweep.expect | keys | all(contains("_ms") | not)))' "$folder"/faults/*.json
+    (.objectives["client.wait_ms"] | test("^<= [0-9]+[sm]$")) and .expect + .sweep.expect == null)' "$folder"/faults/*.json
