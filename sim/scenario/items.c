@@ -59,6 +59,11 @@ const struct field timeline_fields[] = {
      AT(optional),
      .help = "allows the action to find no target or to change nothing, which is otherwise "
              "reported; default: false"},
+    {.name = "retry",
+     .kind = FIELD_BOOL,
+     AT(retry),
+     .help = "if the action finds no target, such as a leader, tries again after each election "
+             "timeout; default: false"},
     {.name = "planned",
      .kind = FIELD_BOOL,
      AT(planned),

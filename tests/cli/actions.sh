@@ -96,6 +96,14 @@ check "  which hits two different ones" "$(entry 5 crash '["follower", "follower
 check "a crash before the node's start keeps it down" "$(entry 0 crash '"n3"')" "$quiet and .actions[0].changed"
 check "a power loss changes a node that has only crashed" "$(entry 5 crash '"n2"'), $(entry 7 crash '"n2"' '"power": true')" "$quiet"
 
+check "with retry, a crash of the leader waits until there is one" \
+    "$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"' '"retry": true')" \
+    '.actions[1] | .at_ms > 6000 and .nodes == [.leader]'
+check "  and without, the run is undecided and names it" "$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"')" \
+    '.exit_status == 6 and (.why | contains("retry"))'
+check "  and if none comes, the fault never fired" "$(entry 5 crash '"all"'), $(entry 6 crash '"leader"' '"retry": true')" \
+    'any(.harms[]; .name == "fault-not-fired")'
+
 # ---- partitions that leave nodes out ----
 
 # Prints a partition at 5 s. Argument: its sides.

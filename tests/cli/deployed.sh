@@ -110,7 +110,7 @@ check_compare_of_contents()
     printf '%b' "$5" >"$folder/new"
     expect "$1" "$2" "$program" compare -v "$3" --runs 30 --settings "$folder/old" --settings "$folder/new"
 }
-"$program" new --preset consul --raft-multiplier 1 | jq 'del(.objectives) | .timeline[0].at = "12s" | .duration = "25s"' >"$folder/consul.json"
+"$program" new --preset consul --raft-multiplier 1 | jq 'del(.objectives)' >"$folder/consul.json"
 check_compare_of_contents "a file on the command line wins over the scenario's timers" 1 "$folder/consul.json" 'raft_multiplier = 1' 'raft_multiplier = 2'
 check_compare_of_contents "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
 holds "  also where the preset has the same" said 'pre-vote,'

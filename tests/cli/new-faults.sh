@@ -49,7 +49,8 @@ holds "--also-for gives two clusters the same fault" test "$(pause_scenario_for 
 
 generate_scenario --settings "$folder/etcd.yaml"
 holds "a starter does not name the file that its values were copied from" test "$(grep -c etcd.yaml "$folder/new.json")" = 0
-refused "--follow with a path of this machine" "needs a relative path" new --settings "$folder/etcd.yaml" --follow
+generate_scenario --settings "$folder/etcd.yaml" --follow
+holds "--follow warns of a path of this machine" complained "a relative path"
 program=$(realpath "$program") && cd "$folder" || exit 1
 generate_scenario --settings etcd.yaml --follow
 holds "--follow says that the file is read again" complained "reads that file on every run"

@@ -77,6 +77,8 @@ expect "a second crash that leaves no quorum fails" 1 "$program" sweep "$folder/
 holds "  because the cluster does not survive it" jq -e '.harms[] | select(.name == "not-survived") | .runs >= 45' "$folder/out"
 expect "a share of time is that of the whole duration" 0 "$program" run "$folder/new.json" \
     --set duration=10m --objective 'leaderless_share<=1%'
+expect "the crash waits for a leader if the timeouts are much longer" 0 "$program" sweep "$folder/new.json" --runs 50 \
+    --set election-timeout=5000 --set 'objectives={}'
 expect "the objectives are near enough to notice a much longer timeout" 1 "$program" sweep "$folder/new.json" --runs 100 \
     --set election-timeout=3500
 
@@ -95,14 +97,10 @@ done
 holds "a round trip of minutes is taken for a mistyped unit" \
     says "; for milliseconds, write a time as in 30ms." \
     "On such a slow network, connections time out and each run takes seconds."
-# Makes the crash of the starter on standard input wait for a leader, so that a run without one lasts its duration.
-wait_for_leader() { jq '.timeline[0] |= del(.at) + {when: {record: "serving"}}'; }
-"$program" new --nodes 3 --rtt 1h 2>/dev/null | wait_for_leader >"$folder/slow.json"
+"$program" new --nodes 3 --rtt 1h >"$folder/slow.json" 2>/dev/null
 expect "a run ends although each dial is under way for half an hour" 1 "$program" run "$folder/slow.json"
-"$program" new --nodes 3 --rtt 2s >"$folder/new.json" 2>"$folder/out"
+"$program" new --nodes 3 --rtt 2s >"$folder/slow.json" 2>"$folder/out"
 tells "a round trip as long as the election timeout gets a warning" "may never elect a leader"
-expect "its crash finds no leader, so the run does not pass" 6 "$program" run "$folder/new.json"
-wait_for_leader <"$folder/new.json" >"$folder/slow.json"
 expect "a scenario that elects nobody fails its test" 1 "$program" test "$folder/slow.json" scenarios/split-vote.json
 tells "without its long sweep, and the next scenario still runs" "seed 1, sweep skipped" "1 passed, 1 failed"
 expect "a starter with a usual round trip is written" 0 "$program" new --rtt 200ms

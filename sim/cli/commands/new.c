@@ -112,9 +112,6 @@ static bool follow_file(struct cluster_spec *cluster_spec, struct error *error)
 {
     if (!cluster_spec->file || input_is_stream(cluster_spec->file))
         return refuse(error, "--follow needs --settings with a file that can be read again");
-    if (*cluster_spec->file == '/')
-        return refuse(error, "--follow needs a relative path, so that the scenario works on other "
-                             "machines: give --settings as seen from the scenario's folder");
     if (cluster_spec->origins[SPEC_TIMERS].kind == SPEC_FROM_FLAG)
         return refuse(error, "--follow: put the system's own flags into the settings file");
     cluster_spec->follows = true;
@@ -134,8 +131,10 @@ static void print_settings_note(const struct cluster_spec *cluster_spec,
     bool states_nodes = cluster_spec->brokers || strcmp(row->name, "replace") == 0 ||
                         cluster_spec->origins[SPEC_VOTERS].kind != SPEC_FROM_FILE;
     fprintf(stderr,
-            "The scenario reads that file on every run, so save it in the current folder.\n"
-            "The fault's times%s stay as written.\n",
+            "The scenario reads that file on every run%s.\nThe fault's times%s stay as written.\n",
+            *cluster_spec->file == '/'
+                ? ".\nTo use it on another machine, give --settings a relative path"
+                : ", so save it in the current folder",
             states_nodes ? " and the number of nodes" : "");
 }
 

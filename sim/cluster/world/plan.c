@@ -128,7 +128,12 @@ static void begin_item(struct world *world, uint32_t index)
     if (!item->action->begin(world, deed)) {
         must(!deed->running);
         world->state.deed_count--;
-        miss(world, index);
+        if (item->retry && !item->turns) {
+            world->item_turns[index]--;
+            schedule(world, index, add_ns(world->state.now_ns, world->state.shortest_timeout_ns));
+        } else {
+            miss(world, index);
+        }
         return;
     }
     must(deed->running);
