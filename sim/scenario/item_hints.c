@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/node_hints.h"
@@ -90,13 +91,18 @@ static const char *string_of(const cJSON *value)
     return cJSON_IsString(value) ? value->valuestring : "";
 }
 
-/* Is it one group of nodes, as opposed to the sides of a partition? */
+/* Is it one group of nodes, as opposed to the sides of a partition? Several "groups" and
+ * several zones are sides. */
 static bool is_one_group(const cJSON *value)
 {
     if (!cJSON_IsArray(value))
         return cJSON_IsString(value) || json_number(value);
+    bool several = value->child && value->child->next;
+    if (several && is_word_of(value->string, "groups"))
+        return false;
     for (const cJSON *node = value->child; node; node = node->next)
-        if (cJSON_IsArray(node) || is_word_of(string_of(node), "others rest followers majority"))
+        if (cJSON_IsArray(node) || is_word_of(string_of(node), "others rest followers majority") ||
+            (several && starts_with(string_of(node), ZONE_PREFIX)))
             return false;
     return true;
 }

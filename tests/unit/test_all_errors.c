@@ -251,6 +251,14 @@ TEST(a_repetition_gets_the_times_of_its_chaos_item)
     expect_errors(THREE_NODES "'chaos': [{" THRICE "'every': '2s'}]", "'until': '8s'");
 }
 
+TEST(several_groups_or_zones_are_the_sides_of_a_partition)
+{
+    expect_errors(AT_4S("'do': 'partition', 'groups': ['n1', 'n2']"), "'sides'?");
+    expect_errors("'cluster': {'nodes': 3, 'zones': ['a', 'b']}, "
+                  "'timeline': [{'at': '4s', 'partition': ['zone:a', 'zone:b']}]",
+                  "'do': 'partition', 'sides': ['zone:a', 'zone:b']\n");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
