@@ -45,16 +45,16 @@ static const struct guess guesses[] = {
      "[{\"name\": \"orders\", \"partitions\": 6}]",
      NULL},
     {GUESS_ACTION, "restart start start-node revive up bring-up bring-back boot power-on uncrash",
-     "to start a node that is down, write \"do\": \"restart\" with its \"node\", or give the crash "
-     "a \"for\"",
+     "to start a node that is down, write \"do\": \"restart\" with its \"node\", or remove this "
+     "item and give the crash a \"for\"",
      "restart"},
     {GUESS_ACTION, "resume unpause continue unfreeze thaw wake sigcont",
-     "to resume a paused node, write \"do\": \"resume\" with its \"node\", or give the pause a "
-     "\"for\"",
+     "to resume a paused node, write \"do\": \"resume\" with its \"node\", or remove this "
+     "item and give the pause a \"for\"",
      "resume"},
     {GUESS_ACTION, "reconnect rejoin unisolate connect unblock unpartition",
-     "to reconnect a node, write \"do\": \"reconnect\" with its \"node\", or give the fault a "
-     "\"for\"",
+     "to reconnect a node, write \"do\": \"reconnect\" with its \"node\", or remove this "
+     "item and give the fault a \"for\"",
      "reconnect"},
     {GUESS_ACTION, "heal recover restore repair fix",
      "write \"do\": \"restart\" with the \"node\" if it is down, \"resume\" if it is paused, or "
@@ -75,8 +75,8 @@ static const struct guess guesses[] = {
     {GUESS_NODE,
      "old-leader previous-leader former-leader crashed crashed-node paused isolated previous same "
      "last",
-     "a role is resolved when the action starts, so give the earlier fault a \"for\", or give it "
-     "\"id\": \"x\" and write \"same-as:x\" here",
+     "a role is resolved when the action starts, so give the earlier fault \"id\": \"x\" and "
+     "write \"same-as:x\" here; if this item only ends that fault, a \"for\" there can replace it",
      NULL},
     {GUESS_NODE, "broker any-broker random-broker partition-leader topic-leader",
      "name a broker, such as \"n1\", or the leader of a partition, as in "

@@ -220,8 +220,8 @@ static void add_role_warning(struct text *hint, const cJSON *item, const struct 
     else if (intent->action && intent->action->ends_by && !member_meaning(item, "for") &&
              is_repaired_later(item, role))
         text_add(hint,
-                 "; the later \"%s\" will be another node, so end this fault with \"for\", or add "
-                 "\"id\": \"x\" and write \"same-as:x\" there",
+                 "; the later \"%s\" will be another node, so remove that item and end this "
+                 "fault with \"for\", or add \"id\": \"x\" and write \"same-as:x\" there",
                  role);
 }
 

@@ -259,6 +259,13 @@ TEST(several_groups_or_zones_are_the_sides_of_a_partition)
                   "'do': 'partition', 'sides': ['zone:a', 'zone:b']\n");
 }
 
+TEST(a_hint_to_end_a_fault_with_for_says_to_remove_the_repair)
+{
+    expect_errors(AT_4S("'kill': 'leader'}, {'at': '6s', 'do': 'restart', 'node': 'leader'"),
+                  "remove that item and end this fault with 'for'");
+    expect_errors(AT_4S("'do': 'revive', 'node': 'n1'"), "remove this item and give the crash");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
