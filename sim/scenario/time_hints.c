@@ -35,30 +35,55 @@ static cJSON *end_member(const struct reader *reader, const cJSON *item)
         reader, item, "until end ends end-at end-time stop stop-at recover-at restart-at heal-at");
 }
 
-/* Ends the series after `count` times, if that is a number. */
+/* Ends the series after `count` times, if that is a number and the series is longer. */
 static void limit_series(struct series *series, const cJSON *count)
 {
     int64_t times;
     if (json_number(count) && whole_parse(json_number(count), &times) && times > 0 &&
         (uint64_t)times <= (NS_MAX - series->first_ns) / series->every_ns)
-        series->until_ns = series->first_ns + (uint64_t)times * series->every_ns;
+        series->until_ns =
+            min_u64(series->until_ns, series->first_ns + (uint64_t)times * series->every_ns);
 }
 
-/* Appends the keys of a chaos item that acts at the times of the series. Chaos first acts at "from"
- * + "every", so an earlier first time needs an item in the timeline. */
-static void add_chaos_keys(struct text *hint, const struct scenario *scenario,
-                           const struct series *series)
+static bool has_node_in_from(const cJSON *item)
 {
+    uint64_t ns;
+    return json_member(item, "from") && !time_of(json_member(item, "from"), &ns);
+}
+
+/* Appends how to make the item act at the times of the series. `move` is the hint's first words if
+ * that takes a chaos item. Chaos first acts at "from" + "every", so an earlier first time needs an
+ * item in the timeline. */
+static void add_series_hint(struct text *hint, const struct reader *reader, const cJSON *item,
+                            const struct series *series, const char *move)
+{
+    const struct scenario *scenario = reader->scenario;
+    const cJSON *count = count_member(reader, item);
     bool early = series->first_ns < series->every_ns;
+    bool once = series->until_ns <= series->first_ns + series->every_ns;
     uint64_t from_ns = early ? series->first_ns : series->first_ns - series->every_ns;
-    text_add(hint, "\"from\": \"%s\", \"every\": \"%s\"", duration_write(from_ns).text,
-             duration_write(series->every_ns).text);
+    if (once || (from_ns && has_node_in_from(item))) {
+        text_add(hint, "%s in \"timeline\"%s \"at\": \"%s\", without the keys that repeat it",
+                 once ? "it acts only once, so put it"
+                      : "\"chaos\" cannot have a start time if \"from\" is a node, so put one copy",
+                 once ? " with" : " for each time, the first with",
+                 duration_write(series->first_ns).text);
+        return;
+    }
+    text_add(hint, "%s ", move);
+    if (!has_node_in_from(item))
+        text_add(hint, "\"from\": \"%s\", ", duration_write(from_ns).text);
+    text_add(hint, "\"every\": \"%s\"", duration_write(series->every_ns).text);
     if (series->until_ns < NS_MAX &&
         (!scenario->duration_given || series->until_ns <= scenario->duration_ns))
         text_add(hint, ", \"until\": \"%s\"", duration_write(series->until_ns).text);
-    text_add(hint, " as its only times; chaos first acts at \"from\" + \"every\"");
+    text_add(hint, " as its only times%s", json_member(item, "for") ? " besides \"for\"" : "");
+    if (count)
+        text_add(hint, ", and remove %s", text_shown(count->string).text);
+    text_add(hint, "; chaos first acts after one \"every\"");
     if (early)
-        text_add(hint, ", so also keep a copy in \"timeline\" with only \"at\": \"%s\"",
+        text_add(hint,
+                 ", so also put a copy in \"timeline\" with \"at\": \"%s\" in place of those times",
                  duration_write(series->first_ns).text);
 }
 
@@ -88,28 +113,29 @@ static cJSON *start_member(const cJSON *item)
 
 static void correct_repetition_in_timeline(struct reader *reader, const cJSON *item, cJSON *every)
 {
-    const cJSON *at = start_member(item), *from = json_member(item, "from");
+    static const char move[] = "move it to \"chaos\", a top-level list, with";
+    const cJSON *at = start_member(item);
     struct series series;
     struct text hint = {0};
-    uint64_t ns;
     if (read_series(reader, item, at, &series))
-        add_chaos_keys(&hint, reader->scenario, &series);
+        add_series_hint(&hint, reader, item, &series, move);
+    else if (has_node_in_from(item))
+        text_add(&hint,
+                 "%s times such as \"every\": \"10s\", \"until\": \"35s\", which acts at 10s, 20s "
+                 "and 30s",
+                 move);
     else
-        text_add(&hint, "times such as \"from\": \"5s\", \"every\": \"10s\", \"until\": \"40s\", "
-                        "which acts at 15s, 25s and 35s");
-    refuse_key(
-        reader, every,
-        "%s does not repeat an item of the timeline; move it to \"chaos\", a top-level list, "
-        "with %s%s",
-        text_shown(every->string).text, text_of(&hint),
-        from && !time_of(from, &ns)
-            ? "; \"from\" cannot be both a time and a node, so omit the time"
-            : "");
+        text_add(&hint,
+                 "%s times such as \"from\": \"5s\", \"every\": \"10s\", \"until\": \"40s\", "
+                 "which acts at 15s, 25s and 35s",
+                 move);
+    refuse_key(reader, every, "%s does not repeat an item of the timeline; %s",
+               text_shown(every->string).text, text_of(&hint));
     text_close(&hint);
     if (!at && !json_member(item, "when"))
         json_add(reader->json, json_parent(reader->json, every), "at", cJSON_CreateString("0s"),
                  every);
-    if (time_of(from, &ns))
+    if (!has_node_in_from(item))
         drop_member(reader, item, json_member(item, "from"));
     drop_member(reader, item, every);
     drop_member(reader, item, count_member(reader, item));
@@ -123,8 +149,8 @@ static void correct_repetition_in_chaos(struct reader *reader, const cJSON *item
     struct text hint = {0};
     if ((!at && !count) || !read_series(reader, item, at, &series))
         return;
-    add_chaos_keys(&hint, reader->scenario, &series);
-    refuse_key(reader, at ? at : count, "unknown key %s; give this item %s",
+    add_series_hint(&hint, reader, item, &series, "give this item");
+    refuse_key(reader, at ? at : count, "unknown key %s; %s",
                text_shown((at ? at : count)->string).text, text_of(&hint));
     text_close(&hint);
     drop_member(reader, item, at);

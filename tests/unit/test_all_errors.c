@@ -246,7 +246,7 @@ TEST(a_repetition_gets_the_times_of_its_chaos_item)
 {
 #define THRICE "'do': 'wipe', 'node': 'n1', 'times': 3, "
     expect_errors(AT_4S(THRICE "'every': '3s'"), "'from': '1s', 'every': '3s', 'until': '13s'");
-    expect_errors(AT_4S(THRICE "'every': '5s'"), "in 'timeline' with only 'at': '4s'");
+    expect_errors(AT_4S(THRICE "'every': '5s'"), "in 'timeline' with 'at': '4s' in place of");
     expect_errors(AT_4S(THRICE "'every': '9s'"), "'every': '9s' as its only");
     expect_errors(THREE_NODES "'chaos': [{" THRICE "'every': '2s'}]", "'until': '8s'");
 }
@@ -264,6 +264,23 @@ TEST(a_hint_to_end_a_fault_with_for_says_to_remove_the_repair)
     expect_errors(AT_4S("'kill': 'leader'}, {'at': '6s', 'do': 'restart', 'node': 'leader'"),
                   "remove that item and end this fault with 'for'");
     expect_errors(AT_4S("'do': 'revive', 'node': 'n1'"), "remove this item and give the crash");
+}
+
+TEST(a_repetition_hint_keeps_the_earlier_end_and_says_what_to_remove)
+{
+    expect_errors(AT_4S(THRICE "'every': '3s', 'until': '8s'"),
+                  "'until': '8s' as its only times, and remove 'times'");
+    expect_errors(AT_4S("'do': 'pause', 'node': 'n1', 'every': '5s', 'for': '1s'"),
+                  "only times besides 'for'");
+}
+
+TEST(times_that_chaos_cannot_express_stay_in_the_timeline)
+{
+#define CUT_TWICE "'do': 'cut', 'from': 'n1', 'to': 'n2', 'count': 2, "
+    expect_errors(AT_4S(CUT_TWICE "'every': '3s'"), "for each time, the first with 'at': '4s'");
+    expect_errors(AT_4S(CUT_TWICE "'every': '4s'"), "list, with 'every': '4s', 'until': '12s' as");
+    expect_errors(AT_4S("'do': 'wipe', 'node': 'n1', 'every': '5s', 'count': 1"),
+                  "only once, so put it in 'timeline' with 'at': '4s'");
 }
 
 TEST(suppressed_errors_count_towards_the_error_limit)
