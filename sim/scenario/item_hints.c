@@ -151,6 +151,12 @@ static cJSON *target_of(const cJSON *item)
     return target ? target : member_among(item, "group groups minority");
 }
 
+/* Is the target a number of nodes, as in "nodes": 2? */
+static bool is_node_count(const cJSON *target)
+{
+    return json_number(target) && is_word_of(target->string, "nodes targets");
+}
+
 /* ---- what was meant ---- */
 
 struct intent {
@@ -282,19 +288,31 @@ static cJSON *find_action_key(const cJSON *item)
 }
 
 /* Returns the parameter that an amount was meant for, as "add" in "delay": "200ms". */
-static const char *amount_key(const struct action *action)
+static const char *amount_key(const struct action *action, const cJSON *amount)
 {
+    if (json_number(amount) && takes(action, "count"))
+        return "count";
     for (const struct field *field = action->fields; field && field->name; field++)
         if (field->required && field->kind != FIELD_TARGETS)
             return field->name;
     return takes(action, "add") ? "add" : "for";
 }
 
+/* Is this number under an action's name an amount, as in "delay": 200? It may be a node only if the
+ * action needs one and the item names none. */
+static bool is_bare_amount(const cJSON *item, const cJSON *key)
+{
+    const struct action *action = intent_of(key->string, key).action;
+    if (!json_number(key))
+        return false;
+    return strchr(json_number(key), '.') || target_of(item) ||
+           (action && (takes(action, "probability") || takes(action, "count")));
+}
+
 /* Turns {"crash": "leader"} into {"do": "crash", "node": "leader"}. */
 static const struct action *refuse_action_key(struct reader *reader, const cJSON *item, cJSON *key)
 {
-    bool object = cJSON_IsObject(key),
-         amount = is_amount(key) || (json_number(key) && strchr(json_number(key), '.'));
+    bool object = cJSON_IsObject(key), amount = is_amount(key) || is_bare_amount(item, key);
     bool names = !amount && (cJSON_IsString(key) || cJSON_IsArray(key) || json_number(key));
     const cJSON *target = names ? key : target_of(object ? key : item);
     const struct intent intent = intent_of(key->string, target);
@@ -307,7 +325,7 @@ static const struct action *refuse_action_key(struct reader *reader, const cJSON
     } else {
         text_add(&hint, "; write \"do\": \"%s\"", action->name);
         if (amount)
-            add_member(&hint, parameter = amount_key(action), key);
+            add_member(&hint, parameter = amount_key(action, key), key);
         else if (names && !action_does(action, EFFECT(HEALS)))
             parameter = add_targets(&hint, action, key);
         else if (object && key->child)
@@ -339,7 +357,7 @@ static const struct action *correct_sides(struct reader *reader, const cJSON *it
         refuse_key(reader, group,
                    "unknown key %s; to cut these nodes off from the rest, write \"do\": \"%s\"%s",
                    text_shown(group->string).text, action->name, text_of(&hint));
-        if (strcmp(group->string, "node") != 0)
+        if (strcmp(group->string, "node") != 0 && !is_node_count(group))
             rename_member(reader, item, group, "node");
     } else if (is_one_group(link) && !is_amount(link)) {
         refuse_key(reader, link,
@@ -393,7 +411,7 @@ static void correct_heal_target(struct reader *reader, const cJSON *item, cJSON 
     text_close(&hint);
 }
 
-/* Handles "node": "follower", "count": 2. */
+/* Handles "node": "follower", "count": 2, and "nodes": 2. */
 static void correct_count(struct reader *reader, const cJSON *item, const cJSON *target,
                           cJSON *count)
 {
@@ -444,6 +462,8 @@ void correct_targets(struct reader *reader, const cJSON *item)
     if (target && acts_on_links_only(action) && (!from || is_amount(from)) &&
         !json_member(item, "to"))
         correct_link_target(reader, item, target);
+    else if (node && is_node_count(target))
+        correct_count(reader, item, NULL, target);
     else if (target && node && !node->required && action_does(action, EFFECT(HEALS)) &&
              !json_member(item, "node"))
         correct_heal_target(reader, item, target);

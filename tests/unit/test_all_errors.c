@@ -283,6 +283,16 @@ TEST(times_that_chaos_cannot_express_stay_in_the_timeline)
                   "only once, so put it in 'timeline' with 'at': '4s'");
 }
 
+TEST(a_count_or_an_amount_is_not_taken_for_a_node)
+{
+    expect_errors(AT_4S("'do': 'crash', 'nodes': 2"), "['random', 'random']");
+    expect_errors(AT_4S("'do': 'partition', 'nodes': 2"), "'isolate'|['random', 'random']");
+    expect_errors(AT_4S("'delay': 200"), "'do': 'delay', 'add'|'200ms'");
+    expect_errors(AT_4S("'loss': 10"), "'do': 'loss', 'probability'|from 0 to 1");
+    expect_errors(AT_4S("'propose': 10"), "'do': 'propose', 'count'");
+    expect_errors(AT_4S("'pause': 2, 'node': 'n1'"), "'do': 'pause', 'for'|'2s'");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
