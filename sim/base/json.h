@@ -17,6 +17,7 @@ struct json_mark {
     struct spot value, key;
     /* These are set while the tree is bound; see sim/scenario/bind.h. */
     bool is_usable, keys_checked, has_unknown_key;
+    char unit[3]; /* that the key named before it was corrected, as "latency_us" does; or empty */
 };
 
 /* Numbers in the tree are cJSON_Raw: their text, exactly. `valueint` of a node is its mark. */

@@ -179,13 +179,27 @@ bool means_duration(const cJSON *value)
     return text && *text >= '0' && *text <= '9';
 }
 
+/* Refuses a number without a unit if its key named one, so that the hint has the same unit. */
+static bool check_unit_of_key(const struct reader *reader, const cJSON *value)
+{
+    for (const cJSON *outer = value; outer && json_number(value);
+         outer = json_parent(reader->json, outer)) {
+        const char *unit = reader->json->marks[outer->valueint].unit;
+        if (*unit)
+            return refuse_value(reader, value, "missing unit: write \"%.40s%s\"",
+                                json_number(value), unit);
+    }
+    return true;
+}
+
 bool bind_duration(struct reader *reader, const cJSON *value, uint64_t *member)
 {
     struct error error;
     const char *text = duration_text(value);
     if (!text)
         return refuse_kind(reader, value, FIELD_DURATION);
-    return duration_read(text, member, &error) || refuse_value(reader, value, "%s", error.text);
+    return check_unit_of_key(reader, value) &&
+           (duration_read(text, member, &error) || refuse_value(reader, value, "%s", error.text));
 }
 
 /* For a refusal of a value that would do as a number: "5" instead of 5. */
@@ -254,8 +268,8 @@ static bool bind_signed_duration(struct reader *reader, const cJSON *value, int6
     const char *text = duration_text(value);
     if (!text)
         return refuse_kind(reader, value, FIELD_SIGNED_DURATION);
-    return signed_duration_read(text, member, &error) ||
-           refuse_value(reader, value, "%s", error.text);
+    return check_unit_of_key(reader, value) && (signed_duration_read(text, member, &error) ||
+                                                refuse_value(reader, value, "%s", error.text));
 }
 
 /* The text of a number, or of a percentage, which stands in quotes; else NULL. */

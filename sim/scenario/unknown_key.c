@@ -1,6 +1,7 @@
 /* Refuses unknown keys with a hint. If the hint names the key that was meant, it is also applied to
  * the parsed JSON. So the errors that the user would meet after following it are reported at once,
  * and the correct key is not reported as missing. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -116,8 +117,8 @@ static bool is_lower(char c)
 }
 
 /* Copies a key with gaps between its words, and without the unit that it may end in: "latency_ms"
- * and "latencyMs" both become "latency". */
-static void copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
+ * and "latencyMs" both become "latency". Returns that unit as a duration spells it, or "". */
+static const char *copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
 {
     size_t size = 0;
     for (; *key && size < SUGGEST_MAX; key++) {
@@ -127,8 +128,10 @@ static void copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
     }
     word[size] = '\0';
     char *gap = strrchr(word, '_');
-    if (gap && gap != word && is_word_of(gap + 1, "us ms millis s sec secs seconds"))
-        *gap = '\0';
+    if (!gap || gap == word || !is_word_of(gap + 1, "us ms millis s sec secs seconds"))
+        return "";
+    *gap = '\0';
+    return is_word_of(gap + 1, "us") ? "us" : is_word_of(gap + 1, "ms millis") ? "ms" : "s";
 }
 
 /* Returns the key of another part that a key at the top level or in "cluster" evidently stands for,
@@ -156,7 +159,8 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
 {
     char word[SUGGEST_MAX + 2];
     const char *key = value->string;
-    copy_plain_key(key, word);
+    struct json_mark *mark = &reader->json->marks[value->valueint];
+    snprintf(mark->unit, sizeof mark->unit, "%s", copy_plain_key(key, word));
     const struct guess *guess = guess_find(GUESS_KEY, word);
     struct suggestion suggestion = {.word = word}, anywhere = suggestion;
     struct text rest = {0};

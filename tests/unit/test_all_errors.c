@@ -293,6 +293,13 @@ TEST(a_count_or_an_amount_is_not_taken_for_a_node)
     expect_errors(AT_4S("'pause': 2, 'node': 'n1'"), "'do': 'pause', 'for'|'2s'");
 }
 
+TEST(a_unit_in_a_key_is_the_unit_suggested_for_its_value)
+{
+    expect_errors(THREE_NODES "'network': {'latency_us': 500}", "'latency'?|write '500us'\n");
+    expect_errors(RAFT("'election_timeout_secs': [1, 2]"), "'election_timeout'?|'1s'\n|'2s'\n");
+    expect_errors(AT_4S("'do': 'clock-jump', 'node': 'n1', 'byMs': -5"), "'by'?|'-5ms'\n");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
