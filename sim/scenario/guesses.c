@@ -46,7 +46,7 @@ static const struct guess guesses[] = {
      NULL},
     {GUESS_ACTION, "restart start start-node revive up bring-up bring-back boot power-on uncrash",
      "to start a node that is down, write \"do\": \"restart\" with its \"node\", or remove this "
-     "item and give the crash a \"for\"",
+     "item and give the crash a \"for\"; \"restart\" also kills and restarts a running node",
      "restart"},
     {GUESS_ACTION, "resume unpause continue unfreeze thaw wake sigcont",
      "to resume a paused node, write \"do\": \"resume\" with its \"node\", or remove this "

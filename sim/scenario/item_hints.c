@@ -179,9 +179,7 @@ static struct intent intent_of(const char *word, const cJSON *target)
     struct intent intent = {.guess = guess_find(GUESS_ACTION, word), .suggestion.word = word};
     const char *repair = intent.guess ? intent.guess->repair : NULL;
     bool everything = !target || is_word_of(string_of(target), "all network cluster");
-    if (repair && strcmp(word, repair) == 0 && target) {
-        intend(&intent, repair);
-    } else if (repair && everything) {
+    if (everything && intent.guess == guess_find(GUESS_ACTION, "heal")) {
         intent.guess = NULL;
         intend(&intent, "heal");
     } else if (repair) {

@@ -300,6 +300,14 @@ TEST(a_unit_in_a_key_is_the_unit_suggested_for_its_value)
     expect_errors(AT_4S("'do': 'clock-jump', 'node': 'n1', 'byMs': -5"), "'by'?|'-5ms'\n");
 }
 
+TEST(a_repair_of_one_kind_of_fault_is_not_sent_to_heal)
+{
+    expect_errors(AT_4S("'do': 'unpause'"), "'do': 'resume'");
+    expect_errors(AT_4S("'do': 'rejoin'"), "'do': 'reconnect'");
+    expect_errors(AT_4S("'do': 'start', 'node': 'all'"), "'restart' also kills");
+    expect_errors(AT_4S("'restart': true"), "missing key 'node'|'do': 'restart'");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
