@@ -44,6 +44,10 @@ static const struct guess guesses[] = {
      "Kafka needs \"preset\": \"kafka\" in cluster.raft, and at the top level \"topics\": "
      "[{\"name\": \"orders\", \"partitions\": 6}]",
      NULL},
+    {GUESS_OUTER_KEY, "timeout",
+     "the length of the run is the top-level \"duration\", Raft's timeout is "
+     "cluster.raft.election_timeout, and a Kafka broker's session timeout is elector.timeout",
+     NULL},
     {GUESS_ACTION, "restart start start-node revive up bring-up bring-back boot power-on uncrash",
      "to start a node that is down, write \"do\": \"restart\" with its \"node\", or remove this "
      "item and give the crash a \"for\"; \"restart\" also kills and restarts a running node",

@@ -5,8 +5,8 @@
 
 #include "sim/base/base.h"
 
-/* Where a word was written. */
-enum guess_place { GUESS_KEY, GUESS_ACTION, GUESS_NODE };
+/* Where a word was written. An outer key is at the top level or in "cluster". */
+enum guess_place { GUESS_KEY, GUESS_OUTER_KEY, GUESS_ACTION, GUESS_NODE };
 
 struct guess {
     enum guess_place place;

@@ -128,6 +128,13 @@ static bool acts_on_links_only(const struct action *action)
     return takes(action, "both") && !takes(action, "node");
 }
 
+/* Does the value name the node that gives up leadership, as opposed to its successor? */
+static bool is_source_of_transfer(const struct action *action, const cJSON *value)
+{
+    return action_does(action, EFFECT(TRANSFERS)) &&
+           is_word_of(string_of(value), "leader controller");
+}
+
 /* Appends the keys that aim the action at these nodes. Returns the key that takes them. */
 static const char *add_targets(struct text *hint, const struct action *action, const cJSON *nodes)
 {
@@ -137,9 +144,12 @@ static const char *add_targets(struct text *hint, const struct action *action, c
                                                        : "topic";
     bool links = action && acts_on_links_only(action);
     bool pair = links && cJSON_IsArray(nodes) && cJSON_GetArraySize(nodes) == 2;
-    if (pair)
+    if (pair) {
         add_member(hint, "from", nodes->child);
-    add_member(hint, key, pair ? nodes->child->next : nodes);
+        add_member(hint, key, nodes->child->next);
+        text_add(hint, ", \"both\": true for the link between them, or, for all their links");
+    }
+    add_member(hint, key, nodes);
     text_add(hint, "%s", links ? ", \"both\": true" : "");
     return key;
 }
@@ -324,7 +334,10 @@ static const struct action *refuse_action_key(struct reader *reader, const cJSON
         text_add(&hint, "; write \"do\": \"%s\"", action->name);
         if (amount)
             add_member(&hint, parameter = amount_key(action, key), key);
-        else if (names && !action_does(action, EFFECT(HEALS)))
+        else if (is_source_of_transfer(action, key)) {
+            text_add(&hint, "%s", json_member(item, "to") ? "" : ", \"to\": \"follower\"");
+            parameter = "to";
+        } else if (names && !action_does(action, EFFECT(HEALS)))
             parameter = add_targets(&hint, action, key);
         else if (object && key->child)
             text_add(&hint, ", and move the keys inside it into the item");
@@ -465,11 +478,10 @@ void correct_targets(struct reader *reader, const cJSON *item)
     else if (target && node && !node->required && action_does(action, EFFECT(HEALS)) &&
              !json_member(item, "node"))
         correct_heal_target(reader, item, target);
-    else if (target && !node && action_does(action, EFFECT(TRANSFERS)) &&
-             is_word_of(string_of(target), "leader"))
+    else if (target && !node && is_source_of_transfer(action, target))
         correct_source(reader, item, target);
-    else if (target && node && *action->name && !takes(action, "topic") &&
-             json_member(item, "topic"))
+    else if (is_word_of(string_of(target), "leader partition-leader topic-leader") && node &&
+             *action->name && !takes(action, "topic") && json_member(item, "topic"))
         correct_partition_leader(reader, item, json_member(item, "topic"));
     else if (count && node && !takes(action, count->string) && !member_meaning(item, "every"))
         correct_count(reader, item, target, count);

@@ -163,9 +163,15 @@ static void correct_end(struct reader *reader, const cJSON *item, cJSON *end)
     uint64_t at_ns, end_ns;
     bool known =
         time_of(member_meaning(item, "at"), &at_ns) && time_of(end, &end_ns) && end_ns > at_ns;
-    refuse_key(reader, end, "unknown key %s; give the length of the fault, as in \"for\": \"%s\"",
-               text_shown(end->string).text,
-               duration_write(known ? end_ns - at_ns : 3 * NS_PER_S).text);
+    bool instant = *reader->action->name && !reader->action->ends_by;
+    if (instant && !action_restarts(reader->action))
+        return;
+    refuse_key(
+        reader, end, "unknown key %s; %s \"for\": \"%s\"", text_shown(end->string).text,
+        instant
+            ? "this action is instantaneous; to keep a node down, use \"crash\" or \"stop\" with"
+            : "give the length of the fault, as in",
+        duration_write(known ? end_ns - at_ns : 3 * NS_PER_S).text);
     drop_member(reader, item, end);
 }
 
@@ -192,6 +198,8 @@ void correct_times(struct reader *reader, const cJSON *item, bool chaos)
         correct_repetition_in_timeline(reader, item, every);
     else if (end && !every)
         correct_end(reader, item, end);
-    else if (!every && time_of(end = stray_member(reader, item, "to"), &ns))
+    /* Without a time in "from", "to" may be a new value, as in "disk-slow" to "500ms". */
+    else if (!every && time_of(json_member(item, "from"), &ns) &&
+             time_of(end = stray_member(reader, item, "to"), &ns))
         correct_end(reader, item, end);
 }

@@ -134,11 +134,22 @@ static const char *copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
     return is_word_of(gap + 1, "us") ? "us" : is_word_of(gap + 1, "ms millis") ? "ms" : "s";
 }
 
+static bool are_outer_keys(const struct keys *keys)
+{
+    return keys->tables[0] == scenario_fields || keys->tables[0] == cluster_fields;
+}
+
+static const struct guess *guess_for_key(const struct keys *keys, const char *word)
+{
+    const struct guess *guess = are_outer_keys(keys) ? guess_find(GUESS_OUTER_KEY, word) : NULL;
+    return guess ? guess : guess_find(GUESS_KEY, word);
+}
+
 /* Returns the key of another part that a key at the top level or in "cluster" evidently stands for,
  * or NULL. Users mix up the keys of these levels most. */
 static const char *guess_key_elsewhere(const struct keys *keys, struct suggestion *suggestion)
 {
-    if (keys->tables[0] != scenario_fields && keys->tables[0] != cluster_fields)
+    if (!are_outer_keys(keys))
         return NULL;
     suggest_keys_of_parts(suggestion);
     return suggestion->is_synonym || suggest_is_spelling(suggestion) ? suggest_nearest(suggestion)
@@ -161,7 +172,7 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
     const char *key = value->string;
     struct json_mark *mark = &reader->json->marks[value->valueint];
     snprintf(mark->unit, sizeof mark->unit, "%s", copy_plain_key(key, word));
-    const struct guess *guess = guess_find(GUESS_KEY, word);
+    const struct guess *guess = guess_for_key(keys, word);
     struct suggestion suggestion = {.word = word}, anywhere = suggestion;
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);

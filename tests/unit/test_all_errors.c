@@ -308,6 +308,31 @@ TEST(a_repair_of_one_kind_of_fault_is_not_sent_to_heal)
     expect_errors(AT_4S("'restart': true"), "missing key 'node'|'do': 'restart'");
 }
 
+TEST(a_hint_does_not_guess_another_target)
+{
+    expect_errors(AT_4S("'transfer': 'leader'"), "'do': 'transfer', 'to': 'follower'\n");
+    expect_errors(AT_4S("'transfer': 'leader', 'to': 'n2'"), "'do': 'transfer'\n");
+    expect_errors(AT_4S("'do': 'crash', 'node': 'follower', 'topic': 'o'"), "expected one of");
+}
+
+TEST(a_key_with_several_meanings_gets_all_of_them)
+{
+    expect_errors(AT_4S("'do': 'delay', 'node': ['n1', 'n2'], 'add': '100ms'"),
+                  "between them, or, for all their links, 'to': ['n1', 'n2'], 'both': true");
+    expect_errors(THREE_NODES "'timeout': '30s'", "'duration', Raft");
+}
+
+TEST(for_is_suggested_only_for_the_end_of_a_fault_that_lasts)
+{
+    expect_errors(AT_4S("'do': 'restart', 'node': 'n1', 'until': '6s'"),
+                  "'crash' or 'stop' with 'for': '2s'");
+    expect_errors(AT_4S("'do': 'campaign', 'node': 'n1', 'until': '6s'"), "expected one of");
+    expect_errors(AT_4S("'do': 'disk-slow', 'node': 'n1', 'to': '5s'"), "'fsync' is required");
+    expect_errors(AT_4S("'do': 'clock-jump', 'node': 'n1', 'to': '5s'"), "'by' is required");
+    expect_errors(WITH_ENTRY("'from': '4s', 'to': '6s', 'do': 'pause', 'node': 'n1'"),
+                  "'at'?|'for': '2s'");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
