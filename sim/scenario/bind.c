@@ -249,6 +249,20 @@ bool bind_seed(struct reader *reader, const cJSON *value, void *member)
                       "a whole number below 2^53, or 4 to 64 hexadecimal digits in quotes");
 }
 
+/* Refuses a percentage under a key that takes parts per million. */
+static bool check_ppm(const struct reader *reader, const struct field *field, const cJSON *value)
+{
+    const char *text = cJSON_IsString(value) ? value->valuestring : "", *end;
+    bool negative = *text == '-';
+    struct decimal percent;
+    uint64_t ppm;
+    if (!strstr(field->name, "ppm") || !is_percent(text + negative) ||
+        !decimal_parse(text + negative, &end, &percent) || !decimal_units(&percent, 10000, &ppm))
+        return true;
+    return refuse_value(reader, value, "expected parts per million, got %s; write %s%llu",
+                        json_shown(value).text, negative ? "-" : "", (unsigned long long)ppm);
+}
+
 static bool bind_integer(struct reader *reader, const struct field *field, const cJSON *value,
                          int64_t *member)
 {
@@ -381,7 +395,7 @@ bool bind_value(struct reader *reader, const struct field *field, const cJSON *v
     case FIELD_COUNT:
         return bind_count(reader, field, value, member);
     case FIELD_INTEGER:
-        return bind_integer(reader, field, value, member);
+        return check_ppm(reader, field, value) && bind_integer(reader, field, value, member);
     case FIELD_DURATION:
         return bind_duration(reader, value, member);
     case FIELD_SIGNED_DURATION:

@@ -22,6 +22,10 @@ static const struct guess guesses[] = {
      NULL},
     {GUESS_KEY, "between link pair",
      "a link is written as \"from\": \"n1\", \"to\": \"n2\", \"both\": true", NULL},
+    {GUESS_KEY, "direction inbound outbound",
+     "to drop messages in one direction, write \"do\": \"cut\" and name the node in \"to\" (for "
+     "what it receives) or in \"from\" (for what it sends), without \"node\"",
+     NULL},
     {GUESS_KEY, "repeat repeats times repetitions",
      "to repeat an action, put it in \"chaos\" with times such as \"from\": \"5s\", \"every\": "
      "\"10s\", \"until\": \"40s\", which acts at 15s, 25s and 35s",
@@ -30,8 +34,9 @@ static const struct guess guesses[] = {
      "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
      "as in \"node\": \"zone:east\"",
      NULL},
-    {GUESS_KEY, "intra-zone inter-zone cross-zone",
-     "set this in network.links, as in [{\"from\": \"zone:east\", \"to\": \"zone:west\", \"both\": "
+    {GUESS_KEY, "intra-zone inter-zone cross-zone inter-zone-latency cross-zone-latency",
+     "set this in \"network\" for each pair of zones, as in \"links\": [{\"from\": \"zone:east\", "
+     "\"to\": \"zone:west\", \"both\": "
      "true, \"latency\": \"30ms\"}]",
      NULL},
     {GUESS_KEY, "vary matrix", "to try several values, use raftsim compare FILE --matrix PATH=A,B",
@@ -69,9 +74,11 @@ static const struct guess guesses[] = {
      "\"node\"",
      NULL},
     {GUESS_ACTION, "rolling-restart rolling-upgrade roll",
-     "to restart one node after another, write \"do\": \"stop\", \"node\": \"each:node\", "
-     "\"every\": \"10s\", \"for\": \"3s\"",
+     "to restart one node after another, write \"do\": \"stop\", \"node\": \"each:node\" (or "
+     "\"each:broker\"), with times such as \"every\": \"10s\", \"for\": \"3s\"",
      NULL},
+    {GUESS_ACTION, "power-loss power-failure power-cut power-outage",
+     "write \"do\": \"crash\", \"power\": true", NULL},
     {GUESS_ACTION, "clock-skew skew",
      "write \"do\": \"clock-jump\" with \"by\": \"500ms\" to shift a clock, or \"do\": "
      "\"clock-drift\" with \"ppm\": 100000 to make it run 10 % fast",
@@ -81,6 +88,10 @@ static const struct guess guesses[] = {
      "last",
      "a role is resolved when the action starts, so give the earlier fault \"id\": \"x\" and "
      "write \"same-as:x\" here; if this item only ends that fault, a \"for\" there can replace it",
+     NULL},
+    {GUESS_NODE, "brokers all-brokers",
+     "for one broker after another, write \"each:broker\" with \"every\"; for all at once, list "
+     "their names",
      NULL},
     {GUESS_NODE, "broker any-broker random-broker partition-leader topic-leader",
      "name a broker, such as \"n1\", or the leader of a partition, as in "

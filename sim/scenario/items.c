@@ -440,7 +440,7 @@ static bool check_each(const struct reader *reader, const cJSON *value, const st
     if (node && !is_usable(reader, value, "node"))
         return false;
     if (!item->turns)
-        return item->chaos || !every ||
+        return item->chaos || !every || item->action == &unknown_action ||
                refuse_key(reader, every,
                           "\"every\" requires a target such as \"each:node\"; to repeat an "
                           "action, move it to \"chaos\", a top-level list like \"timeline\" whose "

@@ -179,6 +179,8 @@ static void correct_end(struct reader *reader, const cJSON *item, cJSON *end)
 static bool may_take_turns(const struct reader *reader, const cJSON *item)
 {
     const cJSON *node = member_meaning(item, "node");
+    if (!*reader->action->name) /* An unknown action, such as "rolling-restart", may take turns. */
+        return true;
     if (cJSON_IsArray(node))
         node = node->child;
     if (cJSON_IsString(node))

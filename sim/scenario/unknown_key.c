@@ -209,6 +209,9 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
         moved = other;
     else if ((meant = nearest))
         text_add(&rest, "%s", suggest_hint(&suggestion).text);
+    else if (reader->action && !keys->options && action_find(key))
+        text_add(&rest, "; this is an action, so it needs an item of its own with \"do\": \"%s\"",
+                 key);
     else
         append_valid_keys(&rest, reader, keys);
     if (!meant && !moved)

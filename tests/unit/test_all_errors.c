@@ -333,6 +333,29 @@ TEST(for_is_suggested_only_for_the_end_of_a_fault_that_lasts)
                   "'at'?|'for': '2s'");
 }
 
+TEST(a_guessed_feature_is_sent_to_its_spelling)
+{
+    expect_errors(AT_4S("'do': 'isolate', 'node': 'n1', 'direction': 'in'"), "'do': 'cut'");
+    expect_errors(AT_4S("'do': 'restart', 'node': 'n1', 'wipe': true"), "own with 'do': 'wipe'");
+    expect_errors(AT_4S("'do': 'power-loss', 'node': 'all'"), "'do': 'crash', 'power': true");
+    expect_errors(AT_4S("'do': 'stop', 'node': 'brokers'"), "'each:broker'");
+    expect_errors(THREE_NODES "'network': {'inter_zone_latency': '9ms'}",
+                  "'links': [{'from': 'zone:east', 'to': 'zone:west', 'both': true");
+}
+
+TEST(a_rolling_restart_is_not_sent_to_chaos)
+{
+    expect_errors(AT_4S("'do': 'rolling-restart', 'interval': '5s'"), "'each:node'|'every'?");
+    expect_errors(AT_4S("'do': 'rolling-restart', 'node': 'brokers', 'interval': '5s'"),
+                  "'each:node'|'each:broker'|'every'?");
+}
+
+TEST(a_drift_in_percent_is_converted_to_ppm)
+{
+    expect_errors(AT_4S("'do': 'clock-drift', 'node': 'n1', 'ppm': '20%'"), "write 200000\n");
+    expect_errors(THREE_NODES "'clock': {'n1': {'drift_ppm': '-0.5 %'}}", "write -5000\n");
+}
+
 TEST(suppressed_errors_count_towards_the_error_limit)
 {
     struct text items = {0}, keys = {0};
