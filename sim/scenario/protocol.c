@@ -2,6 +2,7 @@
  * scenario needs nothing that KRaft lacks, and otherwise the ordinary Raft core. Then finds the
  * options that the chosen flavor ignores. */
 #include <stdio.h>
+#include <string.h>
 
 #include "sim/backends/ability.h"
 #include "sim/backends/backend.h"
@@ -44,7 +45,8 @@ static void check_options_for_kraft(struct scenario *scenario, const struct opti
         if (options.raft.protocol == RAFT_ORDINARY)
             note_lack(scenario, "support for mixed protocols");
         if (key && !*scenario->kraft_lacks)
-            snprintf(scenario->kraft_lacks, sizeof scenario->kraft_lacks, "\"%s\" option", key);
+            snprintf(scenario->kraft_lacks, sizeof scenario->kraft_lacks, "\"%s\" option%s", key,
+                     strcmp(key, "check_quorum") == 0 ? " (it has \"quorum_timeout\")" : "");
         if (options.raft.election_min != options.raft.election_max)
             note_lack(scenario, "random \"election_timeout\" (its fetch timeout is fixed)");
         if (options.raft.candidate_max == 0)

@@ -21,6 +21,7 @@ while read -r setting lacked; do
         says_like "This scenario runs on the standard Raft core because KRaft has no $lacked"
 done <<'END'
 cluster.raft.sticky=true "sticky"
+cluster.raft.check_quorum=true "check_quorum" option \(it has "quorum_timeout"\)
 cluster.raft.election_timeout=["2s","3s"] random "election_timeout"
 cluster.overrides={"n1":{"preset":"paper"}} support for mixed protocols
 timeline=[{"at":"5s","do":"drop","kinds":"append"}] appends or heartbeats
