@@ -179,13 +179,27 @@ bool means_duration(const cJSON *value)
     return text && *text >= '0' && *text <= '9';
 }
 
+/* Refuses a number without a unit if its key named one, so that the hint has the same unit. */
+static bool check_unit_of_key(const struct reader *reader, const cJSON *value)
+{
+    for (const cJSON *outer = value; outer && json_number(value);
+         outer = json_parent(reader->json, outer)) {
+        const char *unit = reader->json->marks[outer->valueint].unit;
+        if (*unit)
+            return refuse_value(reader, value, "missing unit: write \"%.40s%s\"",
+                                json_number(value), unit);
+    }
+    return true;
+}
+
 bool bind_duration(struct reader *reader, const cJSON *value, uint64_t *member)
 {
     struct error error;
     const char *text = duration_text(value);
     if (!text)
         return refuse_kind(reader, value, FIELD_DURATION);
-    return duration_read(text, member, &error) || refuse_value(reader, value, "%s", error.text);
+    return check_unit_of_key(reader, value) &&
+           (duration_read(text, member, &error) || refuse_value(reader, value, "%s", error.text));
 }
 
 /* For a refusal of a value that would do as a number: "5" instead of 5. */
@@ -235,6 +249,20 @@ bool bind_seed(struct reader *reader, const cJSON *value, void *member)
                       "a whole number below 2^53, or 4 to 64 hexadecimal digits in quotes");
 }
 
+/* Refuses a percentage under a key that takes parts per million. */
+static bool check_ppm(const struct reader *reader, const struct field *field, const cJSON *value)
+{
+    const char *text = cJSON_IsString(value) ? value->valuestring : "", *end;
+    bool negative = *text == '-';
+    struct decimal percent;
+    uint64_t ppm;
+    if (!strstr(field->name, "ppm") || !is_percent(text + negative) ||
+        !decimal_parse(text + negative, &end, &percent) || !decimal_units(&percent, 10000, &ppm))
+        return true;
+    return refuse_value(reader, value, "expected parts per million, got %s; write %s%llu",
+                        json_shown(value).text, negative ? "-" : "", (unsigned long long)ppm);
+}
+
 static bool bind_integer(struct reader *reader, const struct field *field, const cJSON *value,
                          int64_t *member)
 {
@@ -254,8 +282,8 @@ static bool bind_signed_duration(struct reader *reader, const cJSON *value, int6
     const char *text = duration_text(value);
     if (!text)
         return refuse_kind(reader, value, FIELD_SIGNED_DURATION);
-    return signed_duration_read(text, member, &error) ||
-           refuse_value(reader, value, "%s", error.text);
+    return check_unit_of_key(reader, value) && (signed_duration_read(text, member, &error) ||
+                                                refuse_value(reader, value, "%s", error.text));
 }
 
 /* The text of a number, or of a percentage, which stands in quotes; else NULL. */
@@ -367,7 +395,7 @@ bool bind_value(struct reader *reader, const struct field *field, const cJSON *v
     case FIELD_COUNT:
         return bind_count(reader, field, value, member);
     case FIELD_INTEGER:
-        return bind_integer(reader, field, value, member);
+        return check_ppm(reader, field, value) && bind_integer(reader, field, value, member);
     case FIELD_DURATION:
         return bind_duration(reader, value, member);
     case FIELD_SIGNED_DURATION:

@@ -22,6 +22,10 @@ static const struct guess guesses[] = {
      NULL},
     {GUESS_KEY, "between link pair",
      "a link is written as \"from\": \"n1\", \"to\": \"n2\", \"both\": true", NULL},
+    {GUESS_KEY, "direction inbound outbound",
+     "to drop messages in one direction, write \"do\": \"cut\" and name the node in \"to\" (for "
+     "what it receives) or in \"from\" (for what it sends), without \"node\"",
+     NULL},
     {GUESS_KEY, "repeat repeats times repetitions",
      "to repeat an action, put it in \"chaos\" with times such as \"from\": \"5s\", \"every\": "
      "\"10s\", \"until\": \"40s\", which acts at 15s, 25s and 35s",
@@ -30,8 +34,9 @@ static const struct guess guesses[] = {
      "zones are declared in \"cluster\", as in \"zones\": {\"east\": [\"n1\", \"n2\"]}, and used "
      "as in \"node\": \"zone:east\"",
      NULL},
-    {GUESS_KEY, "intra-zone inter-zone cross-zone",
-     "set this in network.links, as in [{\"from\": \"zone:east\", \"to\": \"zone:west\", \"both\": "
+    {GUESS_KEY, "intra-zone inter-zone cross-zone inter-zone-latency cross-zone-latency",
+     "set this in \"network\" for each pair of zones, as in \"links\": [{\"from\": \"zone:east\", "
+     "\"to\": \"zone:west\", \"both\": "
      "true, \"latency\": \"30ms\"}]",
      NULL},
     {GUESS_KEY, "vary matrix", "to try several values, use raftsim compare FILE --matrix PATH=A,B",
@@ -44,17 +49,21 @@ static const struct guess guesses[] = {
      "Kafka needs \"preset\": \"kafka\" in cluster.raft, and at the top level \"topics\": "
      "[{\"name\": \"orders\", \"partitions\": 6}]",
      NULL},
+    {GUESS_OUTER_KEY, "timeout",
+     "the length of the run is the top-level \"duration\", Raft's timeout is "
+     "cluster.raft.election_timeout, and a Kafka broker's session timeout is elector.timeout",
+     NULL},
     {GUESS_ACTION, "restart start start-node revive up bring-up bring-back boot power-on uncrash",
-     "to start a node that is down, write \"do\": \"restart\" with its \"node\", or give the crash "
-     "a \"for\"",
+     "to start a node that is down, write \"do\": \"restart\" with its \"node\", or remove this "
+     "item and give the crash a \"for\"; \"restart\" also kills and restarts a running node",
      "restart"},
     {GUESS_ACTION, "resume unpause continue unfreeze thaw wake sigcont",
-     "to resume a paused node, write \"do\": \"resume\" with its \"node\", or give the pause a "
-     "\"for\"",
+     "to resume a paused node, write \"do\": \"resume\" with its \"node\", or remove this "
+     "item and give the pause a \"for\"",
      "resume"},
     {GUESS_ACTION, "reconnect rejoin unisolate connect unblock unpartition",
-     "to reconnect a node, write \"do\": \"reconnect\" with its \"node\", or give the fault a "
-     "\"for\"",
+     "to reconnect a node, write \"do\": \"reconnect\" with its \"node\", or remove this "
+     "item and give the fault a \"for\"",
      "reconnect"},
     {GUESS_ACTION, "heal recover restore repair fix",
      "write \"do\": \"restart\" with the \"node\" if it is down, \"resume\" if it is paused, or "
@@ -65,9 +74,11 @@ static const struct guess guesses[] = {
      "\"node\"",
      NULL},
     {GUESS_ACTION, "rolling-restart rolling-upgrade roll",
-     "to restart one node after another, write \"do\": \"stop\", \"node\": \"each:node\", "
-     "\"every\": \"10s\", \"for\": \"3s\"",
+     "to restart one node after another, write \"do\": \"stop\", \"node\": \"each:node\" (or "
+     "\"each:broker\"), with times such as \"every\": \"10s\", \"for\": \"3s\"",
      NULL},
+    {GUESS_ACTION, "power-loss power-failure power-cut power-outage",
+     "write \"do\": \"crash\", \"power\": true", NULL},
     {GUESS_ACTION, "clock-skew skew",
      "write \"do\": \"clock-jump\" with \"by\": \"500ms\" to shift a clock, or \"do\": "
      "\"clock-drift\" with \"ppm\": 100000 to make it run 10 % fast",
@@ -75,8 +86,12 @@ static const struct guess guesses[] = {
     {GUESS_NODE,
      "old-leader previous-leader former-leader crashed crashed-node paused isolated previous same "
      "last",
-     "a role is resolved when the action starts, so give the earlier fault a \"for\", or give it "
-     "\"id\": \"x\" and write \"same-as:x\" here",
+     "a role is resolved when the action starts, so give the earlier fault \"id\": \"x\" and "
+     "write \"same-as:x\" here; if this item only ends that fault, a \"for\" there can replace it",
+     NULL},
+    {GUESS_NODE, "brokers all-brokers",
+     "for one broker after another, write \"each:broker\" with \"every\"; for all at once, list "
+     "their names",
      NULL},
     {GUESS_NODE, "broker any-broker random-broker partition-leader topic-leader",
      "name a broker, such as \"n1\", or the leader of a partition, as in "

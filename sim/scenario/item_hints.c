@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/node_hints.h"
@@ -90,13 +91,18 @@ static const char *string_of(const cJSON *value)
     return cJSON_IsString(value) ? value->valuestring : "";
 }
 
-/* Is it one group of nodes, as opposed to the sides of a partition? */
+/* Is it one group of nodes, as opposed to the sides of a partition? Several "groups" and
+ * several zones are sides. */
 static bool is_one_group(const cJSON *value)
 {
     if (!cJSON_IsArray(value))
         return cJSON_IsString(value) || json_number(value);
+    bool several = value->child && value->child->next;
+    if (several && is_word_of(value->string, "groups"))
+        return false;
     for (const cJSON *node = value->child; node; node = node->next)
-        if (cJSON_IsArray(node) || is_word_of(string_of(node), "others rest followers majority"))
+        if (cJSON_IsArray(node) || is_word_of(string_of(node), "others rest followers majority") ||
+            (several && starts_with(string_of(node), ZONE_PREFIX)))
             return false;
     return true;
 }
@@ -122,6 +128,13 @@ static bool acts_on_links_only(const struct action *action)
     return takes(action, "both") && !takes(action, "node");
 }
 
+/* Does the value name the node that gives up leadership, as opposed to its successor? */
+static bool is_source_of_transfer(const struct action *action, const cJSON *value)
+{
+    return action_does(action, EFFECT(TRANSFERS)) &&
+           is_word_of(string_of(value), "leader controller");
+}
+
 /* Appends the keys that aim the action at these nodes. Returns the key that takes them. */
 static const char *add_targets(struct text *hint, const struct action *action, const cJSON *nodes)
 {
@@ -131,9 +144,12 @@ static const char *add_targets(struct text *hint, const struct action *action, c
                                                        : "topic";
     bool links = action && acts_on_links_only(action);
     bool pair = links && cJSON_IsArray(nodes) && cJSON_GetArraySize(nodes) == 2;
-    if (pair)
+    if (pair) {
         add_member(hint, "from", nodes->child);
-    add_member(hint, key, pair ? nodes->child->next : nodes);
+        add_member(hint, key, nodes->child->next);
+        text_add(hint, ", \"both\": true for the link between them, or, for all their links");
+    }
+    add_member(hint, key, nodes);
     text_add(hint, "%s", links ? ", \"both\": true" : "");
     return key;
 }
@@ -143,6 +159,12 @@ static cJSON *target_of(const cJSON *item)
 {
     cJSON *target = member_meaning(item, "node");
     return target ? target : member_among(item, "group groups minority");
+}
+
+/* Is the target a number of nodes, as in "nodes": 2? */
+static bool is_node_count(const cJSON *target)
+{
+    return json_number(target) && is_word_of(target->string, "nodes targets");
 }
 
 /* ---- what was meant ---- */
@@ -167,9 +189,7 @@ static struct intent intent_of(const char *word, const cJSON *target)
     struct intent intent = {.guess = guess_find(GUESS_ACTION, word), .suggestion.word = word};
     const char *repair = intent.guess ? intent.guess->repair : NULL;
     bool everything = !target || is_word_of(string_of(target), "all network cluster");
-    if (repair && strcmp(word, repair) == 0 && target) {
-        intend(&intent, repair);
-    } else if (repair && everything) {
+    if (everything && intent.guess == guess_find(GUESS_ACTION, "heal")) {
         intent.guess = NULL;
         intend(&intent, "heal");
     } else if (repair) {
@@ -214,8 +234,8 @@ static void add_role_warning(struct text *hint, const cJSON *item, const struct 
     else if (intent->action && intent->action->ends_by && !member_meaning(item, "for") &&
              is_repaired_later(item, role))
         text_add(hint,
-                 "; the later \"%s\" will be another node, so end this fault with \"for\", or add "
-                 "\"id\": \"x\" and write \"same-as:x\" there",
+                 "; the later \"%s\" will be another node, so remove that item and end this "
+                 "fault with \"for\", or add \"id\": \"x\" and write \"same-as:x\" there",
                  role);
 }
 
@@ -276,19 +296,31 @@ static cJSON *find_action_key(const cJSON *item)
 }
 
 /* Returns the parameter that an amount was meant for, as "add" in "delay": "200ms". */
-static const char *amount_key(const struct action *action)
+static const char *amount_key(const struct action *action, const cJSON *amount)
 {
+    if (json_number(amount) && takes(action, "count"))
+        return "count";
     for (const struct field *field = action->fields; field && field->name; field++)
         if (field->required && field->kind != FIELD_TARGETS)
             return field->name;
     return takes(action, "add") ? "add" : "for";
 }
 
+/* Is this number under an action's name an amount, as in "delay": 200? It may be a node only if the
+ * action needs one and the item names none. */
+static bool is_bare_amount(const cJSON *item, const cJSON *key)
+{
+    const struct action *action = intent_of(key->string, key).action;
+    if (!json_number(key))
+        return false;
+    return strchr(json_number(key), '.') || target_of(item) ||
+           (action && (takes(action, "probability") || takes(action, "count")));
+}
+
 /* Turns {"crash": "leader"} into {"do": "crash", "node": "leader"}. */
 static const struct action *refuse_action_key(struct reader *reader, const cJSON *item, cJSON *key)
 {
-    bool object = cJSON_IsObject(key),
-         amount = is_amount(key) || (json_number(key) && strchr(json_number(key), '.'));
+    bool object = cJSON_IsObject(key), amount = is_amount(key) || is_bare_amount(item, key);
     bool names = !amount && (cJSON_IsString(key) || cJSON_IsArray(key) || json_number(key));
     const cJSON *target = names ? key : target_of(object ? key : item);
     const struct intent intent = intent_of(key->string, target);
@@ -301,8 +333,11 @@ static const struct action *refuse_action_key(struct reader *reader, const cJSON
     } else {
         text_add(&hint, "; write \"do\": \"%s\"", action->name);
         if (amount)
-            add_member(&hint, parameter = amount_key(action), key);
-        else if (names && !action_does(action, EFFECT(HEALS)))
+            add_member(&hint, parameter = amount_key(action, key), key);
+        else if (is_source_of_transfer(action, key)) {
+            text_add(&hint, "%s", json_member(item, "to") ? "" : ", \"to\": \"follower\"");
+            parameter = "to";
+        } else if (names && !action_does(action, EFFECT(HEALS)))
             parameter = add_targets(&hint, action, key);
         else if (object && key->child)
             text_add(&hint, ", and move the keys inside it into the item");
@@ -333,7 +368,7 @@ static const struct action *correct_sides(struct reader *reader, const cJSON *it
         refuse_key(reader, group,
                    "unknown key %s; to cut these nodes off from the rest, write \"do\": \"%s\"%s",
                    text_shown(group->string).text, action->name, text_of(&hint));
-        if (strcmp(group->string, "node") != 0)
+        if (strcmp(group->string, "node") != 0 && !is_node_count(group))
             rename_member(reader, item, group, "node");
     } else if (is_one_group(link) && !is_amount(link)) {
         refuse_key(reader, link,
@@ -387,7 +422,7 @@ static void correct_heal_target(struct reader *reader, const cJSON *item, cJSON 
     text_close(&hint);
 }
 
-/* Handles "node": "follower", "count": 2. */
+/* Handles "node": "follower", "count": 2, and "nodes": 2. */
 static void correct_count(struct reader *reader, const cJSON *item, const cJSON *target,
                           cJSON *count)
 {
@@ -438,14 +473,15 @@ void correct_targets(struct reader *reader, const cJSON *item)
     if (target && acts_on_links_only(action) && (!from || is_amount(from)) &&
         !json_member(item, "to"))
         correct_link_target(reader, item, target);
+    else if (node && is_node_count(target))
+        correct_count(reader, item, NULL, target);
     else if (target && node && !node->required && action_does(action, EFFECT(HEALS)) &&
              !json_member(item, "node"))
         correct_heal_target(reader, item, target);
-    else if (target && !node && action_does(action, EFFECT(TRANSFERS)) &&
-             is_word_of(string_of(target), "leader"))
+    else if (target && !node && is_source_of_transfer(action, target))
         correct_source(reader, item, target);
-    else if (target && node && *action->name && !takes(action, "topic") &&
-             json_member(item, "topic"))
+    else if (is_word_of(string_of(target), "leader partition-leader topic-leader") && node &&
+             *action->name && !takes(action, "topic") && json_member(item, "topic"))
         correct_partition_leader(reader, item, json_member(item, "topic"));
     else if (count && node && !takes(action, count->string) && !member_meaning(item, "every"))
         correct_count(reader, item, target, count);

@@ -1,6 +1,7 @@
 /* Refuses unknown keys with a hint. If the hint names the key that was meant, it is also applied to
  * the parsed JSON. So the errors that the user would meet after following it are reported at once,
  * and the correct key is not reported as missing. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -116,8 +117,8 @@ static bool is_lower(char c)
 }
 
 /* Copies a key with gaps between its words, and without the unit that it may end in: "latency_ms"
- * and "latencyMs" both become "latency". */
-static void copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
+ * and "latencyMs" both become "latency". Returns that unit as a duration spells it, or "". */
+static const char *copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
 {
     size_t size = 0;
     for (; *key && size < SUGGEST_MAX; key++) {
@@ -127,15 +128,28 @@ static void copy_plain_key(const char *key, char word[SUGGEST_MAX + 2])
     }
     word[size] = '\0';
     char *gap = strrchr(word, '_');
-    if (gap && gap != word && is_word_of(gap + 1, "us ms millis s sec secs seconds"))
-        *gap = '\0';
+    if (!gap || gap == word || !is_word_of(gap + 1, "us ms millis s sec secs seconds"))
+        return "";
+    *gap = '\0';
+    return is_word_of(gap + 1, "us") ? "us" : is_word_of(gap + 1, "ms millis") ? "ms" : "s";
+}
+
+static bool are_outer_keys(const struct keys *keys)
+{
+    return keys->tables[0] == scenario_fields || keys->tables[0] == cluster_fields;
+}
+
+static const struct guess *guess_for_key(const struct keys *keys, const char *word)
+{
+    const struct guess *guess = are_outer_keys(keys) ? guess_find(GUESS_OUTER_KEY, word) : NULL;
+    return guess ? guess : guess_find(GUESS_KEY, word);
 }
 
 /* Returns the key of another part that a key at the top level or in "cluster" evidently stands for,
  * or NULL. Users mix up the keys of these levels most. */
 static const char *guess_key_elsewhere(const struct keys *keys, struct suggestion *suggestion)
 {
-    if (keys->tables[0] != scenario_fields && keys->tables[0] != cluster_fields)
+    if (!are_outer_keys(keys))
         return NULL;
     suggest_keys_of_parts(suggestion);
     return suggestion->is_synonym || suggest_is_spelling(suggestion) ? suggest_nearest(suggestion)
@@ -156,8 +170,9 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
 {
     char word[SUGGEST_MAX + 2];
     const char *key = value->string;
-    copy_plain_key(key, word);
-    const struct guess *guess = guess_find(GUESS_KEY, word);
+    struct json_mark *mark = &reader->json->marks[value->valueint];
+    snprintf(mark->unit, sizeof mark->unit, "%s", copy_plain_key(key, word));
+    const struct guess *guess = guess_for_key(keys, word);
     struct suggestion suggestion = {.word = word}, anywhere = suggestion;
     struct text rest = {0};
     suggest_keys(object, keys, &suggestion);
@@ -194,6 +209,9 @@ static bool report_and_fix_unknown_key(struct reader *reader, const cJSON *objec
         moved = other;
     else if ((meant = nearest))
         text_add(&rest, "%s", suggest_hint(&suggestion).text);
+    else if (reader->action && !keys->options && action_find(key))
+        text_add(&rest, "; this is an action, so it needs an item of its own with \"do\": \"%s\"",
+                 key);
     else
         append_valid_keys(&rest, reader, keys);
     if (!meant && !moved)

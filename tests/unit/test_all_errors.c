@@ -246,9 +246,114 @@ TEST(a_repetition_gets_the_times_of_its_chaos_item)
 {
 #define THRICE "'do': 'wipe', 'node': 'n1', 'times': 3, "
     expect_errors(AT_4S(THRICE "'every': '3s'"), "'from': '1s', 'every': '3s', 'until': '13s'");
-    expect_errors(AT_4S(THRICE "'every': '5s'"), "in 'timeline' with only 'at': '4s'");
+    expect_errors(AT_4S(THRICE "'every': '5s'"), "in 'timeline' with 'at': '4s' in place of");
     expect_errors(AT_4S(THRICE "'every': '9s'"), "'every': '9s' as its only");
     expect_errors(THREE_NODES "'chaos': [{" THRICE "'every': '2s'}]", "'until': '8s'");
+}
+
+TEST(several_groups_or_zones_are_the_sides_of_a_partition)
+{
+    expect_errors(AT_4S("'do': 'partition', 'groups': ['n1', 'n2']"), "'sides'?");
+    expect_errors("'cluster': {'nodes': 3, 'zones': ['a', 'b']}, "
+                  "'timeline': [{'at': '4s', 'partition': ['zone:a', 'zone:b']}]",
+                  "'do': 'partition', 'sides': ['zone:a', 'zone:b']\n");
+}
+
+TEST(a_hint_to_end_a_fault_with_for_says_to_remove_the_repair)
+{
+    expect_errors(AT_4S("'kill': 'leader'}, {'at': '6s', 'do': 'restart', 'node': 'leader'"),
+                  "remove that item and end this fault with 'for'");
+    expect_errors(AT_4S("'do': 'revive', 'node': 'n1'"), "remove this item and give the crash");
+}
+
+TEST(a_repetition_hint_keeps_the_earlier_end_and_says_what_to_remove)
+{
+    expect_errors(AT_4S(THRICE "'every': '3s', 'until': '8s'"),
+                  "'until': '8s' as its only times, and remove 'times'");
+    expect_errors(AT_4S("'do': 'pause', 'node': 'n1', 'every': '5s', 'for': '1s'"),
+                  "only times besides 'for'");
+}
+
+TEST(times_that_chaos_cannot_express_stay_in_the_timeline)
+{
+#define CUT_TWICE "'do': 'cut', 'from': 'n1', 'to': 'n2', 'count': 2, "
+    expect_errors(AT_4S(CUT_TWICE "'every': '3s'"), "for each time, the first with 'at': '4s'");
+    expect_errors(AT_4S(CUT_TWICE "'every': '4s'"), "list, with 'every': '4s', 'until': '12s' as");
+    expect_errors(AT_4S("'do': 'wipe', 'node': 'n1', 'every': '5s', 'count': 1"),
+                  "only once, so put it in 'timeline' with 'at': '4s'");
+}
+
+TEST(a_count_or_an_amount_is_not_taken_for_a_node)
+{
+    expect_errors(AT_4S("'do': 'crash', 'nodes': 2"), "['random', 'random']");
+    expect_errors(AT_4S("'do': 'partition', 'nodes': 2"), "'isolate'|['random', 'random']");
+    expect_errors(AT_4S("'delay': 200"), "'do': 'delay', 'add'|'200ms'");
+    expect_errors(AT_4S("'loss': 10"), "'do': 'loss', 'probability'|from 0 to 1");
+    expect_errors(AT_4S("'propose': 10"), "'do': 'propose', 'count'");
+    expect_errors(AT_4S("'pause': 2, 'node': 'n1'"), "'do': 'pause', 'for'|'2s'");
+}
+
+TEST(a_unit_in_a_key_is_the_unit_suggested_for_its_value)
+{
+    expect_errors(THREE_NODES "'network': {'latency_us': 500}", "'latency'?|write '500us'\n");
+    expect_errors(RAFT("'election_timeout_secs': [1, 2]"), "'election_timeout'?|'1s'\n|'2s'\n");
+    expect_errors(AT_4S("'do': 'clock-jump', 'node': 'n1', 'byMs': -5"), "'by'?|'-5ms'\n");
+}
+
+TEST(a_repair_of_one_kind_of_fault_is_not_sent_to_heal)
+{
+    expect_errors(AT_4S("'do': 'unpause'"), "'do': 'resume'");
+    expect_errors(AT_4S("'do': 'rejoin'"), "'do': 'reconnect'");
+    expect_errors(AT_4S("'do': 'start', 'node': 'all'"), "'restart' also kills");
+    expect_errors(AT_4S("'restart': true"), "missing key 'node'|'do': 'restart'");
+}
+
+TEST(a_hint_does_not_guess_another_target)
+{
+    expect_errors(AT_4S("'transfer': 'leader'"), "'do': 'transfer', 'to': 'follower'\n");
+    expect_errors(AT_4S("'transfer': 'leader', 'to': 'n2'"), "'do': 'transfer'\n");
+    expect_errors(AT_4S("'do': 'crash', 'node': 'follower', 'topic': 'o'"), "expected one of");
+}
+
+TEST(a_key_with_several_meanings_gets_all_of_them)
+{
+    expect_errors(AT_4S("'do': 'delay', 'node': ['n1', 'n2'], 'add': '100ms'"),
+                  "between them, or, for all their links, 'to': ['n1', 'n2'], 'both': true");
+    expect_errors(THREE_NODES "'timeout': '30s'", "'duration', Raft");
+}
+
+TEST(for_is_suggested_only_for_the_end_of_a_fault_that_lasts)
+{
+    expect_errors(AT_4S("'do': 'restart', 'node': 'n1', 'until': '6s'"),
+                  "'crash' or 'stop' with 'for': '2s'");
+    expect_errors(AT_4S("'do': 'campaign', 'node': 'n1', 'until': '6s'"), "expected one of");
+    expect_errors(AT_4S("'do': 'disk-slow', 'node': 'n1', 'to': '5s'"), "'fsync' is required");
+    expect_errors(AT_4S("'do': 'clock-jump', 'node': 'n1', 'to': '5s'"), "'by' is required");
+    expect_errors(WITH_ENTRY("'from': '4s', 'to': '6s', 'do': 'pause', 'node': 'n1'"),
+                  "'at'?|'for': '2s'");
+}
+
+TEST(a_guessed_feature_is_sent_to_its_spelling)
+{
+    expect_errors(AT_4S("'do': 'isolate', 'node': 'n1', 'direction': 'in'"), "'do': 'cut'");
+    expect_errors(AT_4S("'do': 'restart', 'node': 'n1', 'wipe': true"), "own with 'do': 'wipe'");
+    expect_errors(AT_4S("'do': 'power-loss', 'node': 'all'"), "'do': 'crash', 'power': true");
+    expect_errors(AT_4S("'do': 'stop', 'node': 'brokers'"), "'each:broker'");
+    expect_errors(THREE_NODES "'network': {'inter_zone_latency': '9ms'}",
+                  "'links': [{'from': 'zone:east', 'to': 'zone:west', 'both': true");
+}
+
+TEST(a_rolling_restart_is_not_sent_to_chaos)
+{
+    expect_errors(AT_4S("'do': 'rolling-restart', 'interval': '5s'"), "'each:node'|'every'?");
+    expect_errors(AT_4S("'do': 'rolling-restart', 'node': 'brokers', 'interval': '5s'"),
+                  "'each:node'|'each:broker'|'every'?");
+}
+
+TEST(a_drift_in_percent_is_converted_to_ppm)
+{
+    expect_errors(AT_4S("'do': 'clock-drift', 'node': 'n1', 'ppm': '20%'"), "write 200000\n");
+    expect_errors(THREE_NODES "'clock': {'n1': {'drift_ppm': '-0.5 %'}}", "write -5000\n");
 }
 
 TEST(suppressed_errors_count_towards_the_error_limit)
