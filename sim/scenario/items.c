@@ -59,10 +59,10 @@ const struct field timeline_fields[] = {
      AT(optional),
      .help = "allows the action to find no target or to change nothing, which is otherwise "
              "reported; default: false"},
-    {.name = "retry",
+    {.name = "wait_for_leader",
      .kind = FIELD_BOOL,
-     AT(retry),
-     .help = "if the action finds no target, such as a leader, tries again after each election "
+     AT(waits_for_leader),
+     .help = "if there is no leader when the action is due, looks again after each election "
              "timeout; default: false"},
     {.name = "planned",
      .kind = FIELD_BOOL,

@@ -125,7 +125,7 @@ struct item {
     void *params;            /* action->params_size bytes */
     struct targets *subject; /* first targets of params, for texts; may be NULL */
     bool chaos, optional;
-    bool retry;                  /* without a target, it is tried again later */
+    bool waits_for_leader;
     bool planned, planned_given; /* it was somebody's step, and no accident */
     bool at_given, for_given;
     struct distribution at, after, length; /* length: `for` */

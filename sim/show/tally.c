@@ -134,18 +134,6 @@ static void summarise_leaders(const struct pool *pool, bool raft, struct result_
                     process_end_label(ways_leader_process_can_end(pool->columns->scenario, !raft)));
 }
 
-/* Marks client.wait_ms as a lower bound if the clients send commands without expecting replies, and
- * the metric is less than half of the longest outage. For such clients the metric covers only
- * commands that reach a running node, so it can miss most of an outage. */
-static void mark_waits_as_lower_bounds(const struct scenario *scenario, struct results *results)
-{
-    for (uint32_t i = 0; !scenario->any_calls && !results->topics && i < results->raft.cause_count;
-         i++)
-        if (2 * results->waits.longest.ms < results->raft.failover[i].times.longest.ms)
-            results->waits.p50.at_least = results->waits.longest.at_least =
-                results->waits.count > 0;
-}
-
 /* ---- counts ---- */
 
 static double *values_of(const struct pool *pool, const char *name)
@@ -337,7 +325,6 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
     if (results.only_cold_starts)
         results.raft.convergence = results.cold_starts;
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
-    mark_waits_as_lower_bounds(scenario, &results);
     return results;
 }
 

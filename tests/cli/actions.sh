@@ -48,6 +48,8 @@ check "  but it does if the other was chosen by its role" "$(entry 5 crash '"lea
 run_timeline "$(entry 5 crash '["n1", "n2", "n3"]'), $(entry 20 restart '["n1", "n2", "n3"]')" >/dev/null
 "$program" explain "$folder/case.json" >"$folder/out"
 tells "explain blames the crash, and not the restart that ends it" "Cause: the crash of n1"
+run_timeline "$(entry 3 crash '"leader"'), $(entry 8 restart '"all"')" >/dev/null
+expect "  and tries its fixes on a restart of down and running nodes" 0 "$program" explain "$folder/case.json" --jobs 1
 check "a client without a timeout waits while all nodes are down" "$(entry 5 crash '"all"' '"for": "10s"')" \
     '.exit_status == 1 and .metrics["client.wait_ms"] > 10000' --objective 'client.wait_ms<=5s'
 three="$(entry 5 pause '"n2"'), $(entry 5 isolate '"n2"'), $(entry 5 crash '"n3"')"
@@ -96,12 +98,12 @@ check "  which hits two different ones" "$(entry 5 crash '["follower", "follower
 check "a crash before the node's start keeps it down" "$(entry 0 crash '"n3"')" "$quiet and .actions[0].changed"
 check "a power loss changes a node that has only crashed" "$(entry 5 crash '"n2"'), $(entry 7 crash '"n2"' '"power": true')" "$quiet"
 
-check "with retry, a crash of the leader waits until there is one" \
-    "$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"' '"retry": true')" \
+check "with wait_for_leader, a crash of the leader waits until there is one" \
+    "$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"' '"wait_for_leader": true')" \
     '.actions[1] | .at_ms > 6000 and .nodes == [.leader]'
 check "  and without, the run is undecided and names it" "$(entry 5 crash '"leader"'), $(entry 5.1 crash '"leader"')" \
-    '.exit_status == 6 and (.why | contains("retry"))'
-check "  and if none comes, the fault never fired" "$(entry 5 crash '"all"'), $(entry 6 crash '"leader"' '"retry": true')" \
+    '.exit_status == 6 and (.why | contains("wait_for_leader"))'
+check "  and if none comes, the fault never fired" "$(entry 5 crash '"all"'), $(entry 6 crash '"leader"' '"wait_for_leader": true')" \
     'any(.harms[]; .name == "fault-not-fired")'
 
 # ---- partitions that leave nodes out ----

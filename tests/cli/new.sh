@@ -71,7 +71,7 @@ refused "an unknown fault" "did you mean \"partition\"" new --fault partiton
 holds "in every starter, an added fault lasts as long as it says, and the run lasts its duration" \
     python3 -B tests/drawn/starter_laws.py "$program" "$folder" 1
 generate_scenario --preset etcd-3.6 --nodes 3
-holds "a crash starter is short" test "$(wc -l <"$folder/new.json")" -le 15
+holds "a crash starter is short" test "$(wc -l <"$folder/new.json")" -le 16
 expect "a second crash that leaves no quorum fails" 1 "$program" sweep "$folder/new.json" --runs 50 --format json \
     --set duration=30s --set 'timeline[0].for=25s' --set 'timeline[1]={"at":"5s","do":"crash","node":"leader","for":"20s"}'
 holds "  because the cluster does not survive it" jq -e '.harms[] | select(.name == "not-survived") | .runs >= 45' "$folder/out"
@@ -79,6 +79,9 @@ expect "a share of time is that of the whole duration" 0 "$program" run "$folder
     --set duration=10m --objective 'leaderless_share<=1%'
 expect "the crash waits for a leader if the timeouts are much longer" 0 "$program" sweep "$folder/new.json" --runs 50 \
     --set election-timeout=5000 --set 'objectives={}'
+"$program" new --preset etcd-3.6 --nodes 3 --fault rejoin | "$program" run - --format json >"$folder/out" \
+    --set 'cluster.raft.election_timeout=["10s", "20s"]' --set cluster.raft.heartbeat=100ms
+holds "  as does a fault on a follower" jq -e '.actions[0].leader != null' "$folder/out"
 expect "the objectives are near enough to notice a much longer timeout" 1 "$program" sweep "$folder/new.json" --runs 100 \
     --set election-timeout=3500
 

@@ -48,7 +48,7 @@ tells "the settings are the cluster's, not those of an override" "(election 150-
 plan away '{"duration": "8s", "cluster": {"nodes": 3}, "clients": [{"propose": {"every": "100ms"}}],
   "timeline": [{"at": "2s", "do": "crash", "node": "all", "for": "4s"}]}'
 "$program" run "$folder/away.json" >"$folder/out"
-tells "a wait that was not seen while all nodes were down is a lower bound" "clients waited at least"
+holds "a client waits while all nodes are down" says_like "clients waited up to 4\.[0-9]+ s"
 
 # ---- every printed result is also a metric, however the run ends ----
 

@@ -107,7 +107,7 @@ holds "a plan without a description is named after its file" said "^unnamed: [0-
 holds "a picture that reaches the run's end has no room beside it" grep -qE '^ +0 .* 10 s$' "$folder/out"
 expect "late answers are not called lost ones" 6 "$program" run "$folder/unnamed.json" --format golden
 holds "but late" grep -q 'too few answered in time' "$folder/out"
-expect "a node may start later" 0 "$program" run scenarios/add-node.json
+expect "a node may start later" 0 "$program" run -v scenarios/add-node.json
 holds "until then the picture says so" sh -c "said() { grep -qF -- \"\$1\" '$folder/out'; }
     said '- not started' && said 'n4    ----------'"
 

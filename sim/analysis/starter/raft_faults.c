@@ -11,8 +11,6 @@
  * 2 s without a quorum, or over 5 s with a stuck leader, so a shorter fault would hide it. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
 #define FAULT_MIN_NS (8 * NS_PER_S)
-/* With longer timeouts than the starter's own, there may be no leader yet when the fault is due. */
-#define RETRY ", \"retry\": true"
 
 /* Adds a writing client. It gets a timeout, which makes it wait for replies as a real client
  * does, and as the client of `raftsim live` does. */
@@ -33,10 +31,12 @@ static void add_client_and_begin_timeline(struct fault_plan *plan)
     plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
 }
 
-/* Begins the fault's timeline entry, at a random instant after the first election. */
+/* Begins the fault's timeline entry, at a random instant after the first election. The entry
+ * waits for a leader, in case the user tries much longer timeouts. */
 static void begin_fault_entry(struct fault_plan *plan)
 {
     plan_begin_timeline_entry(&plan->keys, plan->timing.elected_ns, plan->timing.phase_ns);
+    text_add(&plan->keys, "\"wait_for_leader\": true,\n     ");
 }
 
 static void begin_fault_plan(struct fault_plan *plan)
@@ -60,7 +60,7 @@ static void plan_crash(struct fault_plan *plan)
     uint64_t for_ns = max_u64(plan->timing.failover_ns, CRASH_MIN_NS);
     text_add(&plan->description, "the leader crashes at a random instant");
     begin_fault_plan(plan);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"leader\"" RETRY ", \"for\": \"%s\"}",
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"}",
              duration_write(for_ns).text);
     end_timeline(plan, for_ns, for_ns);
     plan->seeds = SEEDS_WITH_FAILOVER;
@@ -118,15 +118,14 @@ static void plan_fault(struct fault_plan *plan, enum fault_reach reach, const ch
 static void plan_network_partition(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
-               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]" RETRY);
+               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
     plan->seeds = SEEDS_WITH_FAILOVER;
 }
 
 static void plan_one_way_cut(struct fault_plan *plan)
 {
-    plan_fault(
-        plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
-        "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true" RETRY);
+    plan_fault(plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
+               "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
 }
 
 static void plan_follower_rejoin(struct fault_plan *plan)
@@ -138,19 +137,19 @@ static void plan_follower_rejoin(struct fault_plan *plan)
 static void plan_power_loss(struct fault_plan *plan)
 {
     plan_fault(plan, CUTS_LINKS, "the leader loses power, which resets no connection",
-               "\"do\": \"crash\", \"node\": \"leader\"" RETRY ", \"power\": true");
+               "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
 }
 
 static void plan_pause(struct fault_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "the leader's process freezes, and then resumes",
-               "\"do\": \"pause\", \"node\": \"leader\"" RETRY);
+               "\"do\": \"pause\", \"node\": \"leader\"");
 }
 
 static void plan_hung_disk(struct fault_plan *plan)
 {
     plan_fault(plan, KEEPS_LINKS, "the leader's disk writes hang for a while",
-               "\"do\": \"disk-stall\", \"node\": \"leader\"" RETRY);
+               "\"do\": \"disk-stall\", \"node\": \"leader\"");
 }
 
 static void plan_packet_loss(struct fault_plan *plan)
@@ -167,8 +166,8 @@ static void plan_slow_disk(struct fault_plan *plan)
     int sync_ms = plan->given->setup.options.host.applies_between_writes ? 40 : 200;
     text_add(&plan->description, "each sync of the leader takes %d ms for a while", sync_ms);
     begin_fault_plan(plan);
-    text_add(&plan->keys,
-             "\"do\": \"disk-slow\", \"node\": \"leader\"" RETRY ", \"fsync\": \"%dms\"", sync_ms);
+    text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
+             sync_ms);
     allow_client_timeouts(plan, 1);
     finish_fault_plan(plan, KEEPS_LINKS);
     plan->seeds = SEEDS_WITHOUT_FAILOVER;
@@ -191,8 +190,7 @@ static void plan_zone_failure(struct fault_plan *plan)
                  "\", \"optional\": true},\n",
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
     begin_fault_entry(plan);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true%s", zone,
-             named ? "" : RETRY);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     /* Allow clients to wait longer: a client may time out once at each other node of the failed
      * zone. */
     allow_client_timeouts(plan, 1 + (plan->timing.voters - 1) / given->zones.count);

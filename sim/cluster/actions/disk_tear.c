@@ -14,7 +14,7 @@ static bool begin(struct world *world, struct deed *deed)
     for (uint32_t id = raft_set_next(&deed->nodes, 0); id; id = raft_set_next(&deed->nodes, id)) {
         struct node *node = &world->nodes[id];
         if (!node->state.disk.tear)
-            node->tears_by = deed->number;
+            node->tears_by = deed->number + 1;
         node->state.disk.tear = true;
     }
     return true;

@@ -48,7 +48,7 @@ static enum no_effect first_reason(const struct world *world, const struct deed 
     return reason;
 }
 
-static void review(const struct world *world, struct deed *deed)
+void effect_review(const struct world *world, struct deed *deed)
 {
     if (deed->no_effect && deed->no_effect != NO_EFFECT_ZERO_SIZE && deed->action->acts &&
         deed->action->acts(world, deed))
@@ -60,14 +60,18 @@ void effect_begin(struct world *world, struct deed *deed)
     const struct scenario *scenario = world->state.scenario;
     deed->no_effect =
         has_zero_size(scenario, deed) ? NO_EFFECT_ZERO_SIZE : first_reason(world, deed);
-    review(world, deed);
+    effect_review(world, deed);
+    if (deed->no_effect && deed->action->acts && deed->planned_end_ns > world->state.now_ns &&
+        deed->planned_end_ns < NS_MAX)
+        queue_push(&world->queue, deed->planned_end_ns - 1,
+                   (struct event){.kind = EVENT_LAST_LOOK, .number = deed->number});
 }
 
-void effect_review(struct world *world)
+void effect_review_all(struct world *world)
 {
     for (uint32_t i = 0; i < world->active_count; i++)
         if (active_at(world, i)->planned_end_ns > world->state.now_ns) /* or it is about to end */
-            review(world, active_at(world, i));
+            effect_review(world, active_at(world, i));
 }
 
 void effect_on_node(struct world *world, uint32_t id, uint64_t effects)
@@ -87,10 +91,10 @@ void effect_on_crash(struct world *world, uint32_t id)
     if (!world->nodes[id].state.disk.count && !world->state.scenario->client_count)
         return;
     const struct node *node = &world->nodes[id];
-    if (node->state.disk.lose)
-        took_effect(&world->state.deeds[node->loses_by]);
-    if (node->state.disk.tear)
-        took_effect(&world->state.deeds[node->tears_by]);
+    if (node->state.disk.lose && node->loses_by)
+        took_effect(&world->state.deeds[node->loses_by - 1]);
+    if (node->state.disk.tear && node->tears_by)
+        took_effect(&world->state.deeds[node->tears_by - 1]);
 }
 
 void effect_on_message(struct deed *fault, const struct raft_message *message,
@@ -147,7 +151,8 @@ static struct raft_set peers_cut_only_by(const struct world *world, const struct
         const struct deed *earlier = active_at(world, i);
         if (set_empty(&peers))
             break;
-        if (!action_is_lasting_fault(earlier->action) || !deed_is_cut(earlier))
+        if (!action_is_lasting_fault(earlier->action) || !deed_is_cut(earlier) ||
+            action_does(earlier->action, EFFECT(FLAPS_LINKS)))
             continue;
         const struct raft_set cut = deed_peers(earlier, from);
         set_remove_all(&peers, &cut);

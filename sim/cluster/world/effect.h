@@ -11,8 +11,11 @@
 
 /* Sets the reason of an action that is about to begin, unless it acts at once. */
 void effect_begin(struct world *world, struct deed *deed);
-/* Asks the active actions again whether they act. Call it after a node's start or a fault's end. */
-void effect_review(struct world *world);
+/* Asks the action again whether it acts. The earlier faults that hide it can only end, so it is
+ * enough to ask just before its end, a repair or the end of the run, and whenever a node starts or
+ * stops. */
+void effect_review(const struct world *world, struct deed *deed);
+void effect_review_all(struct world *world);
 
 static inline void took_effect(struct deed *deed)
 {

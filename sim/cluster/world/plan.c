@@ -128,22 +128,22 @@ static void begin_item(struct world *world, uint32_t index)
     if (!item->action->begin(world, deed)) {
         must(!deed->running);
         world->state.deed_count--;
-        if (item->retry && !item->turns) {
-            world->item_turns[index]--;
-            schedule(world, index, add_ns(world->state.now_ns, world->state.shortest_timeout_ns));
-        } else {
-            miss(world, index);
-        }
+        miss(world, index);
         return;
     }
     must(deed->running);
     world->state.events++;
     deed->running = item->action->ends_by != NULL;
-    if (deed->repaired)
-        effect_review(world);
     if (item->for_given)
         queue_push(&world->queue, deed->planned_end_ns,
                    (struct event){.kind = EVENT_END, .number = deed->number});
+}
+
+/* An item with turns waits only before the first. */
+static bool waits_for_leader(const struct world *world, uint32_t index)
+{
+    return world->state.scenario->items[index].waits_for_leader && !world->item_turns[index] &&
+           !cluster_leader(&world->state);
 }
 
 void plan_event(struct world *world, const struct event *event)
@@ -152,6 +152,10 @@ void plan_event(struct world *world, const struct event *event)
         uint32_t index = (uint32_t)event->number;
         if (world->extended && !is_heal(world, index))
             return;
+        if (waits_for_leader(world, index)) {
+            schedule(world, index, add_ns(world->state.now_ns, world->state.shortest_timeout_ns));
+            return;
+        }
         begin_item(world, index);
         /* The turn's end is already queued, so it precedes a next turn at the same instant. */
         if (world->item_turns[index] < world->state.scenario->items[index].turns)
@@ -162,12 +166,15 @@ void plan_event(struct world *world, const struct event *event)
     struct deed *deed = &world->state.deeds[event->number];
     if (!deed->running)
         return;
+    if (event->kind == EVENT_LAST_LOOK) {
+        effect_review(world, deed);
+        return;
+    }
     world->state.events++;
     if (event->kind == EVENT_END)
         deed_end(world, deed->number);
     else
         deed->action->wake(world, deed);
-    effect_review(world);
 }
 
 /* True at the record that is the count-th of those that the condition means. */

@@ -135,7 +135,7 @@ static void start(struct world *world, struct node *node)
                                       .node = node->state.id,
                                       .term = node->state.term,
                                       .detail = (uint8_t)how});
-    effect_review(world);
+    effect_review_all(world);
     node_review_held(world, node);
     node->awaits_start = node->state.holds > 0;
     if (world->state.brokers)
@@ -180,6 +180,7 @@ static void let_up_after(struct world *world, const struct node *node, uint64_t 
 
 static void stop(struct world *world, struct node *node, enum crash_how how)
 {
+    effect_review_all(world);
     node->state.running = node->state.leaves = node->awaits_start = false;
     node->downs += node->stops;
     node->stops = 0;

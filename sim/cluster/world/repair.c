@@ -101,6 +101,7 @@ static void free_links_between_nodes(struct world *world, struct deed *repair, u
 
 void repair_nodes(struct world *world, struct deed *repair, uint64_t spared)
 {
+    effect_review_all(world);
     free_links_between_nodes(world, repair, spared);
     for (struct deed *fault = NULL; (fault = next_fault(world, repair, spared, fault));) {
         struct raft_set left = fault->nodes;
@@ -120,6 +121,7 @@ void repair_nodes(struct world *world, struct deed *repair, uint64_t spared)
 
 void repair_links_of_nodes(struct world *world, struct deed *repair)
 {
+    effect_review_all(world);
     for (struct deed *fault = NULL; (fault = next_fault(world, repair, 0, fault));) {
         const struct deed before = *fault;
         struct raft_set freed = repair->nodes;

@@ -9,6 +9,7 @@
 #include "sim/cluster/world/client.h"
 #include "sim/cluster/world/database.h"
 #include "sim/cluster/world/disk.h"
+#include "sim/cluster/world/effect.h"
 #include "sim/cluster/world/host.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
@@ -180,6 +181,7 @@ static inline void happen(struct world *world, struct event *event, struct momen
     case EVENT_BEGIN:
     case EVENT_END:
     case EVENT_DEED:
+    case EVENT_LAST_LOOK:
         plan_event(world, event);
         break;
     case EVENT_CLIENT:
@@ -260,8 +262,10 @@ static enum run_end over(const struct world *world)
 
 void world_end(struct world *world)
 {
-    if (!world->ended)
-        world_emit(world, (struct record){.kind = RECORD_END});
+    if (world->ended)
+        return;
+    effect_review_all(world);
+    world_emit(world, (struct record){.kind = RECORD_END});
     world->ended = true;
 }
 

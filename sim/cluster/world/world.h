@@ -120,11 +120,11 @@ struct node {
     uint64_t parts_ns;                         /* it got SIGTERM, and hands over from then on */
     uint64_t stops_by_ns;                      /* it stops then in any case */
     uint32_t exits;                            /* processes that have ended; counted over TCP */
-    uint32_t loses_by, tears_by;               /* the deeds that set state.disk.lose and .tear */
-    uint32_t unpowered;                        /* reasons why its machine has no power */
-    uint64_t held_own_ns;                      /* its own clock when it was held */
-    bool timed;                                /* a timer is wanted */
-    uint64_t deadline_ns;                      /* when, by the time that its Raft sees */
+    uint32_t loses_by, tears_by; /* 1 + the deeds that set state.disk.lose and .tear */
+    uint32_t unpowered;          /* reasons why its machine has no power */
+    uint64_t held_own_ns;        /* its own clock when it was held */
+    bool timed;                  /* a timer is wanted */
+    uint64_t deadline_ns;        /* when, by the time that its Raft sees */
     bool armed_any;              /* an entry of this node is in the queue and is the live one */
     struct moment wanted, armed; /* when the timer is due; which queue entry is the live one */
     uint64_t steps;              /* of a slow node */

@@ -338,9 +338,10 @@ static bool is_undecided(struct run *run)
     const struct cluster_state *cluster = run->cluster;
     if (run->end == RUN_MISSED_TARGET) {
         const struct item *item = &run->scenario->items[cluster->missed_item - 1];
-        snprintf(run->why, sizeof run->why,
-                 "%s (%s at %s) matched no target; to wait for one, add \"retry\": true",
-                 item->place.path, item->action->name, short_at(cluster->now_ns).text);
+        bool could_wait = !cluster_leader(cluster) && !item->turns;
+        snprintf(run->why, sizeof run->why, "%s (%s at %s) matched no target%s", item->place.path,
+                 item->action->name, short_at(cluster->now_ns).text,
+                 could_wait ? "; there was no leader, so try \"wait_for_leader\": true" : "");
         return true;
     }
     if (run->end != RUN_LIMIT)

@@ -187,7 +187,7 @@ static void plan_reruns_and_run_baseline(struct search *search, struct goal goal
         goal,
         run->seed,
         .jobs = (uint32_t)search->explain->options->jobs,
-        .explained = run->cluster,
+        .explained = search->explain->cluster,
         .event_limit = max_u64(run->cluster->events * EVENTS_TIMES, search->budget / 10)};
     bool broken = trials->goal.harm == HARM_safety;
     uint64_t events = run->cluster->events + 1;
