@@ -74,7 +74,8 @@ holds "a limit on successful requests is amber after a failover" query '.light =
 
 # ---- a stuck partition leader that is killed ----
 
-killed=(run "$kafka" --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "b1"}, {"at": "15100ms", "do": "crash", "node": "b1"}]')
+killed=(run "$kafka" --set 'timeline=[{"at": "15s", "do": "disk-stall", "node": "b1", "optional": true},
+    {"at": "15100ms", "do": "crash", "node": "b1"}]')
 holds "it was stuck only until the crash" query '.metrics["partition.longest_stuck_ms"] == 100 and .harms == []' "${killed[@]}"
 holds "a limit on another cause is not green" query '.light == "amber"' "${killed[@]}" --objective 'partition[crash].total_ms<=1s'
 holds "after 40 s, the cluster did not survive the fault" query '[.harms[].name] == ["not-survived"]' \

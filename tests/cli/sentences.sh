@@ -2,7 +2,7 @@
 . tests/cli/lib/claims.sh
 
 # At most this many sentences may match no check. Lower the number when you add checks.
-max_unchecked=216
+max_unchecked=211
 holds "the sentences about random runs are true, and no more than $max_unchecked of them are unchecked" \
     python3 -B tests/sentences/check.py "$program" "$folder" 1 45 "$max_unchecked"
 

@@ -160,7 +160,10 @@ ENDINGS = {"crashed": "crash", "lost power": "crash", "was shut down": "stop", "
 
 
 def was_taken_down_by(ctx, node, how, begin, end):
-    """Returns whether the action that `how` describes hit the node between `begin` and `end`."""
+    """Returns whether the action that `how` describes hit the node between `begin` and `end`. A shutdown takes time,
+    so its action may be as old as the process."""
+    if how == "was shut down":
+        begin = max((one["at_ns"] for one in ctx.facts.find("started", 0, begin - 1, node=node)), default=0)
     return any(node in fault.nodes and fault.entry.get("power", False) == (how == "lost power")
                for fault in ctx.facts.faults_between(begin, end, ENDINGS[how]))
 
@@ -725,6 +728,12 @@ def fault_affected_link(ctx, node, leader, line):
     leader, in either direction, by the time of the campaign."""
     fault = fault_on_line(ctx, line)
     return node == ctx.node and fault.begin <= ctx.campaign["at_ns"] and {(node, leader), (leader, node)} & fault.links
+
+
+@checks_sentence("^It began its campaign at {t}, and so far has votes from")
+def campaign_began_then(ctx, at):
+    """Checks that the paragraph's node began a campaign at the time `at`."""
+    return ctx.facts.find("campaign", *at, node=ctx.label)
 
 
 @checks_sentence("^The campaign began {d} after the leader was lost")
