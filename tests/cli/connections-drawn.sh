@@ -49,8 +49,8 @@ holds "in place of the first one's" [ "$(trace_hash_as_nomad)" != "$(trace_hash_
 
 # ---- tune ----
 
-# Runs a short `tune` on etcd.json, without its clients and objectives. Arguments: flags.
-run_tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'objectives={}' "$@"; }
+# Runs a short `tune` on etcd.json, without its clients and objectives, and with time for long timeouts. Arguments: flags.
+run_tune() { "$program" tune "$folder/etcd.json" --runs 5 --budget 10ms --set 'clients=[]' --set 'objectives={}' --set duration=2m "$@"; }
 expect "some timeout suits a loss of 5 % of the messages" 0 run_tune --set network.loss=0.05 --set network.transport=messages
 expect "a loss of 5 % of the packets" 0 run_tune --set network.loss=0.05 --format json
 holds "needs a timeout of many seconds" json_file_satisfies "$folder/out" "
