@@ -196,12 +196,12 @@ void correct_times(struct reader *reader, const cJSON *item, bool chaos)
     }
     cJSON *every = member_meaning(item, "every"), *end = end_member(reader, item);
     uint64_t ns;
+    /* Without a time in "from", "to" may be a new value, as in "disk-slow" to "500ms". */
+    if (!end && time_of(json_member(item, "from"), &ns) &&
+        time_of(stray_member(reader, item, "to"), &ns))
+        end = stray_member(reader, item, "to");
     if (every && !may_take_turns(reader, item))
         correct_repetition_in_timeline(reader, item, every);
     else if (end && !every)
-        correct_end(reader, item, end);
-    /* Without a time in "from", "to" may be a new value, as in "disk-slow" to "500ms". */
-    else if (!every && time_of(json_member(item, "from"), &ns) &&
-             time_of(end = stray_member(reader, item, "to"), &ns))
         correct_end(reader, item, end);
 }

@@ -54,5 +54,5 @@ tells "on which checks count too" "Found after seeds were added: failover_ms"
 holds "a limit far away is green" jq -e '.light == "green"' "$folder/out"
 if at_full_speed; then
     holds "gates pass equivalent starters and stop slower ones, with or without pauses" \
-        python3 -B tests/drawn/gate_rates.py "$program" "$folder" 1 2 100
+        python3 -B tests/drawn/gate_rates.py "$program" "$folder" 6 7 100
 fi

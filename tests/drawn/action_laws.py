@@ -77,7 +77,7 @@ def repair_cases(chance):
 
 def main(program, folder, first, last):
     folder.mkdir(parents=True, exist_ok=True)
-    counts = Counter()
+    counts: Counter[str] = Counter()
     for seed in range(first, last + 1):
         chance = random.Random(seed)
         plan = random_cluster(chance, seed)

@@ -55,8 +55,11 @@ static uint64_t failed_rounds_to_allow(const struct cluster_spec *given)
     double trip = (double)given->zones.longest_ns;
     double chance = trip / (2 * trip + (double)(timeout.max_ns - timeout.min_ns + 1));
     uint64_t rounds = 2;
-    for (double all_fail = chance * chance * chance; all_fail > 1e-5; all_fail *= chance)
+    double all_fail = chance * chance * chance;
+    while (all_fail > 1e-5) {
+        all_fail *= chance;
         rounds++;
+    }
     return rounds;
 }
 

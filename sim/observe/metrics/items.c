@@ -107,9 +107,11 @@ enum item_effect judge_item_effect(const struct action_outcomes *all,
     const struct item *entry = &cluster->scenario->items[index];
     const struct deed *first = &cluster->deeds[all->items[index].first - 1];
     const struct fault_query query = {.item = index + 1};
-    for (const struct deed *one = first; one; one = fault_next(cluster, &query, one))
+    const struct deed *one = first;
+    do {
         if (action_changed(cluster, one) != CHANGED_NOTHING)
             return ITEM_FINE;
+    } while ((one = fault_next(cluster, &query, one)));
     if (entry->optional || (entry->for_given && distribution_high(&entry->length) == 0))
         return ITEM_FINE;
     enum no_effect_kind kind = no_effect_info(first->no_effect)->kind;
