@@ -175,6 +175,7 @@ function overviewImage(scene) {
 /* Draws the strip that shows the whole run, and highlights the part that is in view. */
 function drawOverview(scene) {
   const {overview, run, ink, size} = scene, {facts} = run, g = overview.getContext('2d');
+  if (!overview.width) return; /* The playground has hidden the picture. It is drawn again when it is shown. */
   const x = time => time / facts.end * size.width;
   g.drawImage(overviewImage(scene), 0, 0, size.width, 46);
   const a = x(Math.max(0, scene.from)), b = x(Math.min(facts.end, scene.to));
