@@ -7,11 +7,13 @@
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/judge/observer.h"
 #include "sim/observe/measure/measure.h"
+#include "sim/scenario/behaviour.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/find.h"
 #include "sim/scenario/folder.h"
 #include "sim/scenario/settings.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/show/evidence.h"
 
 static cJSON *new_row(const char *name, const char *help)
 {
@@ -247,6 +249,20 @@ static void add_hosts(cJSON *row, const char *preset)
         cJSON_Delete(lines);
 }
 
+/* "durability: the log is synced unless ..." */
+static void add_checked_defaults(cJSON *row, const char *preset)
+{
+    struct text lines = {0};
+    for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++) {
+        const char *source = preset_source_of_default(preset, behaviour);
+        if (source)
+            text_add(&lines, "%s: %s\n", behaviour_name(behaviour), source);
+    }
+    if (lines.count)
+        add_lines(row, "defaults_checked", text_of(&lines));
+    text_close(&lines);
+}
+
 /* "cluster.startup = ..." */
 static void add_times(cJSON *row, const char *preset)
 {
@@ -286,16 +302,14 @@ static cJSON *preset_row(size_t index)
     for (size_t i = 0; i < preset_alias_count(); i++)
         if (strcmp(preset_alias_at(i)->preset, preset->name) == 0)
             add(row, "alias", preset_alias_at(i)->name);
-    add(row, "approximation", preset->approximation);
+    preset_evidence_add_json(row, preset);
     cJSON_AddItemToObject(row, "settings", cJSON_Parse(preset->settings));
     add_lines(row, "its_own_options", preset->names);
     add_hosts(row, preset->name);
+    add_checked_defaults(row, preset->name);
     add_times(row, preset->name);
     add(row, "source", preset->source);
     add_checked(row, preset->name);
-    add(row, "measured_against", preset->measured);
-    if (preset->stand_in)
-        cJSON_AddTrueToObject(row, "measured_on_stand_in");
     const struct connection_style *style = connection_style_of(preset->name);
     add(row, "connections", style->name);
     add(row, "over_tcp", style->help);

@@ -671,6 +671,9 @@ void options_apply(struct node_options *options, const struct option_changes *ch
         if (!option->target.apply &&
             option->target.offset == offsetof(struct node_options, host.skip_first_ticks))
             options->host.skip_is_explicit = i >= changes->preset_count;
+        size_t index = (size_t)(option - options_table);
+        if (i >= changes->preset_count)
+            options->host.explicit_options[index / 64] |= UINT64_C(1) << index % 64;
     }
 }
 

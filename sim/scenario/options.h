@@ -81,7 +81,13 @@ struct host_options {
     bool applies_between_writes; /* a leader applies nothing while it writes its log */
     uint64_t batch_interval_ns;  /* between the commits of its database; 0: it has none */
     bool restore_blocks; /* a follower acknowledges a snapshot only when it has restored it */
+    uint64_t explicit_options[2]; /* those that the scenario set, not its preset; a bit per index */
 };
+
+static inline bool option_is_explicit(const struct host_options *host, size_t index)
+{
+    return host->explicit_options[index / 64] >> index % 64 & 1;
+}
 
 /* All that the options of one node say. {0} with nothing applied has no timers yet. */
 struct node_options {

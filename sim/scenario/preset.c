@@ -42,11 +42,7 @@ static const struct preset_times times[] = {
 #include "sim/scenario/systems/systems.def"
 };
 
-/* What decides how long real outages last, but is not simulated. The pages of a run print it.
- * Smaller differences belong in the preset's `approximation`. */
-static const struct gap {
-    const char *systems, *sentence;
-} gaps[] = {
+static const struct preset_gap gaps[] = {
 #define GAP(...) {.systems = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
@@ -147,10 +143,9 @@ const struct preset_times *preset_times_of(const char *preset)
     return &none;
 }
 
-const char *preset_gap(const char *preset)
+const struct preset_gap *preset_gap_of(const char *preset)
 {
-    const struct gap *gap = preset_row_in(gaps, preset, INHERITS_BEHAVIOUR);
-    return gap ? gap->sentence : NULL;
+    return preset ? preset_row_in(gaps, preset, INHERITS_BEHAVIOUR) : NULL;
 }
 
 const char *preset_group_unit(const char *preset)

@@ -33,6 +33,14 @@ struct preset_times {
     const char *measured; /* on what */
 };
 
+/* What decides how long real outages last, but is not simulated. Smaller differences belong in the
+ * preset's `approximation`. */
+struct preset_gap {
+    const char *systems;
+    const char *sentence;          /* every command prints it as a note */
+    const char *why_waits_unknown; /* a phrase, if clients' waits cannot be judged; or NULL */
+};
+
 /* A name that moves on to the newest version. */
 struct preset_alias {
     const char *preset, *name;
@@ -46,8 +54,8 @@ const struct preset_alias *preset_alias_at(size_t index);
 const struct preset_host *preset_host_next(const char *preset, const struct preset_host *previous);
 /* Never NULL; `preset` may be. */
 const struct preset_times *preset_times_of(const char *preset);
-/* A sentence on what the preset leaves out although it decides real outages; NULL: none. */
-const char *preset_gap(const char *preset);
+/* Returns NULL if the preset has no GAP row. `preset` may be NULL. */
+const struct preset_gap *preset_gap_of(const char *preset);
 /* What has a Raft group of its own in this system, such as "region"; NULL: the system has one
  * group. `preset` may be NULL. */
 const char *preset_group_unit(const char *preset);

@@ -1,9 +1,11 @@
 #include "sim/show/notes.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/html.h"
 #include "sim/cluster/sets.h"
+#include "sim/scenario/behaviour.h"
 #include "sim/scenario/preset.h"
 
 /* Adds the first few names, such as "n1, n2". Returns the number of nodes. */
@@ -138,6 +140,46 @@ static void describe_multi_raft_caveat(const struct scenario *scenario, struct t
         text_add(text, "These results are for one %s; the last of many recovers later.", unit);
 }
 
+static void describe_preset_gap(const struct scenario *scenario, struct text *text)
+{
+    const struct preset_gap *gap = preset_gap_of(scenario->preset);
+    if (gap)
+        text_add(text, "%s", gap->sentence);
+}
+
+/* Warns if a fault's outcome depends on a behaviour that neither the preset nor the scenario sets.
+ */
+static void describe_unknown_behaviours(const struct scenario *scenario, struct text *text)
+{
+    for (enum behaviour behaviour = 0; behaviour < BEHAVIOURS; behaviour++) {
+        const char *why = scenario_depends_on(scenario, behaviour)
+                              ? scenario_why_unknown(scenario, behaviour)
+                              : NULL;
+        if (why && text->count)
+            text_add(text, " Also, %s.", why);
+        else if (why)
+            text_add(text, "The real system may behave differently: %s.", why);
+    }
+}
+
+/* Returns true if the scenario has a rolling restart of brokers that start instantly. */
+static bool has_instant_rolling_restart(const struct scenario *scenario)
+{
+    uint32_t restarts = 0;
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        restarts += !scenario->items[i].chaos && scenario->items[i].for_given &&
+                    action_does(scenario->items[i].action, EFFECT(SHUTS_DOWN));
+    return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
+}
+
+static void describe_instant_startup(const struct scenario *scenario, struct text *text)
+{
+    if (has_instant_rolling_restart(scenario))
+        text_add(text, "Brokers start instantly in this scenario. Real brokers take seconds, and a "
+                       "rolling restart that does not wait for them stalls producers. Set "
+                       "cluster.startup to simulate that.");
+}
+
 static void describe_sample_columns(const struct scenario *scenario, struct text *text)
 {
     for (uint32_t i = 0; i < scenario->measurement_count; i++) {
@@ -183,16 +225,27 @@ static const struct note {
     {"zone-holds-quorum", warn_if_quorum_needs_one_zone},
     {"topics-not-of-system", describe_unsupported_topics},
     {"not-in-flavor", describe_what_flavor_lacks},
+    {"behaviour-not-known", describe_unknown_behaviours},
+    {"not-simulated", describe_preset_gap},
+    {"instant-startup", describe_instant_startup},
     {"one-group", describe_multi_raft_caveat},
     {"sample-column", describe_sample_columns},
     {"samples-left-out", describe_sample_file_warnings},
     {"rules-accepted", describe_accepted_rules}, /* stays last: see scenario_has_notes */
 };
 
-/* Returns the note's colour: a warning, except for two notes that are only informative. */
+/* Returns true if the note says how the simulation differs from the real system. */
+static bool is_about_model(const struct note *note)
+{
+    return note->write == describe_unknown_behaviours || note->write == describe_preset_gap ||
+           note->write == describe_instant_startup;
+}
+
+/* Returns the note's colour: a warning, except for notes that are only informative. */
 static enum paint note_colour(const struct note *note)
 {
-    return note->write == describe_sample_columns || note->write == describe_multi_raft_caveat
+    return note->write == describe_sample_columns || note->write == describe_multi_raft_caveat ||
+                   note->write == describe_preset_gap
                ? PAINT_NONE
                : PAINT_WARN;
 }
@@ -233,31 +286,59 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
     }
 }
 
+/* Prints one note of several scenarios, given its text for each, and empties the texts. A study
+ * has many rows, so it merges even texts that differ, unless they describe different systems. */
+static void print_merged(const struct note *note, struct text *texts,
+                         const struct short_text *names, uint32_t count, struct doc *doc)
+{
+    bool merges_all = count > 2 && !is_about_model(note);
+    for (uint32_t first = 0; first < count; first++) {
+        if (!texts[first].count)
+            continue;
+        const char *message = text_of(&texts[first]);
+        struct text others = {0};
+        uint32_t equal = 1;
+        for (uint32_t i = first + 1; i < count; i++) {
+            bool is_equal = strcmp(message, text_of(&texts[i])) == 0;
+            if (!is_equal && !(merges_all && texts[i].count))
+                continue;
+            equal += is_equal;
+            text_add(&others, "%s%s", others.count ? ", " : "", names[i].text);
+            text_clear(&texts[i]);
+        }
+        struct text *paragraph = doc_paragraph(doc, "", 4);
+        if (equal == count)
+            text_add(paragraph, "Note: %s", message);
+        else
+            text_add(paragraph, "Note on %s: %s", names[first].text, message);
+        if (equal < count && others.count)
+            text_add(paragraph, " A similar note applies to %s.", text_of(&others));
+        doc_paint(doc, note_colour(note));
+        text_close(&others);
+        text_clear(&texts[first]);
+    }
+}
+
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc)
 {
-    struct text text = {0};
+    struct text *texts = allocate(count, sizeof *texts);
     for (const struct note *note = notes; note < notes + countof(notes); note++) {
-        struct text *paragraph = NULL;
-        uint32_t others = 0;
-        for (uint32_t i = 0; i < count; i++) {
-            text_clear(&text);
-            note->write(scenarios[i], &text);
-            if (!text.count)
-                continue;
-            if (paragraph) {
-                text_add(paragraph, "%s %s", others++ ? "," : " A similar note applies to",
-                         names[i].text);
-                continue;
-            }
-            paragraph = doc_paragraph(doc, "", 4);
-            text_add(paragraph, "Note on %s: %s", names[i].text, text_of(&text));
-            doc_paint(doc, note_colour(note));
-        }
-        if (others)
-            text_add(paragraph, ".");
+        for (uint32_t i = 0; i < count; i++)
+            note->write(scenarios[i], &texts[i]);
+        print_merged(note, texts, names, count, doc);
     }
-    text_close(&text);
+    for (uint32_t i = 0; i < count; i++)
+        text_close(&texts[i]);
+    free(texts);
+}
+
+void notes_describe_model(const struct scenario *scenario, struct text *text)
+{
+    struct text message = {0};
+    for (const struct note *note = NULL; (note = next_note(scenario, note, &message));)
+        if (is_about_model(note))
+            text_add(text, "%s%s", text->count ? " " : "", text_of(&message));
 }
 
 void note_add_json(cJSON *object, const char *name, const char *text)

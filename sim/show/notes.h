@@ -1,5 +1,6 @@
-/* Notes say that a scenario is probably not what its author meant. They change no verdict. Every
- * command prints them directly below its verdict, and lists them in its JSON. */
+/* Notes say that a scenario is probably not what its author meant, or that the real system may
+ * behave differently. They change no verdict. Every command prints them directly below its verdict,
+ * and lists them in its JSON. */
 #ifndef SIM_SHOW_NOTES_H
 #define SIM_SHOW_NOTES_H
 
@@ -16,6 +17,8 @@ void notes_print(const struct scenario *scenario, const char *whose, struct doc 
  * once. `names` has a name for each scenario. */
 void notes_print_all(const struct scenario *const *scenarios, const struct short_text *names,
                      uint32_t count, struct doc *doc);
+/* Appends the texts of the notes on how the simulation differs from the real system. */
+void notes_describe_model(const struct scenario *scenario, struct text *text);
 /* Adds the list "notes", of {name, text}. It is empty if `scenario` is NULL. */
 void notes_add_json(cJSON *object, const struct scenario *scenario);
 /* Appends one note to the list "notes", and creates the list if needed. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/system_settings.h"
+#include "sim/show/notes.h"
 
 /* Returns true if the user's settings file mentions `needed`, a setting without which the real
  * system does not start. Only the name is looked for: its value was checked when the file was
@@ -64,44 +65,8 @@ void warn_if_system_would_not_start(const struct scenario *scenario, struct text
             return;
 }
 
-/* Returns true if the scenario has a rolling restart of brokers that start instantly. */
-static bool has_instant_rolling_restart(const struct scenario *scenario)
+void describe_system_caveat(const struct scenario *scenario, struct text *text)
 {
-    uint32_t restarts = 0;
-    for (uint32_t i = 0; i < scenario->item_count; i++)
-        restarts += !scenario->items[i].chaos && scenario->items[i].for_given &&
-                    action_does(scenario->items[i].action, EFFECT(SHUTS_DOWN));
-    return restarts > 1 && scenario->layout.topic_count && !distribution_high(&scenario->startup);
-}
-
-/* Appends the sentence, after a space if `text` has grown beyond the length `before`. */
-static void add_sentence(struct text *text, size_t before, const char *sentence)
-{
-    text_add(text, "%s%s", text->count > before ? " " : "", sentence);
-}
-
-/* Appends warnings about what the preset does not simulate, and about rolling restarts of brokers
- * that start instantly. `before` is the length of `text` before any warning was added. */
-static void add_model_limitations(const struct scenario *scenario, size_t before, struct text *text)
-{
-    const char *gap = scenario->preset ? preset_gap(scenario->preset) : NULL;
-    if (gap)
-        add_sentence(text, before, gap);
-    if (has_instant_rolling_restart(scenario))
-        add_sentence(text, before,
-                     "Brokers start instantly in this scenario. Real brokers take seconds, and a "
-                     "rolling restart that does not wait for them stalls producers. Set "
-                     "cluster.startup to simulate that.");
-}
-
-void warn_of_unsimulated_behaviour(const struct scenario *scenario, struct text *text)
-{
-    add_model_limitations(scenario, text->count, text);
-}
-
-void warn_of_real_system_differences(const struct scenario *scenario, struct text *text)
-{
-    size_t before = text->count;
     warn_if_system_would_not_start(scenario, text);
-    add_model_limitations(scenario, before, text);
+    notes_describe_model(scenario, text);
 }

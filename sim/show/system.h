@@ -7,10 +7,8 @@
 
 /* Appends a warning to `text` if the real system would not start with the options of some node. */
 void warn_if_system_would_not_start(const struct scenario *scenario, struct text *text);
-/* Appends warnings to `text` about what the simulation of this system leaves out, if anything. */
-void warn_of_unsimulated_behaviour(const struct scenario *scenario, struct text *text);
-/* Appends two kinds of warning to `text`, where they apply: that the real system would not start
- * with these options, and what the simulation leaves out. */
-void warn_of_real_system_differences(const struct scenario *scenario, struct text *text);
+/* Writes the value of the JSON field "system_caveat": that warning, and the notes on what the
+ * simulation leaves out. */
+void describe_system_caveat(const struct scenario *scenario, struct text *text);
 
 #endif

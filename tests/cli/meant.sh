@@ -222,4 +222,4 @@ tells "  which says what was not tested" "did not test the streams of nats"
 expect "  and a strict test" 1 "$program" test "${nats[@]}" --strict --quick
 expect "  but not a plain run" 0 "$program" run "${nats[@]}" --format json
 holds "  which is amber" assert_json "got['light'] == 'amber'"
-holds "TiKV without topics is said to be one group" has_notes "['one-group']" --set cluster.raft.preset=tikv --set topics=null
+holds "TiKV without topics is said to be one group" has_notes "['not-simulated', 'one-group']" --set cluster.raft.preset=tikv --set topics=null

@@ -80,8 +80,8 @@ static void add_once(struct text *sentence, struct text *text)
     text_clear(sentence);
 }
 
-/* What the libraries of all sides leave out, and on request what their presets leave out. */
-static void add_left_out(const struct compare_report *report, bool with_presets, struct text *text)
+/* What the libraries of all sides leave out. */
+static void add_left_out(const struct compare_report *report, struct text *text)
 {
     struct text sentence = {0};
     bool is_pair = report->runs->side_count == 2 && !report->axis_count;
@@ -94,9 +94,6 @@ static void add_left_out(const struct compare_report *report, bool with_presets,
         if (!is_pair && report->variants[i].scenario.deployed) /* a pair lists its settings */
             text_add(&sentence, "Using settings from %s.", report->variants[i].scenario.deployed);
         add_once(&sentence, text);
-        if (with_presets)
-            warn_of_unsimulated_behaviour(&report->variants[i].scenario, &sentence);
-        add_once(&sentence, text);
     }
     text_close(&sentence);
 }
@@ -104,14 +101,13 @@ static void add_left_out(const struct compare_report *report, bool with_presets,
 void compare_warnings(const struct compare_report *report, struct text *text)
 {
     add_unstarted(report, text);
-    add_left_out(report, false, text);
+    add_left_out(report, text);
 }
 
 void compare_caveat(const struct compare_report *report, struct text *text)
 {
     struct text transport = {0};
-    add_unstarted(report, text);
-    add_left_out(report, true, text);
+    compare_warnings(report, text);
     warn_if_runs_stop_after_failover(&report->variants[0].scenario, text);
     for (uint32_t i = 0; i < report->runs->side_count; i++)
         if (report->variants[i].scenario.tcp)
@@ -125,8 +121,14 @@ void compare_caveat(const struct compare_report *report, struct text *text)
 
 void compare_notes(const struct compare_report *report, struct doc *doc)
 {
-    for (uint32_t i = 0; i < report->runs->side_count; i++)
-        notes_print(&report->variants[i].scenario, side_name(report, i).text, doc);
+    const struct scenario *scenarios[SIDES_MAX];
+    struct short_text names[SIDES_MAX];
+    uint32_t count = 0, first = report->axis_count ? report->first_row : 0;
+    for (uint32_t side = first; side < report->side_count; side++) {
+        scenarios[count] = &report->variants[side].scenario;
+        names[count++] = side_name(report, side);
+    }
+    notes_print_all(scenarios, names, count, doc);
 }
 
 void compare_settings(const struct compare_report *report, struct doc *doc)

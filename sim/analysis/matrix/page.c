@@ -9,7 +9,6 @@
 #include "sim/show/comment.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
-#include "sim/show/notes.h"
 #include "sim/show/terminal/page.h"
 
 /* ---- sections that the formats share ---- */
@@ -242,18 +241,6 @@ static void print_seeds_and_caveats(const struct matrix *matrix, struct doc *doc
         compare_limits(report, doc);
 }
 
-static void print_notes_of_all_scenarios(const struct compare_report *report, struct doc *doc)
-{
-    const struct scenario *scenarios[SIDES_MAX];
-    struct short_text names[SIDES_MAX];
-    uint32_t count = 0;
-    for (uint32_t side = report->first_row; side < report->side_count; side++) {
-        scenarios[count] = &report->variants[side].scenario;
-        names[count++] = side_name(report, side);
-    }
-    notes_print_all(scenarios, names, count, doc);
-}
-
 /* Prints a parameter study's whole report: summary, objectives, results table and caveats. */
 void matrix_print(const struct matrix *matrix, struct doc *doc)
 {
@@ -261,7 +248,7 @@ void matrix_print(const struct matrix *matrix, struct doc *doc)
     doc_paint(doc, light_paint(matrix_light(matrix)));
     print_objectives(matrix, doc);
     print_gate_result(matrix->report, doc);
-    print_notes_of_all_scenarios(matrix->report, doc);
+    compare_notes(matrix->report, doc);
     print_results_section(matrix, doc);
     bool folds = doc->format == DOC_MARKDOWN;
     if (folds) {
@@ -381,7 +368,7 @@ enum drawn matrix_write_html_report(const void *of, const char *folder, const ch
     add_largest_change_tiles(matrix, &doc);
     print_objectives(matrix, &doc);
     print_gate_result(report, &doc);
-    print_notes_of_all_scenarios(report, &doc);
+    compare_notes(report, &doc);
     enum drawn drawn = matrix_draw(matrix, folder, name, &doc, error);
     web_section(&doc, "results", "Results");
     print_results_section(matrix, &doc);

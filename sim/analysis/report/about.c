@@ -29,7 +29,7 @@ void part_plan(const struct report_page *report_page, struct doc *doc)
     static const struct doc_column columns[] = {{.title = "key"}, {.title = "value"}, {0}};
     settings_words(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
     warn_if_runs_stop_after_failover(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
-    warn_of_real_system_differences(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
+    warn_if_system_would_not_start(&report_page->study->own.scenario, doc_paragraph(doc, "", 0));
     warn_if_transport_is_unrealistic(&report_page->study->own.scenario, "--set",
                                      doc_paragraph(doc, "", 0));
     doc_print(doc,

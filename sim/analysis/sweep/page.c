@@ -65,7 +65,7 @@ static void print_settings(const struct sweep *sweep, struct doc *doc)
 static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
     warn_if_runs_stop_after_failover(scenario, doc_paragraph(doc, "", 0));
-    warn_of_real_system_differences(scenario, doc_paragraph(doc, "", 0));
+    warn_if_system_would_not_start(scenario, doc_paragraph(doc, "", 0));
     warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(doc, "", 0));
 }
 

@@ -196,7 +196,7 @@ cJSON *tune_tree(const struct tune_report *report)
     add_few_samples(tune, &text);
     tree_add_text(object, "few_samples", text.count ? text_of(&text) : NULL);
     text_clear(&text);
-    warn_of_real_system_differences(tune->scenario, &text);
+    describe_system_caveat(tune->scenario, &text);
     tree_add_text(object, "system_caveat", text.count ? text_of(&text) : NULL);
     text_clear(&text);
     add_again(report, &text);

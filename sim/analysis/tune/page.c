@@ -365,7 +365,7 @@ void tune_scenario_words(const struct tune *tune, bool with_settings, struct doc
     } else {
         settings_caveat(tune->scenario, head);
     }
-    warn_of_real_system_differences(tune->scenario, doc_paragraph(doc, "", 0));
+    warn_if_system_would_not_start(tune->scenario, doc_paragraph(doc, "", 0));
     warn_if_transport_is_unrealistic(tune->scenario, "--set", doc_paragraph(doc, "", 0));
 }
 

@@ -187,7 +187,7 @@ static void add_network(cJSON *object, const struct scenario *scenario)
 static void add_system(cJSON *object, const struct scenario *scenario)
 {
     struct text caveat = {0};
-    warn_of_real_system_differences(scenario, &caveat);
+    describe_system_caveat(scenario, &caveat);
     if (caveat.count)
         tree_add_text(object, "system_caveat", text_of(&caveat));
     text_close(&caveat);

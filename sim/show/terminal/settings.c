@@ -269,7 +269,7 @@ void page_settings(const struct page *page)
         text_add(doc_paragraph(&lines, "", 0), "Scenario: %s", scenario->description);
     (page->report->brief ? settings_caveat : settings_words)(scenario,
                                                              doc_paragraph(&lines, "", 0));
-    warn_of_real_system_differences(scenario, doc_paragraph(&lines, "", 0));
+    warn_if_system_would_not_start(scenario, doc_paragraph(&lines, "", 0));
     warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(&lines, "", 0));
     char *text = doc_take(&lines);
     doc_print(page->doc, "%s%s", *text ? "\n" : "", text);

@@ -137,7 +137,7 @@ static void head(const struct explain *explain, const struct advice *advice)
         map_clear(explain->named);
     summary_text(explain, doc_paragraph(page->doc, "\n", 2));
     settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
-    warn_of_real_system_differences(page->scenario, doc_paragraph(page->doc, "\n", 2));
+    warn_if_system_would_not_start(page->scenario, doc_paragraph(page->doc, "\n", 2));
     warn_if_transport_is_unrealistic(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
 }
 
