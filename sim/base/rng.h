@@ -35,6 +35,8 @@ enum rng_purpose {
     RNG_UPTIME = 22,      /* node */
     RNG_FIRST_TIMEOUT = 23, /* node, incarnation */
     RNG_TILT = 24,          /* which draws of a tilted run are moved */
+    RNG_RETRY = 25,         /* number of the call */
+    RNG_RECONNECT = 26,     /* number of the client, node */
 };
 
 /* All streams of a purpose. */

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/histogram.h"
 #include "sim/scenario/settings.h"
@@ -27,13 +28,15 @@ const char *settings_flag_file(const struct settings_flag *flag)
 
 bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct error *error)
 {
-    const char *flag = flags->nodes      ? "nodes"
-                       : flags->brokers  ? "brokers"
-                       : flags->replicas ? "replicas"
-                       : flags->zones    ? "zones"
-                       : flags->rtt      ? "rtt"
-                       : flags->metrics  ? "metrics"
-                                         : NULL;
+    const char *flag = flags->nodes               ? "nodes"
+                       : flags->brokers           ? "brokers"
+                       : flags->replicas          ? "replicas"
+                       : flags->zones             ? "zones"
+                       : flags->rtt               ? "rtt"
+                       : flags->metrics           ? "metrics"
+                       : flags->client            ? "client"
+                       : flags->client_timeout_ns ? "client-timeout"
+                                                  : NULL;
     return flags->preset || !flag ||
            refuse(error, "--%s needs --preset; to change a scenario, use --set", flag);
 }
@@ -313,6 +316,29 @@ static bool resolve_latencies(struct resolved_cluster *cluster, const struct clu
     return true;
 }
 
+static bool resolve_client(struct cluster_spec *cluster_spec, const struct cluster_flags *flags,
+                           struct error *error)
+{
+    if (!flags->client && !flags->client_timeout_ns)
+        return true;
+    const char *flag = flags->client ? "--client" : "--client-timeout";
+    if (is_kafka(cluster_spec))
+        return refuse(error,
+                      "%s does not apply to Kafka; change the scenario's producer with --set "
+                      "'clients[0].produce.give_up=TIME'",
+                      flag);
+    cluster_spec->origins[SPEC_CLIENT] = flag_origin(flag);
+    cluster_spec->client_timeout_ns = flags->client_timeout_ns;
+    for (uint32_t i = 0; flags->client && client_routing_names[i]; i++)
+        if (strcmp(flags->client, client_routing_names[i]) == 0) {
+            cluster_spec->client = (enum client_routing)i;
+            return true;
+        }
+    return !flags->client ||
+           refuse(error, "--client: expected usual, rotate, one or leader, got '%.60s'",
+                  flags->client);
+}
+
 static void append_flag_if_given(struct text *text, const char *name, const char *value)
 {
     if (!value)
@@ -340,6 +366,9 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
     append_flag_if_given(text, "zones", flags->zones);
     append_flag_if_given(text, "rtt", flags->rtt);
     append_flag_if_given(text, "metrics", flags->metrics);
+    append_flag_if_given(text, "client", flags->client);
+    if (flags->client_timeout_ns)
+        text_add(text, " --client-timeout %s", duration_write(flags->client_timeout_ns).text);
     for (size_t i = 0; i < system_setting_count(); i++)
         append_flag_if_given(text, system_setting_name(cluster_spec->preset->name, i),
                              flags->own[i]);
@@ -371,7 +400,8 @@ bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct c
     if (!resolve_settings(cluster, flags, file, error) ||
         !choose_voter_count(cluster, flags, error) ||
         !choose_broker_and_replica_counts(cluster, flags, error) ||
-        !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error))
+        !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error) ||
+        !resolve_client(cluster_spec, flags, error))
         return false;
     build_reproducing_flags(cluster, flags, file);
     bool ok = resolve_objectives(cluster, changes, error);

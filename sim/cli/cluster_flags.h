@@ -10,7 +10,8 @@
 struct cluster_flags {
     const struct preset *preset;
     uint64_t nodes, brokers, replicas;
-    const char *zones, *rtt, *metrics;
+    const char *zones, *rtt, *metrics, *client;
+    uint64_t client_timeout_ns;
     const char *own[SYSTEM_SETTINGS_MAX]; /* values of flags such as --election-timeout */
     /* True for `raftsim new`, which writes a scenario for the user to edit. A Raft cluster then
      * defaults to five voters instead of three. A replication factor from the settings file is then
@@ -41,7 +42,15 @@ bool take_preset(void *field, const char *argument, struct error *error);
                     "median round-trip time between nodes or zones; default: 2ms. To give one "    \
                     "per pair of zones, list them in the order a-b, a-c, b-c, or name them, as "   \
                     "in a:b=30ms,b:c=100ms,a:c=70ms",                                              \
-                    take_text, at)
+                    take_text, at),                                                                \
+        CLUSTER_ROW(client, "KIND",                                                                \
+                    "how the client chooses a node: rotate (through all), one (only the first) "   \
+                    "or leader; default: usual, as the system's own client does",                  \
+                    take_text, at),                                                                \
+        FLAG_ROW("client-timeout", "TIME",                                                         \
+                 "the deadline of the client's requests; default: 5s, or 60s for Vault",           \
+                 take_duration, (at) + offsetof(struct cluster_flags, client_timeout_ns),          \
+                 REPEAT_REPLACES)
 #define FLAG_CLUSTER_METRICS(at)                                                                   \
     CLUSTER_ROW(metrics, "FILE",                                                                   \
                 "take round trips and disk times from etcd's /metrics, saved as FILE", take_text,  \

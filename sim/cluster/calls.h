@@ -8,12 +8,18 @@
 #include "sim/cluster/prefix.h"
 #include "sim/cluster/state.h"
 
+/* Why an open call is at its client, and not on its way or at a node. */
+enum call_delay { CALL_NOT_DELAYED, CALL_AWAITS_RETRY, CALL_AWAITS_CONNECTION };
+
 struct call {
     uint64_t index;      /* for a read, the index that the node must apply before it answers */
     uint64_t expires_ns; /* the outcome becomes unknown if no answer has come by then */
-    uint32_t client;     /* client number, or 0 for the scenario's `propose` action */
-    uint32_t to;         /* the node that the call was sent to */
-    uint32_t sequence;   /* position among the client's calls of this kind, from 0 */
+    uint64_t delayed_ns; /* from the start of the call until its latest attempt was sent */
+    uint32_t retries;
+    uint32_t first_to;          /* the node of its first attempt */
+    uint32_t client;            /* client number, or 0 for the scenario's `propose` action */
+    uint32_t to;                /* the node that the call was sent to */
+    uint32_t sequence;          /* position among the client's calls of this kind, from 0 */
     uint32_t node, incarnation; /* the process that accepted the call, or 0 if none has yet */
     /* The list of commands that `node` had applied when it answered, as an id in calls.prefixes. */
     uint32_t prefix;
@@ -22,6 +28,7 @@ struct call {
     uint8_t kind;    /* enum call_kind */
     uint8_t outcome; /* enum call_outcome, as seen by the client */
     uint8_t answer;  /* enum call_outcome, as answered by the node; CALL_OPEN until then */
+    uint8_t delay;   /* enum call_delay */
 };
 
 /* The calls of one client. They time out in the order in which they were sent, so the unanswered

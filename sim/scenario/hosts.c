@@ -84,6 +84,8 @@ bool read_clock(struct reader *reader, const cJSON *value, void *member)
 
 /* ---- clients ---- */
 
+enum { RETRIES_MAX = 1000000 };
+
 static bool read_propose(struct reader *reader, const cJSON *value, void *member);
 static bool read_acks(struct reader *reader, const cJSON *value, void *member);
 
@@ -114,7 +116,7 @@ const struct field client_fields[] = {
      .kind = FIELD_DURATION,
      .offset = offsetof(struct client_plan, timeout_ns),
      .given = offsetof(struct client_plan, timeout_given),
-     .help = "how long the client waits for a reply before it tries another node. A request that "
+     .help = "the deadline of each request, including its retries. A request that "
              "times out may still take effect; default: 1s, or 1s more than the node's limit if "
              "request_timeout is set"},
     {.name = "keys",
@@ -129,6 +131,33 @@ const struct field client_fields[] = {
           "the node or zone where the client is located; default: the client reaches every node "
           "directly, without loss"),
      .offset = offsetof(struct client_plan, near), .given = offsetof(struct client_plan, placed)},
+    {.name = "endpoints",
+     .kind = FIELD_NODES,
+     .offset = offsetof(struct client_plan, endpoints),
+     .given = offsetof(struct client_plan, endpoints_given),
+     .help = "the only nodes or zones that the client contacts; default: all"},
+    {.name = "reconnect",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, reconnect_ns),
+     .given = offsetof(struct client_plan, reconnects),
+     .help = "the client skips a node that closed its connection, and dials it again after this "
+             "time, with gRPC's backoff. With 0s it dials for every request; default: it skips no "
+             "node"},
+    {.name = "retry_after",
+     .kind = FIELD_DISTRIBUTION,
+     .offset = offsetof(struct client_plan, retry_after),
+     .help = "the client sends a refused request to its next node after this time, multiplied by "
+             "the number of the retry; default: no retries"},
+    {.name = "retries",
+     .kind = FIELD_COUNT,
+     .offset = offsetof(struct client_plan, retries),
+     .high = RETRIES_MAX,
+     .help = "the most retries of one request; default: as many as fit into the timeout"},
+    {.name = "hold",
+     .kind = FIELD_DURATION,
+     .offset = offsetof(struct client_plan, hold_ns),
+     .help = "how long a node without a leader holds this client's request and waits for one, as "
+             "Consul and Nomad do; default: 0s"},
     {0},
 };
 
@@ -370,13 +399,32 @@ static bool read_consume(struct reader *reader, const cJSON *value, void *member
     return check_times(reader, value, NULL, client->from_ns, client->until_ns) && ok;
 }
 
+/* Returns the first key that makes sense only for a client of Raft that waits for replies. */
+static const char *find_key_about_replies(const cJSON *client)
+{
+    static const char *const keys[] = {"timeout",     "endpoints", "reconnect",
+                                       "retry_after", "retries",   "hold"};
+    for (size_t i = 0; i < countof(keys); i++)
+        if (json_member(client, keys[i]))
+            return keys[i];
+    return NULL;
+}
+
 static bool check_client(const struct reader *reader, const cJSON *value,
                          const struct client_plan *client)
 {
-    const char *given = client->keys_given ? "keys" : client->timeout_given ? "timeout" : NULL;
+    const char *given = client->keys_given ? "keys" : find_key_about_replies(value);
+    const cJSON *retry_after = json_member(value, "retry_after");
     if (client_uses_topic(client) && given)
         return refuse_key(reader, json_member(value, given),
                           "this key applies only to a client with \"propose\" or \"read\"");
+    if (client->retries && !retry_after)
+        return refuse_key(reader, json_member(value, "retries"),
+                          "this key requires \"retry_after\"");
+    if (retry_after && distribution_high(&client->retry_after) < NS_PER_MS)
+        return refuse_value(reader, retry_after, "expected at least 1ms");
+    if (client->endpoints_given && !raft_set_count(&client->endpoints))
+        return refuse_value(reader, json_member(value, "endpoints"), "expected at least one node");
     return client->timeout_ns > 0 ||
            refuse_value(reader, json_member(value, "timeout"), "expected a time above 0");
 }
@@ -391,6 +439,7 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
     client->until_ns = client->read.until_ns = NS_MAX;
     client->timeout_ns = NS_PER_S;
     client->keys = 1;
+    client->retries = json_member(value, "retry_after") ? RETRIES_MAX : 0;
     client->kind = CLIENT_READS;
     if ((proposes || reads) + produces + consumes > 1)
         return refuse_value(reader, value, "expected \"%s\" or \"%s\", got both",
@@ -405,7 +454,7 @@ static bool read_client(struct reader *reader, const cJSON *value, struct client
                             "a client needs \"propose\", \"read\", \"produce\" or \"consume\"%s",
                             example_hint(reader).text);
     client->listens = !client_uses_topic(client) &&
-                      (client->placed || client->one_at_a_time || client->timeout_given);
+                      (client->placed || client->one_at_a_time || find_key_about_replies(value));
     reader->scenario->any_calls |= reads || client->listens;
     if (client->listens && !client->timeout_given && reader->scenario->node_count)
         client->timeout_ns = client_timeout_ns(&reader->scenario->nodes[1].host,

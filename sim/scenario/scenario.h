@@ -91,6 +91,12 @@ struct client_plan {
     uint64_t buffer_bytes;          /* produce: buffer.memory */
     char *group;                    /* consume: a plain ASCII name; NULL for other clients */
     uint32_t coordinator_partition; /* consume: its offsets partition, as a number in the layout */
+
+    /* How a client of Raft chooses nodes and handles refusals; see client_fields. */
+    struct raft_set endpoints;
+    struct distribution retry_after;
+    uint64_t retries, reconnect_ns, hold_ns;
+    bool endpoints_given, reconnects;
 };
 
 /* Does the client talk to brokers, and not to Raft? */

@@ -1,6 +1,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "sim/analysis/starter/client.h"
 #include "sim/analysis/starter/starter.h"
 #include "sim/scenario/bind.h"
 
@@ -17,6 +18,8 @@ struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
         .nodes = max_u64(given->nodes, 3),
         .zones = {.shortest_ns = SPEC_DEFAULT_RTT_NS, .longest_ns = SPEC_DEFAULT_RTT_NS},
         .setup.options = preset_options(given->preset),
+        .client = given->client,
+        .client_timeout_ns = given->client_timeout_ns,
         .flags = "",
     };
     if (given->zones.count)
@@ -95,6 +98,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
         [SPEC_RTT] = {.name = "round trip"},
         [SPEC_DISK] = {.name = "disk sync"},
         [SPEC_TIMERS] = {.name = "timers"},
+        [SPEC_CLIENT] = {.name = "client"},
     };
     if (given->elector && given->origins[SPEC_TIMERS].kind == SPEC_ASSUMED)
         all[SPEC_TIMERS].name = "other timers";
@@ -104,6 +108,7 @@ size_t list_spec_properties(const struct cluster_spec *given,
     describe_round_trip(&all[SPEC_RTT].value, given);
     text_add(&all[SPEC_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
     describe_timers(&all[SPEC_TIMERS].value, given);
+    append_client_description(&all[SPEC_CLIENT].value, given);
     size_t count = 0;
     for (enum spec_property i = 0; i < SPEC_PROPERTIES; i++) {
         if (all[i].number)

@@ -9,6 +9,7 @@
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/leader_changes.h"
 #include "sim/scenario/system_settings.h"
+#include "sim/scenario/usual_client.h"
 
 /* ---- the cluster (cluster.c) ---- */
 
@@ -22,6 +23,7 @@ enum spec_property {
     SPEC_RTT,
     SPEC_DISK,
     SPEC_TIMERS,
+    SPEC_CLIENT,
     SPEC_PROPERTIES
 };
 
@@ -48,7 +50,9 @@ struct cluster_spec {
     struct system_setup setup; /* the preset's options, with the user's settings */
     /* For Kafka: the topic and elector options from --settings, as JSON objects. May be NULL. */
     const cJSON *topic, *elector;
-    const cJSON *objectives; /* from --objective, or NULL */
+    const cJSON *objectives;    /* from --objective, or NULL */
+    enum client_routing client; /* from --client */
+    uint64_t client_timeout_ns; /* from --client-timeout, or 0 */
     struct spec_origin origins[SPEC_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
@@ -82,7 +86,8 @@ void append_spec_origin(struct text *text, const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
  * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
- * `given` applies to the result too. The result's `objectives` and `flags` are empty. */
+ * `given` applies to the result too. The result keeps the client; its `objectives` and `flags` are
+ * empty. */
 struct cluster_spec reference_cluster_for(const struct cluster_spec *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */

@@ -136,7 +136,8 @@ static struct call *make_call(struct world *world, uint64_t id, uint32_t client,
 
 void call_command(struct world *world, uint64_t id, uint32_t client, uint32_t to)
 {
-    make_call(world, id, client, CALL_COMMAND)->to = to;
+    struct call *call = make_call(world, id, client, CALL_COMMAND);
+    call->to = call->first_to = to;
     emit_call(world, RECORD_CALLED, id,
               (struct record){.peer = to, .index = client, .detail = CALL_COMMAND});
     if (client)
@@ -181,25 +182,97 @@ void calls_begin(struct world *world)
             schedule(world, client, plan_of(world, client)->read.from_ns);
 }
 
+static void delay_call(struct world *world, uint64_t id, enum call_delay why, uint64_t until_ns)
+{
+    struct call *call = call_at(&world->state, id);
+    call->delay = (uint8_t)why;
+    if (until_ns < call->expires_ns)
+        queue_push(&world->queue, until_ns,
+                   (struct event){.kind = EVENT_CALL, .input = CALL_AGAIN, .number = id});
+}
+
+void call_send(struct world *world, uint64_t id, struct chosen_node to, uint64_t bits)
+{
+    struct call *call = call_at(&world->state, id);
+    call->to = to.id;
+    call->delay = CALL_NOT_DELAYED;
+    call->delayed_ns = world->state.now_ns - call_sent_ns(&world->state, call);
+    if (to.dial_ns)
+        delay_call(world, id, CALL_AWAITS_CONNECTION, to.dial_ns);
+    else if (call->kind == CALL_COMMAND)
+        client_send_command(world, call->client, to.id, id, bits);
+    else
+        client_carry(
+            world, call->client,
+            (struct raft_message){.kind = RAFT_MSG_CALL, .to = to.id, .index = id}, bits,
+            (struct event){.kind = EVENT_CALL, .input = CALL_ARRIVES, .node = to.id, .number = id});
+}
+
+static uint64_t draw_for_retry(const struct world *world, uint64_t id)
+{
+    return chance_draw(rng_key(world->seed, RNG_RETRY, id, 0), world->state.now_ns);
+}
+
+static uint64_t attempt_age_ns(const struct world *world, const struct call *call)
+{
+    return world->state.now_ns - call_sent_ns(&world->state, call) - call->delayed_ns;
+}
+
+static void send_again(struct world *world, uint64_t id, bool to_same_node)
+{
+    const struct call *call = call_at(&world->state, id);
+    if (call->outcome != CALL_OPEN)
+        return;
+    if (to_same_node)
+        client_send_command(world, call->client, call->to, id, draw_for_retry(world, id));
+    else
+        call_send(world, id, client_asks(world, call->client, call->kind),
+                  draw_for_retry(world, id));
+}
+
+/* Schedules a retry of a refused call. Returns false if no retry or no time is left. */
+static bool retry(struct world *world, uint64_t id)
+{
+    struct call *call = call_at(&world->state, id);
+    const struct client_plan *plan = plan_of(world, call->client);
+    if (call->retries >= plan->retries)
+        return false;
+    uint64_t now_ns = world->state.now_ns,
+             left_ns = call->expires_ns - min_u64(call->expires_ns, now_ns);
+    uint64_t wait_ns =
+        max_u64(distribution_sample(&plan->retry_after, draw_for_retry(world, id)), 1);
+    if (wait_ns >= left_ns / (call->retries + 1))
+        return false;
+    call->retries++;
+    call->node = call->hint = RAFT_NONE;
+    call->answer = CALL_OPEN;
+    delay_call(world, id, CALL_AWAITS_RETRY, now_ns + wait_ns * call->retries);
+    return true;
+}
+
 static void read(struct world *world, uint32_t client)
 {
-    const struct client_plan *plan = plan_of(world, client);
     uint64_t id = ++world->state.commands;
     struct call *call = make_call(world, id, client, CALL_READ);
-    uint32_t to = call->to = client_asks(world, client, plan->read.ask, call->sequence);
+    struct chosen_node to = client_asks(world, client, CALL_READ);
     uint64_t bits = draw(world, call, CALL_THERE);
+    call->to = call->first_to = to.id;
     emit_call(world, RECORD_CALLED, id,
-              (struct record){.peer = to, .index = client, .detail = CALL_READ});
-    client_carry(
-        world, client, (struct raft_message){.kind = RAFT_MSG_CALL, .to = to, .index = id}, bits,
-        (struct event){.kind = EVENT_CALL, .input = CALL_ARRIVES, .node = to, .number = id});
+              (struct record){.peer = to.id, .index = client, .detail = CALL_READ});
+    call_send(world, id, to, bits);
     expect_answer(world, id, client);
     schedule(world, client, world->state.now_ns);
 }
 
+/* Ends an attempt. Only a refused call is retried, because any other may have taken effect. */
 static void end(struct world *world, uint64_t id, enum call_outcome outcome)
 {
     struct call *call = call_at(&world->state, id);
+    const struct client_plan *plan = plan_of(world, call->client);
+    if (plan->listens)
+        client_learns(world, call, outcome);
+    if (outcome == CALL_REFUSED && retry(world, id))
+        return;
     bool ok = outcome == CALL_OK;
     call->outcome = (uint8_t)outcome;
     emit_call(world, RECORD_ANSWERED, id,
@@ -207,9 +280,6 @@ static void end(struct world *world, uint64_t id, enum call_outcome outcome)
                   .peer = call->node,
                   .index = ok ? prefix_length(&world->state.calls->prefixes, call->prefix) : 0,
                   .detail = (uint8_t)outcome});
-    const struct client_plan *plan = plan_of(world, call->client);
-    if (plan->listens)
-        client_learns(world, call);
     if (plan->one_at_a_time && call->kind == CALL_COMMAND)
         client_goes_on(world, call->client);
 }
@@ -249,7 +319,10 @@ static void hear(struct world *world, uint64_t id)
 void call_answered(struct world *world, uint64_t id, enum call_outcome outcome)
 {
     struct call *call = call_at(&world->state, id);
-    if (call->outcome != CALL_OPEN || !call->client)
+    if (call->outcome != CALL_OPEN || !call->client || call->delay)
+        return;
+    const struct event poll = {.kind = EVENT_CALL, .input = CALL_POLLS, .number = id};
+    if (outcome == CALL_REFUSED && call_held(world, &world->nodes[call->to], &poll, id))
         return;
     call->node = call->to;
     call->hint = world->nodes[call->to].lead;
@@ -258,6 +331,24 @@ void call_answered(struct world *world, uint64_t id, enum call_outcome outcome)
 }
 
 /* ---- at the node ---- */
+
+/* A node that holds a call looks for a leader after a random part of the hold time, at most this
+ * fraction of it (Nomad's rpc.go, getLeaderForRPC). */
+enum { HOLD_POLL_FRACTION = 16 };
+
+bool call_held(struct world *world, const struct node *node, const struct event *event, uint64_t id)
+{
+    if (node->lead || !node->state.running)
+        return false;
+    const struct call *call = call_at(&world->state, id);
+    uint64_t hold_ns = call->client ? plan_of(world, call->client)->hold_ns : 0;
+    if (!hold_ns || attempt_age_ns(world, call) >= hold_ns)
+        return false;
+    uint64_t wait_ns =
+        1 + chance_between(draw_for_retry(world, id), 0, hold_ns / HOLD_POLL_FRACTION);
+    queue_push(&world->queue, world->state.now_ns + wait_ns, *event);
+    return true;
+}
 
 /* The client hears of it later, if the answer arrives. */
 static void answer(struct world *world, struct call *call, uint64_t id, enum call_outcome outcome)
@@ -368,8 +459,12 @@ static void limit(struct world *world, const struct node *node, uint64_t id)
 static void give_up(struct world *world, uint64_t id)
 {
     struct call *call = call_at(&world->state, id);
-    if (!owes(&world->nodes[call->node], call))
+    const struct node *node = &world->nodes[call->node];
+    if (!call->node || !owes(node, call))
         return;
+    if (call->retries &&
+        attempt_age_ns(world, call) < request_limit_ns(&node->state.host, &node->state.options))
+        return; /* this was the limit of an earlier attempt */
     call->hint = RAFT_NONE;
     answer(world, call, id, CALL_UNKNOWN);
 }
@@ -428,7 +523,8 @@ static void arrive(struct world *world, struct event *event)
     }
     if (!node_takes_clients(node))
         call_turned_away(world, node, event->number);
-    if (!node_takes_clients(node) || node_defers(world, node, event))
+    if (!node_takes_clients(node) || node_defers(world, node, event) ||
+        call_held(world, node, event, event->number))
         return;
     struct call *call = call_at(&world->state, event->number);
     client_carried(world, call->client,
@@ -585,6 +681,10 @@ void call_event(struct world *world, struct event *event)
         break;
     case CALL_LED:
         hand_in(world, event);
+        break;
+    case CALL_AGAIN:
+    case CALL_POLLS:
+        send_again(world, event->number, event->input == CALL_POLLS);
         break;
     case CALL_RELAYED:
         take_relayed(world, event);

@@ -6,6 +6,7 @@
 #define SIM_CLUSTER_WORLD_CALL_H
 
 #include "sim/cluster/calls.h"
+#include "sim/cluster/world/endpoints.h"
 #include "sim/cluster/world/world.h"
 
 /* What happens to a call (event.input of EVENT_CALL). */
@@ -18,6 +19,8 @@ enum call_event {
     CALL_OVERDUE, /* its node has worked on it for as long as it may */
     CALL_LED,     /* a node knows a leader for commands that wait for one; number: incarnation */
     CALL_RELAYED, /* the leader's answer reaches the follower that has the command's client */
+    CALL_AGAIN,   /* its client chooses a node again, for a retry or after a dial */
+    CALL_POLLS,   /* live: a held command is offered to its node again */
 };
 
 /* Forgets the last run; makes what the plan needs, or nothing. */
@@ -30,6 +33,11 @@ void calls_free(struct world *world);
 
 /* A client (0: the plan) sends a command to a node. */
 void call_command(struct world *world, uint64_t id, uint32_t client, uint32_t to);
+/* Sends an attempt of a client's call, or lets it wait for a dial. `bits` draw the latency. */
+void call_send(struct world *world, uint64_t id, struct chosen_node to, uint64_t bits);
+/* Returns true if the node holds the call for want of a leader ("hold"). `event` then recurs. */
+bool call_held(struct world *world, const struct node *node, const struct event *event,
+               uint64_t id);
 /* What the node's host does with a command of a client that listens before raft hears of it. True:
  * it is refused, or waits for a leader. */
 bool call_intercepted(struct world *world, struct node *node, uint64_t id);

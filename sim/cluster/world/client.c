@@ -5,6 +5,7 @@
 #include "sim/cluster/world/bandwidth.h"
 #include "sim/cluster/world/broker_hooks.h"
 #include "sim/cluster/world/call.h"
+#include "sim/cluster/world/endpoints.h"
 #include "sim/cluster/world/net.h"
 #include "sim/cluster/world/node.h"
 #include "sim/cluster/world/takeover.h"
@@ -34,6 +35,7 @@ void clients_open(struct world *world)
             .placed = raft_set_next(&plan->near, 0) != RAFT_NONE,
             .connects = world->state.scenario->tcp && (plan->listens || client_uses_topic(plan))};
     }
+    endpoints_open(world);
     calls_open(world);
 }
 
@@ -62,51 +64,6 @@ void clients_begin(struct world *world)
 void client_goes_on(struct world *world, uint32_t number)
 {
     schedule(world, number, world->state.now_ns);
-}
-
-/* ---- whom it asks ---- */
-
-/* The node whose turn it is: those beside the client first; who asks any, only those. */
-static uint32_t take_turns(const struct world *world, const struct client_plan *plan, enum ask ask,
-                           uint64_t turn)
-{
-    uint32_t beside = raft_set_count(&plan->near);
-    turn %= ask == ASK_ANY && beside ? beside : world->state.node_count;
-    for (int near = 1; near >= 0; near--)
-        for (uint32_t id = 1; id <= world->state.node_count; id++) {
-            bool same = raft_set_has(&plan->near, id);
-            if (same == (bool)near && turn-- == 0)
-                return id;
-        }
-    must(false);
-}
-
-uint32_t client_asks(struct world *world, uint32_t number, enum ask ask, uint64_t turn)
-{
-    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
-    struct client *client = &world->clients[number - 1];
-    if (ask == ASK_ANY)
-        return take_turns(world, plan, ask, turn);
-    if (client->believed)
-        return client->believed;
-    if (!plan->listens)
-        return take_turns(world, plan, ask, turn);
-    return client->believed = take_turns(world, plan, ask, client->turns);
-}
-
-/* What it asked of a node before it turned to another says nothing about the other. */
-void client_learns(struct world *world, const struct call *call)
-{
-    const struct client_plan *plan = &world->state.scenario->clients[call->client - 1];
-    struct client *client = &world->clients[call->client - 1];
-    enum ask ask = call->kind == CALL_READ ? plan->read.ask : plan->ask;
-    bool ok = call->outcome == CALL_OK;
-    if (ask == ASK_ANY || client->believed != call->to || (ok && ask == ASK_SAME))
-        return;
-    if (call->outcome != CALL_UNKNOWN && call->hint)
-        client->believed = call->hint;
-    while (!ok && client->believed == call->to && world->state.node_count > 1)
-        client->believed = take_turns(world, plan, ASK_LEADER, ++client->turns);
 }
 
 /* ---- its calls on their way ---- */
@@ -147,16 +104,9 @@ void client_carried(struct world *world, uint32_t number, const struct raft_mess
 
 /* ---- commands ---- */
 
-static void propose(struct world *world, uint32_t number)
+void client_send_command(struct world *world, uint32_t number, uint32_t to, uint64_t command,
+                         uint64_t bits)
 {
-    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
-    struct client *client = &world->clients[number - 1];
-    uint32_t to = client_asks(world, number, plan->ask, client->ticks);
-    uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->state.commands;
-    client->ticks++;
-    set_command_size(world, plan->bytes);
-    if (world->state.calls)
-        call_command(world, command, number, to);
     if (world->processes)
         world->processes->propose(world->processes->self, to, number, command);
     else
@@ -165,6 +115,22 @@ static void propose(struct world *world, uint32_t number)
                      (struct event){.kind = EVENT_PROPOSE,
                                     .node = to,
                                     .number = command | (uint64_t)number << CLIENT_SHIFT});
+}
+
+static void propose(struct world *world, uint32_t number)
+{
+    const struct client_plan *plan = &world->state.scenario->clients[number - 1];
+    struct client *client = &world->clients[number - 1];
+    struct chosen_node to = client_asks(world, number, CALL_COMMAND);
+    uint64_t bits = draw(client, CLIENT_LATENCY), command = ++world->state.commands;
+    client->ticks++;
+    set_command_size(world, plan->bytes);
+    if (world->state.calls) {
+        call_command(world, command, number, to.id);
+        call_send(world, command, to, bits);
+    } else {
+        client_send_command(world, number, to.id, command, bits);
+    }
     if (!plan->one_at_a_time)
         schedule(world, number, world->state.now_ns);
 }
@@ -177,11 +143,16 @@ static void learn(struct world *world, uint32_t number, uint32_t leader)
         world->clients[number - 1].believed = leader;
 }
 
-/* A follower that passes its leader's answer on also passes on that the leader is closing. */
-static bool proxies_in_vain(const struct world *world, const struct node *node)
+/* A follower that passes its leader's answer on also passes on that the leader is closing, or has
+ * closed its port. Only clients with "reconnect" simulate closed connections. */
+static bool proxies_in_vain(const struct world *world, const struct node *node, uint32_t number)
 {
     const struct node *leader = &world->nodes[node->lead];
-    return node->state.host.proxies && leader->state.running && !node_takes_clients(leader);
+    if (!node->state.host.proxies || !node->lead || node_takes_clients(leader))
+        return false;
+    return leader->state.running ||
+           (number && world->state.scenario->clients[number - 1].reconnects && !leader->unpowered &&
+            !node->state.held && link_up(&world->state, node->lead, node->state.id));
 }
 
 static bool any_node_runs(const struct world *world)
@@ -206,12 +177,13 @@ static void arrive(struct world *world, struct event *event)
         node_keep(node, event);
         return;
     }
-    bool open = node_takes_clients(node) && !proxies_in_vain(world, node);
+    bool open = node_takes_clients(node) && !proxies_in_vain(world, node, number);
     if (!open || !node_runs(&world->state, node->state.id))
         learn(world, number, RAFT_NONE);
     if (!open && world->state.calls)
         call_turned_away(world, node, command);
     if (!open || node_defers(world, node, event) ||
+        (world->state.calls && call_held(world, node, event, command)) ||
         (world->any_takeover && takeover_try_delay_command(world, node, event, command)))
         return;
     if (number > 0)

@@ -11,11 +11,9 @@ void clients_begin(struct world *world);
 /* EVENT_CLIENT: a client proposes. EVENT_PROPOSE: a command reaches its node. */
 void client_event(struct world *world, struct event *event);
 
-/* Whom it asks next; `turn` says whose turn it is if it knows nobody, or asks each. */
-uint32_t client_asks(struct world *world, uint32_t number, enum ask ask, uint64_t turn);
-/* A call of a client that listens has ended: it says which node to ask next. */
-struct call;
-void client_learns(struct world *world, const struct call *call);
+/* Sends a command to node `to`. `bits` draw the latency. */
+void client_send_command(struct world *world, uint32_t number, uint32_t to, uint64_t command,
+                         uint64_t bits);
 /* A command (client 0: of the plan) is proposed to the node's raft. */
 void client_propose(struct world *world, struct node *node, uint32_t number, uint64_t command);
 /* Its next command is due. */

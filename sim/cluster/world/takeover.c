@@ -6,6 +6,9 @@
  * (RPCHoldTimeout). It retries the command after a random wait of at most RETRY_NS. */
 #define HOLD_NS (5 * NS_PER_S)
 #define RETRY_NS (HOLD_NS / 16)
+/* Vault pings a silent leader after 10 s (request_forwarding.go), and gRPC closes the connection
+ * 20 s later. */
+#define KEEPALIVE_NS (30 * NS_PER_S)
 
 static bool can_reach(const struct cluster_state *cluster, uint32_t own, uint32_t id)
 {
@@ -104,6 +107,27 @@ static void record_forwarding(struct world *world, struct node *node, uint64_t c
         takeover->proxied_ns = max_u64(takeover->proxied_ns, expires_ns);
 }
 
+/* Returns true if a follower's command hangs on the connection to a silent leader, and that
+ * connection has not timed out yet. The event then recurs, which stands for the client's retry. */
+static bool hangs_until_keepalive(struct world *world, struct node *node, const struct event *event)
+{
+    struct takeover *takeover = &node->takeover;
+    uint64_t now_ns = world->state.now_ns;
+    if (!takeover->closes_ns)
+        takeover->closes_ns = now_ns + KEEPALIVE_NS;
+    takeover->proxied_ns = min_u64(takeover->proxied_ns, takeover->closes_ns);
+    if (now_ns >= takeover->closes_ns)
+        return false;
+    queue_push(&world->queue, min_u64(takeover->closes_ns, now_ns + NS_PER_S), *event);
+    return true;
+}
+
+static bool client_would_retry(const struct world *world, uint64_t command)
+{
+    const struct call *call = world->state.calls ? call_at(&world->state, command) : NULL;
+    return call && call->client && world->state.scenario->clients[call->client - 1].retries;
+}
+
 bool takeover_try_delay_command(struct world *world, struct node *node, const struct event *event,
                                 uint64_t command)
 {
@@ -113,6 +137,10 @@ bool takeover_try_delay_command(struct world *world, struct node *node, const st
         return false;
     if (node != leader)
         record_forwarding(world, node, command);
+    if (node == leader || !forwarded_commands_hang(world, node))
+        node->takeover.closes_ns = 0;
+    else if (client_would_retry(world, command))
+        return hangs_until_keepalive(world, node, event);
     if (!leader)
         return forwarded_commands_hang(world, node);
     if (leader->state.role != RAFT_LEADER || now_ns >= leader->takeover.ready_ns)

@@ -333,6 +333,7 @@ void world_free(struct world *world)
     queue_close(&world->queue);
     stream_free(&world->stream);
     free(world->clients);
+    free(world->endpoints);
     free(world->nodes);
     free(world->state.nodes);
     free(world);

@@ -85,6 +85,7 @@ struct takeover {
     uint64_t led_ns;                  /* its last commit as a leader */
     uint32_t proxied_to, incarnation; /* the last leader to which it sent a command on */
     uint64_t proxied_ns;              /* when the clients of all those commands have given up */
+    uint64_t closes_ns; /* when it closes the connection to that silent leader, or 0 */
 };
 
 /* See sim/cluster/world/database.h. */
@@ -155,10 +156,11 @@ static inline bool node_takes_clients(const struct node *node)
 
 struct client {
     uint64_t key, ticks;
-    uint64_t turns;    /* how often it turned to another node, for want of an answer */
-    uint32_t believed; /* whom it thinks is the leader, or whom it asks; 0: nobody */
-    bool placed;       /* its plan names nodes that it is near */
-    bool connects;     /* over TCP, and it listens for answers */
+    uint64_t turns;        /* how often it turned to another node, for want of an answer */
+    uint64_t rotations[2]; /* with "ask": "any", its next turn for each enum call_kind */
+    uint32_t believed;     /* whom it thinks is the leader, or whom it asks; 0: nobody */
+    bool placed;           /* its plan names nodes that it is near */
+    bool connects;         /* over TCP, and it listens for answers */
 };
 
 /* See sim/cluster/world/bandwidth.h. */
@@ -226,6 +228,8 @@ struct world {
     } until;
     struct client *clients;
     uint32_t client_room;
+    struct endpoint *endpoints; /* see endpoints.h */
+    size_t endpoint_room;
     const struct broker_hooks *broker_hooks;
     const struct processes *processes; /* NULL: the nodes are simulated */
     struct stream stream;

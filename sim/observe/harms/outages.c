@@ -178,7 +178,7 @@ uint64_t wait_explained_ns(const struct harm_view *view, const struct service_wa
     uint32_t partition = wait->flow.kind == FLOW_CONSUMER
                              ? flow_partition(measures_service(view->measures), wait->flow)
                              : ALL_PARTITIONS;
-    return outage_overlap_ns(view, during, partition) +
+    return outage_overlap_ns(view, during, partition) + wait->excused_ns +
            longest_request_timeout_ns(view->cluster->scenario, wait->flow);
 }
 
@@ -201,6 +201,10 @@ uint64_t client_wait_start_ns(const struct harm_view *view, struct flow_id id)
 {
     const struct service *service = measures_service(view->measures);
     const struct client_flow *client = client_flow_at(service, id);
+    /* Within this time, a request to a healthy node would have ended the wait or its excuse. */
+    if (client->excused_ns && client->flow.served &&
+        client->excused_ns >= longest_request_timeout_ns(view->cluster->scenario, id))
+        return NS_MAX;
     bool waits =
         client->flow.since_ns != NS_MAX &&
         (!client_has_stopped_sending(view->cluster, id) || !client_was_served(service, id.number) ||

@@ -30,7 +30,8 @@ static bool is_of_cold_start(struct requests *requests, struct flow_id id, uint6
     uint64_t at_ns = took_ns == NS_MAX ? sent_ns : sent_ns + took_ns;
     return !requests->started_ns ||
            (began_ns < requests->started_ns &&
-            at_ns <= requests->started_ns + client_retry_ns(plan, id.kind));
+            at_ns <= cold_start_limit_ns(requests->measures, requests->started_ns,
+                                         client_retry_ns(plan, id.kind)));
 }
 
 /* `took_ns` is NS_MAX for a failure. */

@@ -5,6 +5,7 @@
 
 #include "sim/cluster/brokers/state.h"
 #include "sim/observe/judge/witness.h"
+#include "sim/observe/measure/faulty_node.h"
 #include "sim/observe/measure/partition_episode.h"
 
 /* A period of failures lasts while more than 1 in this many requests fails. */
@@ -70,6 +71,7 @@ void service_reset_statistics(void *state, const struct cluster_state *cluster)
     memset(service->calm_ns, 0, sizeof service->calm_ns);
     memset(service->any, 0, sizeof service->any);
     service->wait_count = service->slowest_ns = service->pending_ns = service->committed = 0;
+    service->slowest_wait_ns = 0;
     service->backlog = service->consumer_backlog = (struct backlog){0};
     packed_clear(&service->owners);
     free_consumer_statistics(service);
@@ -196,55 +198,83 @@ static bool is_counted(const struct service *service, uint64_t sent_ns)
     return sent_ns <= scenario->duration_ns || !scenario->duration_given;
 }
 
+static void add_client_wait(struct service *service, struct flow_id id, struct interval wait,
+                            uint64_t excused_ns)
+{
+    struct client_flow *client = mutable_client_flow(service, id);
+    update_longest_waits(service, id.kind, wait);
+    add_wait_to_statistics(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
+                                                          .first = !client->flow.served,
+                                                          .excused_ns = excused_ns});
+    if (!client->flow.served)
+        client->first = wait;
+    client->flow.served = true;
+}
+
 /* Counts a successful request. Ends the client's current wait, and adds it to the statistics. */
 static void on_client_success(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
-    struct interval wait = {client->flow.since_ns, service->cluster->now_ns};
-    if (wait.from_ns != NS_MAX) {
-        update_longest_waits(service, id.kind, wait);
-        add_wait_to_statistics(service, (struct service_wait){wait.from_ns, wait.to_ns, id,
-                                                              .first = !client->flow.served});
-        if (!client->flow.served)
-            client->first = wait;
+    struct interval wait = {client->flow.since_ns, service->cluster->now_ns}, idle = client->idle;
+    if (idle.from_ns < idle.to_ns) {
+        add_client_wait(service, id, (struct interval){wait.from_ns, idle.from_ns},
+                        client->excused_before_idle_ns);
+        client->excused_ns -=
+            min_u64(client->excused_ns, client->excused_before_idle_ns + idle.to_ns - idle.from_ns);
+        wait.from_ns = idle.to_ns;
     }
+    if (wait.from_ns != NS_MAX)
+        add_client_wait(service, id, wait, client->excused_ns);
     client->flow.since_ns = NS_MAX;
-    client->flow.served = true;
+    client->idle = (struct interval){0};
+    client->excused_ns = 0;
     client->flow.pending--;
     client->succeeded += is_counted(service, sent_ns);
     client->failing_credit -= client->failing_credit > 0;
 }
 
 /* Adds a successful request's latency to the tracking of periods of slow requests. Also updates the
- * run's highest latency, unless the request was sent before the client's first success. */
-static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns)
+ * run's highest latency, unless the request was sent before the client's first success. `call` is
+ * NULL for a request that is no call. */
+static void record_client_latency(struct service *service, struct flow_id id, uint64_t sent_ns,
+                                  const struct call *call)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     uint64_t took_ns = service->cluster->now_ns - sent_ns;
-    if (sent_ns >= client->first.to_ns)
-        service->slowest_ns = max_u64(service->slowest_ns, took_ns);
+    uint64_t counted_ns = sent_ns >= client->first.to_ns ? took_ns : 0;
+    service->slowest_ns = max_u64(service->slowest_ns, counted_ns);
+    /* The faults are searched only for a request that is slow enough to change a result. */
+    if (call && took_ns > min_u64(service->slowest_wait_ns, LONG_WAIT_NS) &&
+        call_went_to_faulty_node(service->cluster, call, &client->old_faults))
+        return;
+    service->slowest_wait_ns = max_u64(service->slowest_wait_ns, counted_ns);
     update_backlog(service, &client->flow.slow, id, took_ns);
 }
 
 /* Counts a successful reply and its latency, and notes whether it skipped a sequence number. */
 static void on_client_reply(struct service *service, struct flow_id id, uint32_t sequence,
-                            uint64_t sent_ns)
+                            uint64_t sent_ns, const struct call *call)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     client->skipped |= sequence > client->next_sequence;
     client->next_sequence = (uint32_t)max_u64(client->next_sequence, sequence + 1u);
     on_client_success(service, id, sent_ns);
-    record_client_latency(service, id, sent_ns);
+    record_client_latency(service, id, sent_ns, call);
 }
 
-/* Counts a failed request. Also tracks the period in which the client keeps failing now and then,
- * and counts the bursts of consecutive failures in that period. */
 static void on_client_failure(struct service *service, struct flow_id id, uint64_t sent_ns)
 {
     struct client_flow *client = mutable_client_flow(service, id);
     client->flow.pending--;
     client->failed += is_counted(service, sent_ns);
     client->failed_ns = service->cluster->now_ns;
+    client->idle = (struct interval){0};
+}
+
+/* Tracks the period in which the client keeps failing now and then, and counts the bursts of
+ * consecutive failures in that period. */
+static void track_failure_bursts(struct client_flow *client, uint64_t sent_ns, bool same_burst)
+{
     if (!client->failing_credit) {
         client->failing = (struct stretch){0};
         client->skipped = true; /* the first failure of a period always counts */
@@ -253,7 +283,7 @@ static void on_client_failure(struct service *service, struct flow_id id, uint64
     /* Count each burst once. A success that skips sequence numbers shows that a run of unsuccessful
      * requests has ended, so the next failure counts as a new burst. Arrival order would not show
      * this, because refusals arrive at once and timeouts arrive late. */
-    if (!client->skipped)
+    if (!client->skipped || same_burst)
         return;
     client->skipped = false;
     extend_period_to(&client->failing, sent_ns);
@@ -280,7 +310,8 @@ static void store_final_client_wait(struct service *service, struct flow_id id)
     if (client_has_stopped_sending(service->cluster, id))
         to_ns = max_u64(client->asked_ns, client->failed_ns);
     add_wait_to_statistics(service,
-                           (struct service_wait){from_ns, to_ns, id, true, !client->flow.served});
+                           (struct service_wait){from_ns, to_ns, id, true, !client->flow.served,
+                                                 min_u64(client->excused_ns, to_ns - from_ns)});
     if (!client->flow.served)
         client->first = (struct interval){from_ns, to_ns};
 }
@@ -376,12 +407,13 @@ static void on_produce_outcome(struct service *service, const struct produced *p
     }
     if (!acked) {
         on_client_failure(service, client, produced->first_ns);
+        track_failure_bursts(mutable_client_flow(service, client), produced->first_ns, false);
         return;
     }
     requests->served = true;
     update_backlog(service, &requests->slow, (struct flow_id){produced->partition, FLOW_PARTITION},
                    now_ns - produced->first_ns);
-    on_client_reply(service, client, produced->sequence, produced->first_ns);
+    on_client_reply(service, client, produced->sequence, produced->first_ns, NULL);
 }
 
 /* ---- a consumer: it waits for each partition that has a record which it has not received ---- */
@@ -405,6 +437,7 @@ static void record_consumed_age(struct service *service, uint32_t consumer_index
     if (produced_ns < consumer->joined_ns)
         return;
     service->slowest_ns = max_u64(service->slowest_ns, age_ns);
+    service->slowest_wait_ns = max_u64(service->slowest_wait_ns, age_ns);
     update_backlog(service, &consumer->slow, (struct flow_id){consumer_index, FLOW_CONSUMER},
                    age_ns);
 }
@@ -538,14 +571,61 @@ static void free_consumer_statistics(struct service *service)
 
 /* ---- commands and reads ---- */
 
+/* Returns the time since `from_ns` in which the present leader has worked; it may be empty. */
+static struct interval served_since(const struct cluster_state *cluster, uint64_t from_ns)
+{
+    const struct health *health = health_of(cluster);
+    return (struct interval){health->serving ? max_u64(from_ns, health->serving_since_ns)
+                                             : cluster->now_ns,
+                             cluster->now_ns};
+}
+
+/* Excuses the wait since the client's previous request or reply, if it last asked a faulty node. */
+static void update_excused_time(const struct cluster_state *cluster, struct client_flow *client)
+{
+    struct interval time = served_since(cluster, client->judged_ns);
+    client->judged_ns = cluster->now_ns;
+    if (client->flow.since_ns == NS_MAX || time.from_ns >= time.to_ns)
+        return;
+    client->latest.delay = call_at(cluster, client->latest_id)->delay;
+    if (call_went_to_faulty_node(cluster, &client->latest, &client->old_faults))
+        client->excused_ns += time.to_ns - time.from_ns;
+}
+
+static void on_called(struct service *service, struct flow_id id, uint64_t call_id)
+{
+    struct client_flow *client = mutable_client_flow(service, id);
+    if (client->flow.since_ns != NS_MAX && !client->flow.pending) {
+        client->idle = served_since(service->cluster, client->failed_ns);
+        client->excused_before_idle_ns = client->excused_ns;
+    }
+    update_excused_time(service->cluster, client);
+    client->latest_id = call_id;
+    client->latest = *call_at(service->cluster, call_id);
+    on_client_request(service, id);
+}
+
 static void on_call_answered(struct service *service, const struct call *call, bool ok)
 {
+    const struct cluster_state *cluster = service->cluster;
     struct flow_id id = {call->client, call->kind};
-    uint64_t sent_ns = call_sent_ns(service->cluster, call);
-    if (ok)
-        on_client_reply(service, id, call->sequence, sent_ns);
-    else
-        on_client_failure(service, id, sent_ns);
+    struct client_flow *client = mutable_client_flow(service, id);
+    uint64_t sent_ns = call_sent_ns(cluster, call);
+    if (!ok || client->flow.since_ns + LONG_WAIT_NS <= cluster->now_ns) /* else no harm reads it */
+        update_excused_time(cluster, client);
+    if (ok) {
+        on_client_reply(service, id, call->sequence, sent_ns, call);
+        return;
+    }
+    on_client_failure(service, id, sent_ns);
+    bool same_burst = call->sequence == client->next_failure && client->failing_credit;
+    client->next_failure = call->sequence + 1;
+    if (call_went_to_faulty_node(cluster, call, &client->old_faults))
+        return;
+    track_failure_bursts(client, sent_ns, same_burst);
+    /* A healthy node has failed under a working leader, so the choice of node was not the cause. */
+    if (served_since(cluster, sent_ns).from_ns == sent_ns)
+        client->excused_ns = 0;
 }
 
 /* Remembers which client proposed the command; `client_id` is that client, or 0 for none. Starts
@@ -557,8 +637,11 @@ static void on_proposed(struct service *service, uint32_t client_id, uint64_t co
     *(uint32_t *)packed_at_or_grow(&service->owners, &owner_type, command - 1) = client_id;
     if (!client_id)
         return;
-    on_client_request(service, id);
     struct client_flow *client = mutable_client_flow(service, id);
+    if (client->flow.since_ns != NS_MAX)
+        client->idle = served_since(service->cluster, client->asked_ns);
+    client->latest_id = command;
+    on_client_request(service, id);
     if (!client->timed_command) {
         client->timed_command = command;
         client->timed_ns = client->asked_ns;
@@ -580,10 +663,12 @@ static void on_committed(struct service *service, const struct record *record)
             FLOW_COMMANDS};
         if (!id.number)
             continue;
-        on_client_success(service, id, record->at_ns);
         struct client_flow *client = mutable_client_flow(service, id);
+        if (command != client->latest_id) /* it was under way, so the client was not idle */
+            client->idle = (struct interval){0};
+        on_client_success(service, id, record->at_ns);
         if (command == client->timed_command)
-            record_client_latency(service, id, client->timed_ns);
+            record_client_latency(service, id, client->timed_ns, NULL);
         /* Stop timing the sampled command once it is committed. Also stop if a later command is
          * committed first, because the sampled one was then lost. */
         if (command >= client->timed_command)
@@ -602,9 +687,12 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
             on_committed(service, record);
         else
             on_proposed(service, (uint32_t)record->index, record->value);
-    } else if (record->kind == RECORD_CALLED || record->kind == RECORD_NO_NODE_RUNS) {
+    } else if (record->kind == RECORD_NO_NODE_RUNS) {
+        on_client_request(service, (struct flow_id){(uint32_t)record->index, FLOW_COMMANDS});
+    } else if (record->kind == RECORD_CALLED) {
         if (record->index) /* client 0 is a command from the timeline */
-            on_client_request(service, (struct flow_id){(uint32_t)record->index, record->detail});
+            on_called(service, (struct flow_id){(uint32_t)record->index, record->detail},
+                      record->value);
     } else if (record->kind == RECORD_ANSWERED) {
         if (witness_call(cluster, record)->client)
             on_call_answered(service, witness_call(cluster, record), record->detail == CALL_OK);
@@ -657,8 +745,8 @@ void service_finish(void *state, const struct cluster_state *cluster)
     }
     for (uint32_t number = 0; number < service->consumer_flows; number++)
         store_final_consumer_wait(service, number);
-    /* A stopped consumer's last wait ends early, so sort the waits again. */
-    if (service->consumer_flows)
+    /* The wait of a stopped or idle client ends early, so sort the waits again. */
+    if (service->wait_count > 1)
         stable_sort(service->waits, service->wait_count, sizeof *service->waits, compare_end_times);
     if (pending && cluster->scenario->client_count - cluster->scenario->consumer_count > 1)
         measure_oldest_pending_record(service, pending);
@@ -789,6 +877,13 @@ uint64_t cold_start_end_ns(const struct measures *measures)
         if (partitions[i].cause == PARTITION_LOST_START && partitions[i].outcome != PARTITION_OPEN)
             end_ns = max_u64(end_ns, partitions[i].end_ns);
     return end_ns;
+}
+
+uint64_t cold_start_limit_ns(const struct measures *measures, uint64_t end_ns, uint64_t retry_ns)
+{
+    const struct episode *elections;
+    bool lost = measures_episodes(measures, &elections) > 1 && !measures_of_topics(measures);
+    return min_u64(end_ns + retry_ns, lost ? elections[1].begin_ns : NS_MAX);
 }
 
 uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind)

@@ -5,6 +5,7 @@
 #define SIM_OBSERVE_MEASURE_SERVICE_H
 
 #include "sim/base/packed.h"
+#include "sim/cluster/calls.h"
 #include "sim/observe/measure/consumer_lag.h"
 #include "sim/observe/measure/coordinator_wait.h"
 #include "sim/observe/measure/metric.h"
@@ -41,6 +42,8 @@ struct service_wait {
     struct flow_id flow;
     bool open;  /* the wait was not ended by a success */
     bool first; /* this was the wait for the very first success */
+    /* The part in which the cluster worked, but the client asked a faulty node. It is no harm. */
+    uint64_t excused_ns;
 };
 
 /* A period in which no request succeeded. */
@@ -120,6 +123,17 @@ struct client_flow {
     /* Used if the scenario simulates no replies to commands. Latency is then sampled by timing one
      * command at a time, from when it is sent (timed_ns) until it is committed. */
     uint64_t timed_command, timed_ns;
+
+    /* The rest is only for clients of Raft. */
+    uint64_t latest_id; /* the latest request */
+    struct call latest; /* a copy of it, because an old call loses its fields */
+    /* The latest time within the current wait in which the client had nothing to send, and the
+     * cluster had a working leader. It is cut out of the wait unless the next request fails too. */
+    struct interval idle;
+    /* service_wait.excused_ns of the current wait: up to `judged_ns`, and up to `idle`. */
+    uint64_t excused_ns, judged_ns, excused_before_idle_ns;
+    uint32_t next_failure; /* the sequence number that would continue the latest burst */
+    uint32_t old_faults;   /* for call_went_to_faulty_node */
 };
 
 /* The longest period in which most successful requests of any client or partition were slow. */
@@ -148,9 +162,10 @@ struct service {
     /* The longest wait that ended before the scenario's first action, not counting waits for a
      * first success. */
     uint64_t calm_ns[FLOW_KINDS];
-    uint64_t slowest_ns;  /* highest latency of a request sent after its client's first success */
-    uint64_t pending_ns;  /* the age of the oldest record without an answer at the end */
-    bool any[FLOW_KINDS]; /* whether any request of that kind was sent */
+    uint64_t slowest_ns; /* highest latency of a request sent after its client's first success */
+    uint64_t slowest_wait_ns; /* the same, without requests to a faulty node (faulty_node.h) */
+    uint64_t pending_ns;      /* the age of the oldest record without an answer at the end */
+    bool any[FLOW_KINDS];     /* whether any request of that kind was sent */
     struct backlog backlog, consumer_backlog;
     /* `owners` and `committed` are used if the scenario simulates no replies to commands. A command
      * then counts as successful when it is committed. */
@@ -181,6 +196,9 @@ uint64_t healthy_request_limit_ns(const struct cluster_state *cluster);
 uint64_t longest_request_interval_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns when the cluster and all its partitions had their first working leaders, or 0. */
 uint64_t cold_start_end_ns(const struct measures *measures);
+/* Returns the time until which a first success still belongs to a cold start that ended at
+ * `end_ns`: `retry_ns` later, or when the first leader was lost if that is sooner. */
+uint64_t cold_start_limit_ns(const struct measures *measures, uint64_t end_ns, uint64_t retry_ns);
 /* Returns how long after the cold start the client may need for its first success. */
 uint64_t client_retry_ns(const struct client_plan *plan, enum flow_kind kind);
 /* Returns true if the client has stopped sending requests of this kind. */

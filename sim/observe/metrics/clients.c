@@ -14,7 +14,7 @@ static const struct metric metrics[] = {
         {"client.wait_ms",
          "longest time that a client, producer or consumer waited after the cold start. This "
          "is the longest period without a successful request, or the slowest successful request if "
-         "that took longer",
+         "that took longer and did not go to a faulty node",
          UNIT_MS, METRIC_RUN, WORSE_HIGHER},
     [COLD_START] = {"client.cold_start_wait_ms",
                     "how long requests sent during startup waited for the first leader", UNIT_MS,
@@ -37,7 +37,7 @@ static const struct metric metrics[] = {
 };
 
 struct waits_by_phase {
-    uint64_t start_end_ns, retry_ns; /* end of the cold start; time until a client retries */
+    uint64_t start_end_ns, limit_ns; /* see cold_start_end_ns and cold_start_limit_ns */
     uint64_t cold_ns, later_ns;      /* the longest waits during and after the cold start */
 };
 
@@ -47,7 +47,7 @@ struct waits_by_phase {
 static void split_first_wait(struct waits_by_phase *split, struct interval wait, bool ended)
 {
     uint64_t cut_ns = max_u64(wait.from_ns, min_u64(split->start_end_ns, wait.to_ns));
-    if (ended && wait.from_ns < cut_ns && wait.to_ns - cut_ns <= split->retry_ns)
+    if (ended && wait.from_ns < cut_ns && wait.to_ns <= split->limit_ns)
         cut_ns = wait.to_ns;
     split->cold_ns = max_u64(split->cold_ns, cut_ns - wait.from_ns);
     split->later_ns = max_u64(split->later_ns, wait.to_ns - cut_ns);
@@ -59,7 +59,8 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
 {
     const struct scenario *scenario = service->cluster->scenario;
     struct waits_by_phase split = {.start_end_ns = cold_start_end_ns(measures),
-                                   .later_ns = max_u64(service->slowest_ns, service->pending_ns)};
+                                   .later_ns =
+                                       max_u64(service->slowest_wait_ns, service->pending_ns)};
     for (enum flow_kind kind = 0; kind < FLOW_KINDS; kind++)
         split.later_ns =
             max_u64(split.later_ns, service->later[kind].to_ns - service->later[kind].from_ns);
@@ -67,11 +68,12 @@ static struct waits_by_phase longest_waits_by_phase(const struct service *servic
         const struct client_plan *plan = &scenario->clients[i];
         for (enum flow_kind kind = 0; kind < FLOW_PARTITION; kind++) {
             const struct client_flow *client = &service->clients[i][kind];
-            split.retry_ns = client_retry_ns(plan, kind);
+            split.limit_ns =
+                cold_start_limit_ns(measures, split.start_end_ns, client_retry_ns(plan, kind));
             split_first_wait(&split, client->first, client->flow.served);
         }
     }
-    split.retry_ns = LONG_WAIT_NS;
+    split.limit_ns = cold_start_limit_ns(measures, split.start_end_ns, LONG_WAIT_NS);
     for (const struct service_wait *wait = service->waits;
          wait < service->waits + service->wait_count; wait++)
         if (wait->first && !is_client_commands_or_reads(wait->flow))

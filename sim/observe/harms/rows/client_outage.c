@@ -79,6 +79,12 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
     keep_longest_outage(search, outage);
 }
 
+static uint64_t unexcused_ns(const struct outage *outage)
+{
+    return outage_length_ns(outage) -
+           (outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0);
+}
+
 /* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
  * count even without a producer. An outage that never ended is the harm clients-unserved instead.
  */
@@ -89,7 +95,7 @@ static uint64_t limit_for(const struct harm_view *view, const struct outage *out
         return 0;
     if (outage->subject == OUTAGE_OF_WRITES)
         return outage_length_ns(outage) < LONG_WAIT_NS ? 0 : ordinary_failover_max_ns(view, true);
-    return outage_length_ns(outage) < healthy_request_limit_ns(view->cluster)
+    return unexcused_ns(outage) < healthy_request_limit_ns(view->cluster)
                ? 0
                : wait_limit_ns(view, outage->wait);
 }
@@ -100,8 +106,9 @@ static void check_outage(struct search *search, const struct outage *outage)
     const struct harm_sign sign = {.subject = encode_client_or_partition(outage->who),
                                    .limit_ns = limit_for(search->view, outage)};
     if (sign.limit_ns)
-        record_wait_if_too_long(search, &search->series[outage->who.number][kind],
-                                (struct interval){outage->from_ns, outage->to_ns}, sign);
+        record_wait_if_too_long(
+            search, &search->series[outage->who.number][kind],
+            (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(outage)}, sign);
 }
 
 /* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and

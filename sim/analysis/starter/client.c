@@ -1,0 +1,42 @@
+#include "sim/analysis/starter/client.h"
+
+#include "sim/base/quantity.h"
+
+static enum client_routing routing_of(const struct cluster_spec *given)
+{
+    return given->client ? given->client : usual_client_of(given->preset->name)->routing;
+}
+
+uint64_t client_deadline_ns(const struct cluster_spec *given)
+{
+    return given->client_timeout_ns ? given->client_timeout_ns
+                                    : usual_client_of(given->preset->name)->deadline_ns;
+}
+
+void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns)
+{
+    enum client_routing routing = routing_of(given);
+    text_add(
+        text, "{\"propose\": {\"every\": \"%s\"%s}, %s\"timeout\": \"%s\",\n               %s}",
+        duration_write(every_ns).text, routing == ROUTING_ROTATE ? ", \"ask\": \"any\"" : "",
+        routing == ROUTING_ONE ? "\"endpoints\": \"n1\", " : "",
+        duration_write(client_deadline_ns(given)).text, usual_client_of(given->preset->name)->keys);
+}
+
+void append_client_description(struct text *text, const struct cluster_spec *given)
+{
+    static const char *const routes[] = {[ROUTING_ROTATE] = "rotating through all nodes",
+                                         [ROUTING_ONE] = "using only the first node",
+                                         [ROUTING_LEADER] = "following the leader"};
+    if (given->brokers) {
+        text_add(text,
+                 "the Java producer's and consumer's defaults, with a request timeout of 30 s "
+                 "and a deadline of 120 s (--set 'clients[0].produce.give_up=TIME')");
+        return;
+    }
+    const struct usual_client *usual = usual_client_of(given->preset->name);
+    enum client_routing routing = routing_of(given);
+    text_add(text, "%s, %s (--client), with a deadline of %s (--client-timeout)", usual->name,
+             routing == ROUTING_ROTATE && usual->rotation ? usual->rotation : routes[routing],
+             short_duration(client_deadline_ns(given)).text);
+}

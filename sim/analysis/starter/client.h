@@ -1,0 +1,16 @@
+/* The client of the standard faults: the system's usual one, with the user's changes. It never
+ * depends on the settings under test. */
+#ifndef SIM_ANALYSIS_STARTER_CLIENT_H
+#define SIM_ANALYSIS_STARTER_CLIENT_H
+
+#include "sim/analysis/starter/starter.h"
+
+/* Adds the JSON object of a Raft client that writes at this interval. A second line is indented to
+ * follow `  "clients": [`. */
+void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns);
+/* Returns how long that client waits for a request, including its retries. */
+uint64_t client_deadline_ns(const struct cluster_spec *given);
+/* Adds the client's name and deadline, and the flags that change them. */
+void append_client_description(struct text *text, const struct cluster_spec *given);
+
+#endif

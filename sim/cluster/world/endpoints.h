@@ -1,0 +1,20 @@
+/* Chooses the node to which a client of Raft sends a request. The simulation and `live` share it.
+ * Clients are numbered from 1. */
+#ifndef SIM_CLUSTER_WORLD_ENDPOINTS_H
+#define SIM_CLUSTER_WORLD_ENDPOINTS_H
+
+#include "sim/cluster/calls.h"
+#include "sim/cluster/world/world.h"
+
+/* Resets all clients' connections for a new run. */
+void endpoints_open(struct world *world);
+
+struct chosen_node {
+    uint32_t id;
+    uint64_t dial_ns; /* if all connections are closed, the time of the next dial; otherwise 0 */
+};
+struct chosen_node client_asks(struct world *world, uint32_t number, enum call_kind kind);
+/* Updates the node that a client asks next, after an attempt of this call had this outcome. */
+void client_learns(struct world *world, const struct call *call, enum call_outcome outcome);
+
+#endif
