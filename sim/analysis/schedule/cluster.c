@@ -253,7 +253,17 @@ static cJSON *add_client(struct draft *draft, const char *kind, cJSON *work, uin
     cJSON_AddItemToArray(clients, client);
     if (!draft_try_set(draft, draft->plan, "clients", clients))
         return NULL;
-    draft_randomise_some_fields(draft, client, client_fields, swarm_timeout_ns(&draft->cluster));
+    uint64_t scale_ns = swarm_timeout_ns(&draft->cluster);
+    const struct field *routing = field_find(client_fields, "endpoints");
+    for (const struct field *field = client_fields; field < routing; field++)
+        if (once_in(draft, 4))
+            draft_randomise_field(draft, client, field, scale_ns);
+    /* Each of the remaining keys makes a client wait for replies, so only one that already does
+     * gets them. They move no other draw of the schedule. */
+    const struct dice dice = draft->dice;
+    if (json_member(client, "timeout"))
+        draft_randomise_some_fields(draft, client, routing, scale_ns);
+    draft->dice = dice;
     return work;
 }
 

@@ -223,7 +223,9 @@ static cJSON *random_field_value(struct draft *draft, const struct field *field,
         return random_word(&draft->dice, field->choices);
     if (field->kind == FIELD_COUNT || field->kind == FIELD_INTEGER)
         return random_edge_case_count(&draft->dice, field);
-    if (field->kind == FIELD_DURATION)
+    if (field->kind == FIELD_NODES)
+        return random_value_for_schema(draft, "node");
+    if (field->kind == FIELD_DURATION || field->kind == FIELD_DISTRIBUTION)
         return time_value(random_scaled_duration_ns(&draft->dice, scale_ns));
     if (field->kind == FIELD_RANGE)
         return random_duration_range(&draft->dice, scale_ns);

@@ -85,11 +85,16 @@ static uint32_t take_turns(const struct world *world, const struct client_plan *
     must(false);
 }
 
-/* Nobody gives a client the address of a spare node before that node has become a voter. */
-static bool is_spare(const struct world *world, const struct client_plan *plan, uint32_t id)
+/* Without "endpoints", an operator keeps the client's list up to date: a spare node is added when
+ * it becomes a voter, and a node that the operator removes is dropped. */
+static bool is_unlisted(const struct world *world, const struct client_plan *plan, uint32_t id)
 {
-    return !plan->endpoints_given && !members_have(&world->state.scenario->members, id) &&
-           !is_voter(&world->state, id);
+    const struct cluster_state *cluster = &world->state;
+    if (plan->endpoints_given || is_voter(cluster, id))
+        return false;
+    return !members_have(&cluster->scenario->members, id) ||
+           (!members_have(&cluster->members, id) &&
+            cluster->nodes[id]->departure == DEPARTURE_OPERATOR);
 }
 
 static enum ask ask_of(const struct client_plan *plan, enum call_kind kind)
@@ -107,7 +112,7 @@ static struct chosen_node skip_closed(struct world *world, uint32_t number, enum
     enum ask ask = ask_of(plan, kind);
     struct chosen_node best = {id, NS_MAX};
     for (uint32_t left = count_endpoints(world, plan, ask);; left--) {
-        uint64_t dial_ns = is_spare(world, plan, id) ? NS_MAX : next_dial_ns(world, number, id);
+        uint64_t dial_ns = is_unlisted(world, plan, id) ? NS_MAX : next_dial_ns(world, number, id);
         if (dial_ns < best.dial_ns)
             best = (struct chosen_node){id, dial_ns};
         if (!dial_ns || !left)

@@ -5,6 +5,9 @@
 #include "sim/observe/judge/health.h"
 #include "sim/observe/measure/service.h"
 
+/* The longest time between two retransmissions on a connection that a client keeps open. */
+#define KEPT_CONNECTION_NS (120 * NS_PER_S)
+
 /* Returns the latest fault, from position `first` on, that hit the node or its link to the leader.
  * Returns NULL if there is none. */
 static const struct deed *find_fault(const struct cluster_state *cluster, uint32_t id,
@@ -36,10 +39,13 @@ bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct 
     /* A repaired node still has to reconnect and catch up. */
     uint64_t recovery_ns =
         cluster->scenario->connections.recovery_ns + healthy_request_limit_ns(cluster);
+    if (plan->reconnect_ns && !call->node) /* the call has not reached the node */
+        recovery_ns += KEPT_CONNECTION_NS;
     uint64_t sent_ns = call_sent_ns(cluster, call),
              from_ns = sent_ns - min_u64(sent_ns, recovery_ns);
     while (*old_faults < cluster->deed_count && !cluster->deeds[*old_faults].running &&
-           fault_end_ns(&cluster->deeds[*old_faults]) + plan->timeout_ns < from_ns)
+           fault_end_ns(&cluster->deeds[*old_faults]) + plan->timeout_ns + KEPT_CONNECTION_NS <
+               from_ns)
         ++*old_faults;
     const struct deed *fault =
         find_fault(cluster, id, timespan(from_ns, cluster->now_ns), *old_faults);

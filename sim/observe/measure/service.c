@@ -588,6 +588,7 @@ static void update_excused_time(const struct cluster_state *cluster, struct clie
     if (client->flow.since_ns == NS_MAX || time.from_ns >= time.to_ns)
         return;
     client->latest.delay = call_at(cluster, client->latest_id)->delay;
+    client->latest.node = call_at(cluster, client->latest_id)->node;
     if (call_went_to_faulty_node(cluster, &client->latest, &client->old_faults))
         client->excused_ns += time.to_ns - time.from_ns;
 }

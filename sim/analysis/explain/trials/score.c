@@ -84,8 +84,8 @@ static uint64_t consumer_wait_ns(const struct run *run)
 }
 
 /* Returns the longest time that a client waited, or that a Kafka partition accepted no writes.
- * Without topics, leaves out two things: the client's own pause between commands, and the wait for
- * the first leader if that election took no longer than a normal failover. */
+ * Without topics, leaves out the wait for the first leader if that election took no longer than a
+ * normal failover. */
 static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *view)
 {
     if (measures_of_topics(run->measures))
@@ -97,17 +97,15 @@ static uint64_t longest_wait_ns(const struct run *run, const struct harm_view *v
     bool ordinary =
         start->outcome != OUTCOME_OPEN && start->end_ns <= ordinary_failover_max_ns(view, false);
     const struct interval wait = clients_longest_wait(run->measures, ordinary ? start->end_ns : 0);
-    uint64_t wait_ns = wait.to_ns - wait.from_ns, pause_ns = 0;
+    uint64_t wait_ns = wait.to_ns - wait.from_ns;
     /* The metric client.wait_ms leaves out the whole wait for the first leader, including the
      * client's retry after the election. So use that metric if it is smaller. */
     if (ordinary)
         wait_ns = min_u64(wait_ns, metric_ns(run, "client.wait_ms"));
-    for (uint32_t i = 0; i < run->scenario->client_count; i++)
-        pause_ns = max_u64(pause_ns, distribution_high(&run->scenario->clients[i].every));
     /* wait_ns covers only writes. To cover reads too, also take the longest wait, for any kind of
      * request, that a missing leader does not explain. */
     const struct service_wait *other = longest_unexplained_wait(run);
-    return max_u64(wait_ns - min_u64(wait_ns, pause_ns), other ? other->to_ns - other->from_ns : 0);
+    return max_u64(wait_ns, other ? other->to_ns - other->from_ns : 0);
 }
 
 /* Returns how many of the run's first terms are scored: those up to the duration, or to the end of
