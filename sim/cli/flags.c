@@ -12,7 +12,7 @@
 #include "sim/cli/command.h"
 #include "sim/cli/outputs.h"
 
-enum { FLAGS_MAX = 32, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
+enum { FLAGS_MAX = 48, WORD_MAX = 24, HELP_COLUMN = 24, EXIT_COLUMN = 6 };
 
 bool take_text(void *field, const char *argument, struct error *error)
 {

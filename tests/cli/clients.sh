@@ -49,10 +49,10 @@ check "nor is the pause after a lost command" '.wait < 3000' \
 check "a pause counts while no leader works" '.wait >= 55000 and .wait < 59000' \
     etcd-3.6 "$slow"', "timeout": "2s"' "$(fault crash all)"
 check "a failover just after the cold start is a wait" '.wait > 150' paper '"propose": {"every": "100ms"}, "timeout": "1s"' \
-    '{"when": {"event": "serving"}, "do": "crash", "node": "leader"}'
+    '{"when": {"record": "serving"}, "do": "crash", "node": "leader"}'
 
 # ---- requests to a faulty node ----
-for action in pause isolate disk-hang; do
+for action in pause isolate disk-stall; do
     for node in leader follower; do
         check "$action of a $node fails requests, without a harm or a long wait" \
             '.failed > 0.2 and .wait < 3000 and .slowest > 4000 and .harms == []' etcd-3.6 "$grpc" "$(fault $action $node)"
