@@ -61,6 +61,8 @@ check_fault_not_fired "chaos that never finds a candidate" "$etcd, $(chaos_keys 
 check_fault_not_fired "chaos that always exceeds its max_down" \
     "$etcd, $(chaos_keys '"every": "4s", "do": "crash", "node": "majority", "for": "1s", "max_down": 1')"
 check_fault_not_fired "chaos whose first turn is always too late" "$etcd, $(chaos_keys '"every": "1h", "do": "restart", "node": "leader"')"
+check_fault_not_fired "chaos on messages that this cluster never sends" \
+    "$etcd, $(chaos_keys '"every": "2s", "do": "drop", "kinds": "begin_epoch", "for": "1s"')"
 check_no_harm "chaos that met no message in this run" "$etcd, $(chaos_keys '"every": "5s", "do": "drop", "kinds": "vote", "for": "1s"')"
 holds "  and gets a note" assert_json "[note['name'] for note in got['notes']] == ['changed-nothing']"
 "$program" sweep "$folder/case.json" --runs 3 --objective 'term.last<=5' --format json >"$folder/out"

@@ -100,6 +100,17 @@ static bool has_tested_something(const struct action_outcomes *all,
     return false;
 }
 
+/* Returns true if the fault waited for kinds of message that no node sent in the whole run. Other
+ * timing would not have helped it. */
+static bool awaited_unused_messages(const struct cluster_state *cluster, const struct deed *fault)
+{
+    uint64_t sent = 0;
+    for (size_t kind = 0; kind < RAFT_MSG_KINDS; kind++)
+        if (cluster->stream->fates[kind * MESSAGE_RECORDS + RECORD_SENT])
+            sent |= UINT64_C(1) << kind;
+    return fault->no_effect == NO_EFFECT_NO_MESSAGE && !fault_hits_message_kinds(fault, sent);
+}
+
 enum item_effect judge_item_effect(const struct action_outcomes *all,
                                    const struct cluster_state *cluster, uint32_t index)
 {
@@ -116,7 +127,8 @@ enum item_effect judge_item_effect(const struct action_outcomes *all,
         return ITEM_FINE;
     enum no_effect_kind kind = no_effect_info(first->no_effect)->kind;
     bool excused =
-        kind == BECAUSE_DONE || (entry->chaos && kind != BECAUSE_ALWAYS) ||
+        kind == BECAUSE_DONE ||
+        (entry->chaos && kind != BECAUSE_ALWAYS && !awaited_unused_messages(cluster, first)) ||
         (action_does(entry->action, EFFECTS_CHOOSING_LEADER) && has_tested_something(all, cluster));
     return excused ? ITEM_NEEDS_NOTE : ITEM_NOT_TESTED;
 }
