@@ -64,6 +64,11 @@ const struct field timeline_fields[] = {
      AT(waits_for_leader),
      .help = "if there is no leader when the action is due, looks again after each election "
              "timeout; default: false"},
+    {.name = "until_repaired",
+     .kind = FIELD_BOOL,
+     AT(until_repaired),
+     .help = "the fault's length stands for an unknown time to repair. An outage that lasts until "
+             "the fault ends then has no failover time, and meets no limit; default: false"},
     {.name = "planned",
      .kind = FIELD_BOOL,
      AT(planned),

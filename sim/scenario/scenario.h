@@ -132,6 +132,7 @@ struct item {
     struct targets *subject; /* first targets of params, for texts; may be NULL */
     bool chaos, optional;
     bool waits_for_leader;
+    bool until_repaired;         /* its length stands for an unknown time to repair */
     bool planned, planned_given; /* it was somebody's step, and no accident */
     bool at_given, for_given;
     struct distribution at, after, length; /* length: `for` */

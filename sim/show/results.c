@@ -17,6 +17,8 @@ const char *result_name(enum result_kind kind)
 struct short_text result_time_text(struct result_time time)
 {
     struct short_text text = {"-"};
+    if (time.until_repaired)
+        return (struct short_text){UNTIL_REPAIRED_TEXT};
     if (time.known)
         snprintf(text.text, sizeof text.text, "%s%.28s", time.at_least ? "at least " : "",
                  short_span_ms(time.ms).text);
@@ -69,11 +71,17 @@ static void add_time_summary(const struct result_times *times, struct text *text
         text_add(text, "%s", result_time_text(times->longest).text);
         return;
     }
+    if (times->p50.until_repaired) {
+        text_add(text, UNTIL_REPAIRED_TEXT " (%s of %s)", short_count(times->unended).text,
+                 short_count(times->count).text);
+        return;
+    }
     text_add(text, "p50 %s, ", result_time_text(times->p50).text);
     add_p99_and_longest(times, text);
     text_add(text, " (n = %s", short_count(times->count).text);
     if (times->unended)
-        text_add(text, ", %s unfinished", short_count(times->unended).text);
+        text_add(text, ", %s %s", short_count(times->unended).text,
+                 times->longest.until_repaired ? UNTIL_REPAIRED_TEXT : "unfinished");
     text_add(text, ")");
 }
 
@@ -266,7 +274,7 @@ static void add_cause_lines(const struct results *results, const struct leader_r
         if (cause->times.longest.ms > others.longest.ms)
             others.longest = cause->times.longest;
     }
-    others.longest = (struct result_time){true, others.unended > 0, others.longest.ms};
+    others.longest = (struct result_time){true, others.unended > 0, .ms = others.longest.ms};
     char causes[32];
     snprintf(causes, sizeof causes, "%u other causes", leaders->cause_count - named);
     if (others.count)
@@ -278,7 +286,7 @@ static void add_cause_lines(const struct results *results, const struct leader_r
 static void add_client_wait_summary(const struct results *results, struct text *text)
 {
     const char *who = results->producers ? "producer" : "client";
-    if (results->waits.count == 1) {
+    if (results->waits.count == 1 || results->waits.p50.until_repaired) {
         text_add(text, "%ss waited %s%s", who, results->waits.longest.at_least ? "" : "up to ",
                  result_time_text(results->waits.longest).text);
         return;
@@ -383,6 +391,19 @@ const struct result_cause *results_main_failover(const struct results *results)
         (raft && raft->slowness_us > results->partitions.failover->slowness_us))
         return raft;
     return results->partitions.failover;
+}
+
+struct result_time results_longest_failover(const struct results *results)
+{
+    const struct leader_results *const kinds[] = {&results->raft, &results->partitions};
+    struct result_time longest = {0};
+    for (size_t kind = 0; kind < countof(kinds); kind++)
+        for (uint32_t i = 0; i < kinds[kind]->cause_count; i++) {
+            struct result_time time = kinds[kind]->failover[i].times.longest;
+            if (time.at_least == longest.at_least ? time.ms >= longest.ms : time.at_least)
+                longest = time;
+        }
+    return longest;
 }
 
 const struct leader_results *results_leaders_of(const struct results *results,

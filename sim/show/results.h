@@ -14,6 +14,7 @@ enum result_kind { RESULT_CONVERGENCE, RESULT_CHURN, RESULT_FAILOVER, RESULT_KIN
 struct result_time {
     bool known, at_least;
     double ms;
+    bool until_repaired; /* the lower bound comes from a repair instead (measure/repair.h) */
 };
 
 /* The minimum number of samples for a p99. With fewer, it would just be the maximum. */
@@ -100,12 +101,14 @@ struct results {
 
 /* Returns "Convergence", "Term churn" or "Failover". */
 const char *result_name(enum result_kind kind);
-/* Formats a time with three significant digits, such as "182 ms", "1.51 s" or "at least 30 s".
- * Returns "-" if the time is unknown. */
+/* Formats a time with three significant digits, such as "182 ms", "at least 30 s" or "until
+ * repaired". Returns "-" if the time is unknown. */
 struct short_text result_time_text(struct result_time time);
 /* Returns the slowest cause of any leader's outages, which headlines and charts lead with, or NULL.
  */
 const struct result_cause *results_main_failover(const struct results *results);
+/* Returns the longest outage of any leader; a lower bound counts as longer than any time. */
+struct result_time results_longest_failover(const struct results *results);
 
 /* Returns the kind of leader that `cause` belongs to. For NULL, that is the Raft leader, unless
  * partitions never got their first leaders. */

@@ -50,7 +50,8 @@ static struct table_statistic statistic_from_time(struct result_time time,
                                                   struct result_bounds bounds)
 {
     bounds.known &= !time.at_least;
-    return (struct table_statistic){time.known, time.at_least, time.ms, bounds};
+    return (struct table_statistic){time.known, time.at_least, time.ms, bounds,
+                                    time.until_repaired};
 }
 
 static void set_p50_and_p99(struct table_statistic statistics[TABLE_STATISTICS],

@@ -14,6 +14,7 @@ struct table_statistic {
     bool at_least; /* the value is a lower bound */
     double value;
     struct result_bounds bounds;
+    bool until_repaired; /* as in struct result_time */
 };
 
 /* A time has two statistics, p50 and p99. A count has only one, its mean per run, which uses

@@ -24,13 +24,14 @@ static uint64_t round_to_count(double number)
  * above all finished times. If the percentile falls on an unfinished time, the result is a lower
  * bound, computed from the lengths so far. `items` must begin with the finished times, sorted. */
 static struct result_time quantile_of(double *items, const struct result_times *times,
-                                      uint64_t percent)
+                                      uint64_t percent, bool of_repairs)
 {
     uint64_t rank = quantile_rank(times->count, percent, 100);
     uint64_t ended = times->count - times->unended;
     return (struct result_time){true, rank > ended,
                                 rank > ended ? statistics_select(items, times->count, rank)
-                                             : items[rank - 1]};
+                                             : items[rank - 1],
+                                rank > ended && of_repairs};
 }
 
 /* Returns the value at the 1-based `rank`, or infinity if the rank is beyond the finished
@@ -67,6 +68,7 @@ static struct result_times summarise_times(const struct pool *pool, struct metri
     }
     const struct sorted_values sorted = {items, samples.ended, samples.all};
     uint64_t independent = pool_independent(pool, &ref, samples);
+    bool of_repairs = unended_means_until_repaired(&pool->objectives);
     result.p50_bounds = result_quantile_bounds(sorted, independent, 50);
     result.p99_bounds = result_quantile_bounds(sorted, independent, 99);
     for (uint64_t percent = 0; curve && percent < CURVE_POINTS; percent++)
@@ -75,10 +77,10 @@ static struct result_times summarise_times(const struct pool *pool, struct metri
     /* Go from the lowest percentile to the highest. quantile_of needs `items` sorted, but reorders
      * them if a percentile falls on an unfinished time. All higher percentiles then fall on
      * unfinished times too, and need no order. */
-    result.p50 = quantile_of(items, &result, 50);
+    result.p50 = quantile_of(items, &result, 50, of_repairs);
     if (result.count >= RESULT_P99_SAMPLES)
-        result.p99 = quantile_of(items, &result, 99);
-    result.longest = quantile_of(items, &result, 100);
+        result.p99 = quantile_of(items, &result, 99, of_repairs);
+    result.longest = quantile_of(items, &result, 100, of_repairs);
     result.p50_bounds.known &= !result.p50.at_least;
     result.p99_bounds.known &= !result.p99.at_least;
     free(items);
@@ -326,6 +328,11 @@ struct results results_of_pool(const struct pool *pool, struct result_curves *cu
         results.raft.convergence = results.cold_starts;
     results.waits = summarise_times(pool, metric_named(RESULTS_WAIT), true, NULL);
     return results;
+}
+
+struct result_times summary_of_metric(const struct pool *pool, const char *name)
+{
+    return summarise_times(pool, metric_named(name), true, NULL);
 }
 
 struct results results_of_run(const struct run *run)

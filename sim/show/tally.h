@@ -18,6 +18,8 @@ struct result_curves {
 /* Returns the results of the pooled runs. Unless `curves` is NULL, also fills those curves that
  * have samples. */
 struct results results_of_pool(const struct pool *pool, struct result_curves *curves);
+/* Returns the percentiles of any other metric, in its own unit. */
+struct result_times summary_of_metric(const struct pool *pool, const char *name);
 /* Returns the results of one finished run. */
 struct results results_of_run(const struct run *run);
 

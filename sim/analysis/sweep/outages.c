@@ -39,8 +39,9 @@ static struct outages summarise_outages(const struct sweep *sweep)
 
 static void add_estimate(struct text *text, const char *name, struct estimate ms)
 {
-    text_add(text, "%s %s", name,
-             result_time_text((struct result_time){ms.at.known, ms.at_least, ms.at.number}).text);
+    text_add(
+        text, "%s %s", name,
+        result_time_text((struct result_time){ms.at.known, ms.at_least, .ms = ms.at.number}).text);
 }
 
 /* Adds the distribution, such as "p50 8.21 s, p99 9.3 s, longest 9.4 s". */

@@ -152,12 +152,11 @@ static void rank_by_raft_outage(struct totals *totals, const struct result *run)
     struct worst worst = {.ms = -1};
     for (const struct episode_result *one = run->outages; one < run->outages + run->episode_count;
          one++) {
-        double ms = one->open ? value_between(one->begin_ns, run->end_ns).number
-                              : one->values[totals->at.outage];
+        double ms = one->unended ? one->at_least_ms : one->values[totals->at.outage];
         double terms = one->open ? 0 : one->values[totals->at.terms];
         if (ms > worst.ms && (one->open || one->cause != CAUSE_START))
             worst = (struct worst){run->seed, ms, (uint32_t)fmin(fmax(terms, 0), UINT32_MAX),
-                                   .open = one->open};
+                                   .open = one->unended};
     }
     if (run->values[totals->at.longest] > 0 && worst.ms >= 0)
         insert_into_ranking(&totals->worst, run->values[totals->at.longest], worst);

@@ -8,6 +8,7 @@
 #include "sim/observe/measure/metric.h"
 #include "sim/observe/measure/partition_episode.h"
 #include "sim/observe/measure/partition_log.h"
+#include "sim/observe/measure/repair.h"
 #include "sim/observe/measure/requests.h"
 
 /* Where a window begins or ends. */
@@ -193,6 +194,22 @@ void measures_reach_duration(struct measures *measures)
             mark_family(measures, i, measures->to_duration.to_mark);
 }
 
+static void mark_episodes_until_repaired(struct measures *measures)
+{
+    const struct partition_episodes *partitions = measures_state(measures, &family_partitions);
+    for (uint32_t i = 0; i < measures->episodes.count; i++) {
+        struct episode *one = &measures->episodes.items[i];
+        one->until_repaired =
+            repair_during_ns(measures->cluster, (struct interval){one->begin_ns, one->end_ns});
+    }
+    for (uint32_t i = 0; measures_of_topics(measures) && i < partitions->count; i++) {
+        struct partition_episode *one = &partitions->items[i];
+        one->until_repaired =
+            partition_episode_is_outage(one) &&
+            repair_during_ns(measures->cluster, (struct interval){one->begin_ns, one->end_ns});
+    }
+}
+
 void measures_finish(struct measures *measures, const struct cluster_state *cluster)
 {
     must(measures->cluster == cluster);
@@ -205,6 +222,8 @@ void measures_finish(struct measures *measures, const struct cluster_state *clus
             mark_family(measures, i, measures->to_end.to_mark);
     }
     episodes_finish(&measures->episodes);
+    if (scenario_has_repairs(cluster->scenario))
+        mark_episodes_until_repaired(measures);
     if (measures->requests.periods)
         requests_finish(&measures->requests);
 }

@@ -126,6 +126,7 @@ struct episode {
     uint32_t split_votes;
     uint32_t by; /* another node that deposed the leader, or whose fault did; 0: none, or unknown */
     bool followers_unseen; /* announced_ns cannot be observed, so convergence ends at end_ns */
+    bool until_repaired;   /* see repair.h; set when the run ends */
 };
 
 /* Did no item of the scenario take the leader away? A slow write or step of the scenario's own

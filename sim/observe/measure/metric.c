@@ -255,9 +255,11 @@ void metric_each(const struct measures *measures,
 
 bool metric_is_measured(const struct metric *metric, const struct scenario *scenario)
 {
-    static const char *const of_elections[] = {
-        "terms.failed",    "terms.begun",       "split_votes",         "campaigns", "outage.count",
-        "outage.total_ms", "outage.longest_ms", "elections.unplanned", "ran_on_ms"};
+    static const char *const of_elections[] = {"terms.failed",      "terms.begun",
+                                               "split_votes",       "campaigns",
+                                               "outage.count",      "outage.total_ms",
+                                               "outage.longest_ms", "elections.unplanned",
+                                               "ran_on_ms",         "fault.until_repaired_ms"};
     if (!scenario->until_failover || scopes_of[metric->kind].name)
         return true;
     for (uint32_t row = 0; row < family_results.count; row++)
@@ -320,7 +322,8 @@ bool metric_covers_cause(const struct metric_ref *ref, uint32_t cause)
 struct value episode_value(const struct metric_ref *ref, const struct episode *episode,
                            bool *unended)
 {
-    *unended = episode->outcome == OUTCOME_OPEN;
+    *unended = episode->outcome == OUTCOME_OPEN ||
+               (episode->until_repaired && ref->metric->unit == UNIT_MS);
     return *unended ? (struct value){0} : families[ref->family]->episode(episode, ref->row);
 }
 
@@ -328,6 +331,6 @@ struct value partition_value(const struct metric_ref *ref, const struct partitio
                              bool *unended)
 {
     struct value value = families[ref->family]->partition(episode, ref->row);
-    *unended = !value.known && episode->outcome == PARTITION_OPEN;
-    return value;
+    *unended = episode->until_repaired || (!value.known && episode->outcome == PARTITION_OPEN);
+    return *unended ? (struct value){0} : value;
 }

@@ -1,5 +1,7 @@
 #include "sim/observe/measure/outage.h"
 
+#include "sim/observe/measure/repair.h"
+
 static void set_times(const struct measures *measures, struct outage *outage, struct interval time,
                       bool resumed)
 {
@@ -90,6 +92,23 @@ bool outage_next(const struct measures *measures, uint32_t subjects, struct outa
         subjects &= OUTAGES_OF(LEADER) | OUTAGES_OF(CLIENT);
     for (; subjects >> outage->subject; outage->subject++, outage->next = 0)
         if (subjects >> outage->subject & 1 && next_of_subject(measures, outage))
+            return true;
+    return false;
+}
+
+uint64_t outage_repaired_ns(const struct measures *measures, const struct outage *outage)
+{
+    const struct interval time = {outage->from_ns, outage->to_ns};
+    return outage->ending == ENDED_NEVER ? 0 : repair_during_ns(measures_cluster(measures), time);
+}
+
+bool outage_next_until_repaired(const struct measures *measures, uint32_t subjects,
+                                struct outage *outage)
+{
+    if (!scenario_has_repairs(measures_cluster(measures)->scenario))
+        return false;
+    while (outage_next(measures, subjects, outage))
+        if (outage_repaired_ns(measures, outage))
             return true;
     return false;
 }

@@ -20,6 +20,8 @@ enum outage_subject {
 #define OUTAGES_OF(subject) (1U << OUTAGE_OF_##subject)
 #define OUTAGES_OF_LEADERS (OUTAGES_OF(LEADER) | OUTAGES_OF(PARTITION))
 #define OUTAGES_OF_ALL ((1U << OUTAGE_SUBJECTS) - 1)
+/* An idle partition of the offsets topic may wait for a follower without delaying anyone. */
+#define OUTAGES_OF_SERVICE (OUTAGES_OF_ALL & ~OUTAGES_OF(COORDINATOR))
 
 enum outage_ending { ENDED_NEVER, ENDED_REPLACED, ENDED_RESUMED };
 
@@ -42,6 +44,11 @@ struct outage {
 /* Advances `outage` to the next row of one of these subjects, or returns false. Start with {0}.
  * Rows come subject by subject, and in the order of time for each leader, partition or client. */
 bool outage_next(const struct measures *measures, uint32_t subjects, struct outage *outage);
+/* Returns the time of the repair that the outage lasted until (repair.h), or 0. */
+uint64_t outage_repaired_ns(const struct measures *measures, const struct outage *outage);
+/* Like outage_next, but skips the outages that did not last until a repair. */
+bool outage_next_until_repaired(const struct measures *measures, uint32_t subjects,
+                                struct outage *outage);
 /* Returns the name of the cause. Returns NULL for a client, whose requests do not reveal it. */
 const char *outage_cause_name(const struct outage *outage);
 

@@ -76,6 +76,7 @@ struct partition_episode {
     uint8_t cause;         /* enum partition_cause */
     uint8_t outcome;       /* enum partition_outcome */
     bool brokers_unseen;   /* published_ns cannot be observed, so convergence ends at end_ns */
+    bool until_repaired;   /* see repair.h; set when the run ends */
 };
 
 /* The re-election of a working leader is no outage. Nor is a first election that has ended. */

@@ -53,9 +53,19 @@ static void add_duration(struct longest *longest, uint64_t begin_ns, uint64_t en
         longest->ns = max_u64(longest->ns, end_ns - begin_ns);
 }
 
+/* Such an outage has no time, although its election may have converged after the repair. */
+static bool is_until_repaired(enum row row, const struct outage *outage)
+{
+    return row != NOT_CONVERGED &&
+           (outage->subject == OUTAGE_OF_LEADER ? outage->election->until_repaired
+                                                : outage->failover->until_repaired);
+}
+
 /* Returns when the outage was over by the measure of `row`, or UINT64_MAX. */
 static uint64_t end_for(enum row row, const struct outage *outage)
 {
+    if (is_until_repaired(row, outage))
+        return UINT64_MAX;
     if (row == FAILOVER)
         return outage->ending == ENDED_NEVER ? UINT64_MAX : outage->to_ns;
     return outage->subject == OUTAGE_OF_LEADER ? episode_converged_ns(outage->election)
@@ -65,6 +75,8 @@ static uint64_t end_for(enum row row, const struct outage *outage)
 /* A cold start that never ends counts in every row: such a run must not meet any limit. */
 static bool counts_in(enum row row, const struct outage *outage)
 {
+    if (row != COLD_START && is_until_repaired(row, outage))
+        return true;
     if (outage->cold_start)
         return row == COLD_START || row == NOT_CONVERGED || outage->ending == ENDED_NEVER;
     return row == FAILOVER || (row != COLD_START && outage->ending != ENDED_RESUMED);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/text.h"
+#include "sim/observe/measure/repair.h"
 #include "sim/observe/run/objective_samples.h"
 
 /* ---- which ---- */
@@ -35,10 +36,16 @@ static uint32_t find_columns(struct column *columns, enum metric_kind kind,
     return count;
 }
 
+static uint32_t column_named(const struct columns *columns, const char *name)
+{
+    const struct metric_ref ref = metric_named(name);
+    return columns_find(columns, &ref);
+}
+
 void columns_open(struct columns *columns, const struct scenario *scenario)
 {
     const struct expectations *expect = &scenario->sweep_expect;
-    *columns = (struct columns){.scenario = scenario};
+    *columns = (struct columns){.scenario = scenario, .until_repaired = NO_COLUMN};
     columns->run = allocate(metric_count(), sizeof *columns->run);
     columns->episode = allocate(metric_count(), sizeof *columns->episode);
     columns->partition = allocate(metric_count(), sizeof *columns->partition);
@@ -51,6 +58,11 @@ void columns_open(struct columns *columns, const struct scenario *scenario)
         columns->extra_time++;
     columns->episode_count = find_columns(columns->episode, METRIC_EPISODE, columns);
     columns->partition_count = find_columns(columns->partition, METRIC_PARTITION, columns);
+    if (scenario_has_repairs(scenario)) {
+        columns->until_repaired = column_named(columns, "fault.until_repaired_ms");
+        columns->lengths[METRIC_EPISODE] = column_named(columns, "failover.outage_ms");
+        columns->lengths[METRIC_PARTITION] = column_named(columns, "partition.total_ms");
+    }
     for (uint32_t i = 0; i < expect->count; i++) {
         struct metric_ref ref;
         const char *statistic;
@@ -323,6 +335,16 @@ static const char *take_text(struct bytes *left)
     return text;
 }
 
+static void set_lower_bounds(struct episode_result *outage, double *values,
+                             const struct columns *columns, const struct result *run)
+{
+    outage->at_least_ms = outage->open ? value_between(outage->begin_ns, run->end_ns).number
+                                       : fmax(run->values[columns->until_repaired], 0);
+    for (uint32_t column = 0; column < columns_count(columns, outage->kind); column++)
+        if (isnan(values[column]))
+            values[column] = INFINITY;
+}
+
 static void take_outages(struct unpacking *unpacking, const struct columns *columns,
                          struct bytes *left)
 {
@@ -336,9 +358,11 @@ static void take_outages(struct unpacking *unpacking, const struct columns *colu
         outage->values = values;
         uint32_t count = columns_count(columns, outage->kind);
         take(left, values, count * sizeof *values);
-        for (uint32_t column = 0; outage->open && column < count; column++)
-            if (isnan(values[column]))
-                values[column] = INFINITY;
+        /* An outage that ended has a length, unless it lasted until a repair. */
+        outage->unended = outage->open || (columns->until_repaired != NO_COLUMN &&
+                                           isnan(values[columns->lengths[outage->kind]]));
+        if (outage->unended)
+            set_lower_bounds(outage, values, columns, &unpacking->run);
         values += count;
     }
 }
@@ -367,12 +391,12 @@ const struct result *unpack_run(struct unpacking *unpacking, const struct column
     run->asked = unpacking->asked = make_room(unpacking->asked, &unpacking->asked_room,
                                               run->asked_count + 1U, sizeof *run->asked);
     take(&left, unpacking->values, columns->run_count * sizeof(double));
-    take_outages(unpacking, columns, &left);
-    take(&left, unpacking->asked, run->asked_count * sizeof *run->asked);
-    must(left.size == 0);
     double extra_ns = run->values[columns->extra_time] * NS_PER_MS;
     run->settled = extra_ns >= 0 && extra_ns < (double)NS_MAX;
     run->end_ns = run->simulated_ns + (run->settled ? (uint64_t)llround(extra_ns) : 0);
+    take_outages(unpacking, columns, &left);
+    take(&left, unpacking->asked, run->asked_count * sizeof *run->asked);
+    must(left.size == 0);
     return run;
 }
 

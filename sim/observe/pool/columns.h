@@ -18,8 +18,10 @@ struct columns {
     const struct scenario *scenario;
     struct column *run, *episode, *partition;
     uint32_t run_count, episode_count, partition_count;
-    uint32_t extra_time;      /* the position of ran_on_ms in `run` */
-    uint32_t *positions;      /* for columns_find, by metric_ref.index */
+    uint32_t extra_time;     /* the position of ran_on_ms in `run` */
+    uint32_t until_repaired; /* that of fault.until_repaired_ms, or NO_COLUMN without repairs */
+    uint32_t lengths[METRIC_PARTITION + 1]; /* with repairs, that of an outage's length, by kind */
+    uint32_t *positions;                    /* for columns_find, by metric_ref.index */
     bool asks_beyond_columns; /* sweep.expect needs samples that no column has, as of a window */
     double *values;           /* room for the row that is being packed */
     struct scenario *stored;  /* has the objectives of the stored runs, if flags changed them */
@@ -51,10 +53,12 @@ struct episode_result {
     uint64_t begin_ns, term;
     uint32_t cause, outcome, lost, leader;
     uint32_t partition; /* of partitions only */
-    /* One per column. NaN: there is none. INFINITY: the outage never ended, and so has none. */
+    /* One per column. NaN: there is none. INFINITY: the outage is `unended`, and so has none. */
     const double *values;
-    enum metric_kind kind; /* this and `open` are set by unpack_run */
+    enum metric_kind kind; /* this and the following are set by unpack_run */
     bool open;             /* it never ended */
+    bool unended;          /* it never ended, or only after a repair */
+    double at_least_ms;    /* then a lower bound of its length */
 };
 
 /* An unpacked run: loans of the bytes and of the reader's memory. */

@@ -116,7 +116,7 @@ static void add_samples_from_column(const struct sampling *at, uint32_t column)
     const struct result *run = at->run;
     bool any_open = false, never_led = false, any_sample = false;
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
-        any_open |= one->open;
+        any_open |= one->unended;
         /* The same rule as in is_needed_failover_missing. */
         never_led |= one->open && (one->kind == METRIC_PARTITION ? one->kind == at->ref.metric->kind
                                                                  : one->cause == CAUSE_START);
@@ -172,6 +172,7 @@ void objectives_add_result(struct objective_tally *tally, const struct columns *
 {
     const struct scenario *scenario = tally->scenario;
     tally->runs++;
+    tally->lasting_harms |= run->open & run->harms;
     if (!scenario->objectives.count)
         return;
     tally->leader_failed |= run->episode_count > 1;

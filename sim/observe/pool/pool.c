@@ -36,11 +36,9 @@ void pool_add(struct pool *pool, const struct result *run)
                                         (double)run->simulated_ns, run->open};
     add_row(pool, METRIC_RUN, 0, of_run, run->values);
     for (const struct episode_result *one = run->outages; one < run->outages_end; one++) {
-        double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome,
-                                      (double)(one - run->outages)};
-        pool->has_unended |= one->open;
-        if (one->open)
-            fields[POOL_UNTIL_END_MS] = value_between(one->begin_ns, run->end_ns).number;
+        const double fields[POOL_FIELDS] = {(double)pool->runs, one->outcome,
+                                            (double)(one - run->outages), one->at_least_ms};
+        pool->has_unended |= one->unended;
         if (!pool->omits_starts || one->kind == METRIC_EPISODE ||
             one->cause != PARTITION_LOST_START)
             add_row(pool, one->kind, one->cause, fields, one->values);

@@ -24,7 +24,7 @@ enum pool_field {
     POOL_RUN = 0, /* of an outage: the row of its run */
     POOL_OUTCOME,
     POOL_PLACE,       /* its position in its run */
-    POOL_UNTIL_END_MS /* the time from its start to the end of its run, if it never ended */
+    POOL_UNTIL_END_MS /* see episode_result.at_least_ms */
 };
 
 struct pool {

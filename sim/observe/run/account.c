@@ -248,6 +248,21 @@ static void drop_harms_covered_by_objectives(struct run *run)
                 account->harms &= ~(1U << harms_first_in_table(left));
 }
 
+/* Returns the lasting harms that the run would have without its repairs. */
+static uint32_t states_ended_by_repair(const struct run *run)
+{
+    static const uint32_t states[OUTAGE_SUBJECTS] = {
+        [OUTAGE_OF_LEADER] = HARM_BIT(no_leader),
+        [OUTAGE_OF_PARTITION] = HARM_BIT(partitions_down),
+        [OUTAGE_OF_WRITES] = HARM_BIT(clients_unserved),
+        [OUTAGE_OF_CLIENT] = HARM_BIT(clients_unserved)};
+    uint32_t ended = 0;
+    for (struct outage one = {0};
+         outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &one);)
+        ended |= states[one.subject];
+    return ended;
+}
+
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -255,7 +270,8 @@ void account_detect_harms(struct run *run)
     /* A run that was stopped early, for example by a limit, has no final state to judge. */
     bool has_end =
         run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
-    account->harms = account->open = 0;
+    account->harms = 0;
+    account->open = states_ended_by_repair(run);
 #pragma GCC unroll 32
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         bool is_state = harm_at(id)->kind == HARM_STATE;

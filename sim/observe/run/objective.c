@@ -7,6 +7,7 @@
 
 #include "sim/base/sampling.h"
 #include "sim/observe/measure/outage.h"
+#include "sim/observe/measure/repair.h"
 #include "sim/observe/run/expectation.h"
 #include "sim/observe/run/objective_samples.h"
 
@@ -96,12 +97,19 @@ void objectives_add_run(struct objective_tally *tally, const struct run *run)
 {
     const struct episode *outages;
     tally->runs++;
+    tally->lasting_harms |= run->account.open & run->account.harms;
     tally->leader_failed |= measures_episodes(run->measures, &outages) > 1;
     tally->partitions_failed |=
         tally->scenario->objectives.count &&
         outage_next(run->measures, OUTAGES_OF(PARTITION), &(struct outage){0});
     for (size_t i = 0; i < run->objective_sample_count; i++)
         objectives_add_sample(tally, run->seed, run->objective_samples[i]);
+}
+
+bool unended_means_until_repaired(const struct objective_tally *tally)
+{
+    return scenario_has_repairs(tally->scenario) && !runs_may_end_early(tally->scenario) &&
+           !tally->lasting_harms;
 }
 
 void objectives_close(struct objective_tally *tally)
@@ -230,10 +238,15 @@ static bool is_too_high(const struct objective_answer *result)
 /* Compares the statistic of the samples with the objective's limit, and fills in `result`. */
 static void compare_samples_with_limit(struct objective_answer *result,
                                        const struct objective_pool *pool,
-                                       const struct metric *metric, const char *statistic)
+                                       const struct metric *metric, const char *statistic,
+                                       bool of_repairs)
 {
     const struct bound *limit = result->limit;
     struct statistic_range range = pool_statistic(pool, statistic, limit);
+    bool until_repaired =
+        of_repairs && metric->kind != METRIC_REQUEST && !range.most.known && !is_lower_bound(limit);
+    if (until_repaired)
+        range.least = range.most;
     struct value least = range.least;
     result->value = least;
     result->beyond = !bound_holds(limit, least);
@@ -242,6 +255,8 @@ static void compare_samples_with_limit(struct objective_answer *result,
     result->has_seed = result->samples > 0 && !statistic_is(statistic, "count");
     result->seed = low ? pool->lowest.seed : pool->highest.seed;
     format_measured_value(result, metric, statistic, range.can_grow);
+    if (until_repaired)
+        snprintf(result->value_text, sizeof result->value_text, UNTIL_REPAIRED_TEXT);
     if (!result->beyond && !is_lower_bound(limit) && !bound_holds(limit, range.most))
         leave_undecided(result, "it had not ended");
 }
@@ -345,7 +360,8 @@ static void judge_objective_limit(struct objective_answer *result,
             result->suggested_metric = "failover_ms";
         }
     } else {
-        compare_samples_with_limit(result, pool, ref.metric, statistic);
+        compare_samples_with_limit(result, pool, ref.metric, statistic,
+                                   unended_means_until_repaired(tally));
         result->sample_unit = statistic ? sample_unit_of(&ref) : NULL;
     }
     uint64_t needed = objective_runs_needed(result->objective);

@@ -56,7 +56,12 @@ struct objective_tally {
     uint64_t *unfired;
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
+    uint32_t lasting_harms; /* the harms that some run still had at its end */
 };
+
+/* Returns true if every time that has only a lower bound in these runs lasted until a repair. */
+bool unended_means_until_repaired(const struct objective_tally *tally);
+#define UNTIL_REPAIRED_TEXT "until repaired"
 
 /* The lowest and highest value that a statistic can have. The two differ if some of the measured
  * times were still growing when their runs ended. */

@@ -112,7 +112,8 @@ struct account {
     uint32_t outweighed;
     /* the result of checking for each harm at the run's end */
     struct harm_sign signs[HARM_COUNT];
-    /* The HARM_STATE conditions, such as no-leader, that never ended. */
+    /* The HARM_STATE conditions, such as no-leader, that never ended, or that lasted until a repair
+     * (measure/repair.h). The times that they lengthen are only lower bounds. */
     uint32_t open;
 };
 

@@ -35,6 +35,8 @@ static cJSON *tree_of_outage(const struct run *run, const struct outage *outage)
     tree_add_between(item, "end_ms", 0, outage->ending == ENDED_NEVER ? UINT64_MAX : outage->to_ns);
     tree_add_text(item, "cause", outage_cause_name(outage));
     tree_add_text(item, "ended", endings[outage->ending]);
+    if (outage_repaired_ns(run->measures, outage))
+        cJSON_AddTrueToObject(item, "until_repaired");
     return item;
 }
 

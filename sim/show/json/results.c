@@ -10,6 +10,10 @@ static void add_time(cJSON *object, const char *name, struct result_time time)
     text_add(&key, "%s_at_least", name);
     if (time.at_least)
         cJSON_AddTrueToObject(object, text_of(&key));
+    text_clear(&key);
+    text_add(&key, "%s_until_repaired", name);
+    if (time.until_repaired)
+        cJSON_AddTrueToObject(object, text_of(&key));
     text_close(&key);
 }
 

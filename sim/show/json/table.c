@@ -13,6 +13,10 @@ void tree_add_statistic(cJSON *object, const char *name, const char *unit,
     text_add(&key, "%s_at_least", name);
     if (statistic.at_least)
         cJSON_AddTrueToObject(object, text_of(&key));
+    text_clear(&key);
+    text_add(&key, "%s_until_repaired", name);
+    if (statistic.until_repaired)
+        cJSON_AddTrueToObject(object, text_of(&key));
     text_close(&key);
 }
 

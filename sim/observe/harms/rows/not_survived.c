@@ -11,7 +11,7 @@
 
 /* Why no failover happened. harm_sign.subject holds reason + REASONS * who. `who` is a node id, or
  * a client or partition as packed by encode_client_or_partition. */
-enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, REQUESTS_STUCK, REASONS };
+enum reason { NO_QUORUM, LEADER_STUCK, TOO_FEW_REPLICAS, REQUESTS_STUCK, NO_RECOVERY, REASONS };
 
 /* Stores this outage in `result` if it exceeds the limit and is the longest so far. */
 static void keep_longest_over_limit(struct harm_sign *result, enum reason reason, uint32_t who,
@@ -202,6 +202,15 @@ static void check_client_stall(const struct harm_view *view, const struct outage
                                 outage_length_ns(outage), limit_ns);
 }
 
+/* No timeout, however long, excuses an outage that lasted until a repair. */
+static void check_until_repaired(const struct harm_view *view, const struct outage *outage,
+                                 struct harm_sign *result)
+{
+    if (outage->subject < OUTAGE_OF_COORDINATOR && outage_repaired_ns(view->measures, outage))
+        keep_longest_over_limit(result, NO_RECOVERY, 0, outage_length_ns(outage),
+                                NO_FAILOVER_MAX_NS);
+}
+
 /* Returns the longest outage in which the cluster, a partition or a client waited too long for a
  * fault to end instead of failing over. */
 static struct harm_sign detect_outage_without_failover(const struct harm_view *view)
@@ -221,6 +230,8 @@ static struct harm_sign detect_outage_without_failover(const struct harm_view *v
             check_partition_leader(view, &one, &result);
         else
             check_partition_outage(view, &one, &result);
+        if (!result.count)
+            check_until_repaired(view, &one, &result);
         if (one.ending == ENDED_NEVER || !result.size_ns)
             continue;
         uint64_t *counted_ns = &counted_to_ns[one.subject];
@@ -241,6 +252,8 @@ static void describe_outage_without_failover(const struct harm_view *view,
     text_add(text, "the cluster did not survive the fault: ");
     if (reason == NO_QUORUM) {
         text_add(text, "it had no working quorum");
+    } else if (reason == NO_RECOVERY) {
+        text_add(text, "it did not recover before the repair, and was unavailable");
     } else if (reason == LEADER_STUCK) {
         text_add(text, "%s stayed %s although it was stuck", node_name(view->cluster, who),
                  leader_or_controller_noun(view));

@@ -1,0 +1,25 @@
+#include "sim/observe/measure/repair.h"
+
+#include "sim/cluster/faults.h"
+
+bool scenario_has_repairs(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->item_count; i++)
+        if (scenario->items[i].until_repaired)
+            return true;
+    return false;
+}
+
+uint64_t repair_during_ns(const struct cluster_state *cluster, struct interval outage)
+{
+    if (outage.to_ns > cluster->now_ns || !scenario_has_repairs(cluster->scenario))
+        return 0;
+    const struct fault_query query = {.during = timespan(outage.from_ns, outage.to_ns),
+                                      .lasting = true};
+    uint64_t repaired_ns = 0;
+    for (const struct deed *fault = NULL; (fault = fault_next(cluster, &query, fault));)
+        if (cluster->scenario->items[fault->item].until_repaired &&
+            fault_end_ns(fault) <= outage.to_ns)
+            repaired_ns = max_u64(repaired_ns, fault_end_ns(fault));
+    return repaired_ns;
+}
