@@ -3,6 +3,7 @@
 #ifndef SIM_CLI_SHARED_FLAGS_H
 #define SIM_CLI_SHARED_FLAGS_H
 
+#include "sim/base/selection.h"
 #include "sim/cli/flags.h"
 #include "sim/cli/outputs.h"
 #include "sim/scenario/scenario.h"
@@ -62,6 +63,11 @@ struct settings_flag {
     FLAG_ROW("seeds", "A..B", "run these seeds (default: the scenario's sweep.seeds, or 1..1000)", \
              take_seeds, at, REPEAT_REPLACES)
 #define FLAG_RUNS(at) FLAG_ROW("runs", "N", "run seeds 1 to N", take_runs, at, REPEAT_REPLACES)
+#define FLAGS_SELECTION(at, what)                                                                  \
+    FLAG_ROW("only", "NAMES", "run only these " what ", such as crash,pause or '*-disk'",          \
+             take_patterns, (at) + offsetof(struct selection, only), REPEAT_ADDS),                 \
+        FLAG_ROW("skip", "NAMES", "leave out these " what, take_patterns,                          \
+                 (at) + offsetof(struct selection, skip), REPEAT_ADDS)
 #define FLAG_JOBS(at)                                                                              \
     FLAG_ROW("jobs", "N", "number of worker processes (default: one per CPU)", take_count, at,     \
              REPEAT_REPLACES)

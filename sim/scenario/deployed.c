@@ -772,3 +772,16 @@ bool check_settings_file_not_empty(const struct scenario *scenario, struct error
 {
     return !scenario->deployed_is_empty || refuse(error, "%s", scenario->deployed);
 }
+
+const char *broker_setting_for_key(const char *path, const char *value)
+{
+    const char *dot = strrchr(path, '.');
+    bool never = value && strcmp(value, "\"0s\"") == 0;
+    for (size_t i = 0; dot && i < countof(broker_settings); i++) {
+        const struct broker_setting *setting = &broker_settings[i];
+        if (starts_with(path, setting->part) && strcmp(dot + 1, setting->key) == 0 &&
+            never == (setting->kind == VALUE_NEVER))
+            return setting->name;
+    }
+    return NULL;
+}

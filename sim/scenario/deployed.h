@@ -51,4 +51,8 @@ bool check_settings_file_not_empty(const struct scenario *scenario, struct error
  * if the preset says which system they are for. */
 bool check_preset_is_known(struct json *json, struct error *error);
 
+/* Returns the Kafka setting that gives a key, such as "elector.timeout", this JSON value; or NULL.
+ * `value` may be NULL. */
+const char *broker_setting_for_key(const char *path, const char *value);
+
 #endif

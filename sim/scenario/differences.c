@@ -49,9 +49,9 @@ static void add_difference(struct walk *walk, const cJSON *old, cJSON *object, c
     if (old)
         cJSON_AddItemToObject(object, key, cJSON_Duplicate(old, true));
     found->items = make_room(found->items, &found->room, found->count + 1, sizeof *found->items);
-    found->items[found->count++] =
-        (struct key_difference){copy_text(text_of(&walk->path)), find_field(walk, key),
-                                own ? json_text(own) : NULL, json_text(walk->root)};
+    found->items[found->count++] = (struct key_difference){
+        copy_text(text_of(&walk->path)), find_field(walk, key),
+        .value = own ? json_text(own) : NULL, .undone = json_text(walk->root)};
     cJSON_DeleteItemFromObjectCaseSensitive(object, key);
     if (own)
         cJSON_AddItemToObject(object, key, own);

@@ -9,6 +9,7 @@
 struct key_difference {
     char *path;                /* such as "cluster.raft.pre_vote" */
     const struct field *field; /* the key's definition, or NULL if it has none, like "preset" */
+    const char *setting;       /* the real system's name for it, if a caller has found that out */
     char *value;  /* JSON value in the second scenario, or NULL if the key was removed */
     char *undone; /* the second scenario's JSON, with this key reverted to the first's */
 };

@@ -104,6 +104,7 @@ struct system_setup {
     /* Holds the options as keys for cluster.raft: all timers, and each other option that was given.
      * A nested key has a dot, as in "snapshot.keep". */
     struct option_text texts[SYSTEM_OPTIONS_MAX];
+    const char *settings[SYSTEM_OPTIONS_MAX]; /* the setting behind each text; NULL for timers */
     uint32_t count;
     /* After an error, holds the position of the setting whose value caused it. Holds
      * system_setting_count() if the user gave no value for that setting. */

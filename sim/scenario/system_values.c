@@ -345,9 +345,13 @@ bool system_resolve_settings(const char *preset,
             values[i] = (struct system_value){.given = GIVEN, .number = check.instead[i]};
     compute_timers(preset, values, &setup->options);
     setup->count = timer_options(&setup->options.raft, setup->texts);
-    for (size_t i = 0; i < system_setting_count(); i++)
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        uint32_t next = setup->count;
         if (values[i].given)
             set_non_timer_option(setting_at(i), values[i].number, setup);
+        while (next < setup->count)
+            setup->settings[next++] = system_setting_name(preset, i);
+    }
     return true;
 }
 

@@ -1,9 +1,12 @@
 #include "sim/show/default_limit.h"
 
+#include <math.h>
+
 #include "sim/base/quantity.h"
 #include "sim/observe/harms/harm.h"
 #include "sim/observe/run/account.h"
 #include "sim/observe/run/expectation.h"
+#include "sim/scenario/behaviour.h"
 
 /* Returns true if the objective replaces the default time limit for failovers. Returns false for an
  * objective that covers only the startup, a time window or a single cause, because other failovers
@@ -23,7 +26,8 @@ static bool replaces_default_limit(const struct expectation *objective)
     return false;
 }
 
-void default_limits_add(struct default_limits *limits, const struct scenario *scenario)
+void default_limits_add(struct default_limits *limits, const struct scenario *scenario,
+                        const struct results *results)
 {
     for (uint32_t i = 0; i < scenario->objectives.count; i++)
         if (replaces_default_limit(&scenario->objectives.items[i]))
@@ -31,7 +35,9 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
     uint64_t limit_ns = scenario_ordinary_failover_max_ns(scenario);
     limits->least_ns = limits->most_ns ? min_u64(limits->least_ns, limit_ns) : limit_ns;
     limits->most_ns = max_u64(limits->most_ns, limit_ns);
-    limits->lacks_clients |= !scenario->client_count;
+    limits->lacks_waits |= !results->waits.count || preset_why_waits_unknown(scenario->preset);
+    limits->wait_ms = fmax(limits->wait_ms, results->waits.longest.ms);
+    limits->failover_ms = fmax(limits->failover_ms, results_longest_failover(results).ms);
 }
 
 void default_limits_print(struct default_limits limits, struct doc *doc)
@@ -42,18 +48,20 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
     text_add(text, "Limit: %s", short_span(limits.least_ns).text);
     if (limits.most_ns > limits.least_ns)
         text_add(text, " to %s", short_span(limits.most_ns).text);
-    text_add(
-        text, " per failover; set yours with --objective '%s<=%s'.",
-        limits.lacks_clients ? "failover_ms" : "client.wait_ms",
-        duration_write(limits.suggested_ns ? limits.suggested_ns : round_down(limits.least_ns, 1))
-            .text);
+    double longest_ms = limits.lacks_waits ? limits.failover_ms : limits.wait_ms;
+    uint64_t suggested_ns = max_u64(round_down(limits.least_ns, 1),
+                                    round_up((uint64_t)ceil(longest_ms * NS_PER_MS), 1));
+    text_add(text, " per failover; set yours with%s", limits.more_flags ? "" : " ");
+    text_add(limits.more_flags ? doc_command(doc, "", 4) : text, "--objective '%s<=%s'%s",
+             limits.lacks_waits ? "failover_ms" : "client.wait_ms",
+             duration_write(suggested_ns).text, limits.more_flags ? limits.more_flags : ".");
 }
 
-void print_default_limit_if_green(const struct scenario *scenario, enum light light,
-                                  struct doc *doc)
+void print_default_limit_if_green(const struct scenario *scenario, const struct results *results,
+                                  enum light light, struct doc *doc)
 {
     struct default_limits limits = {0};
     if (light == LIGHT_GREEN)
-        default_limits_add(&limits, scenario);
+        default_limits_add(&limits, scenario, results);
     default_limits_print(limits, doc);
 }

@@ -71,6 +71,20 @@ static void add_outcome_element(struct text *text, const struct junit_case *one)
     text_add(text, "</%s>\n", elements[one->outcome]);
 }
 
+void junit_add_objectives(struct junit *junit, const char *whose,
+                          const struct objective_answers *answers)
+{
+    for (uint32_t i = 0; i < answers->count; i++) {
+        struct text name = {0}, value = {0};
+        text_add(&name, "objective.%s", objective_state_name(answers->items[i].state));
+        text_add(&value, "%s: ", whose);
+        describe_objective_value(&answers->items[i], &value);
+        junit_add_property(junit, text_of(&name), text_of(&value));
+        text_close(&name);
+        text_close(&value);
+    }
+}
+
 void junit_add_case(struct junit *junit, const struct junit_case *one)
 {
     struct text *text = &junit->cases;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "sim/base/text.h"
+#include "sim/show/objectives.h"
 
 enum junit_outcome { JUNIT_PASSED, JUNIT_FAILURE, JUNIT_ERROR, JUNIT_SKIPPED, JUNIT_OUTCOMES };
 
@@ -32,6 +33,9 @@ struct junit_times {
 };
 
 void junit_add_property(struct junit *junit, const char *name, const char *value);
+/* Adds properties such as name="objective.met" value="WHOSE: failover_ms: 3 s, limit <= 5s". */
+void junit_add_objectives(struct junit *junit, const char *whose,
+                          const struct objective_answers *answers);
 void junit_add_case(struct junit *junit, const struct junit_case *one);
 /* Writes the report and frees what it holds. */
 void junit_write(struct junit *junit, struct junit_times times, FILE *out);

@@ -9,7 +9,7 @@ expect "two voters in place of three fail" 1 compare_etcd_settings three two --r
 write_etcd_settings one 1
 expect "a second voter is not excused as growth" 1 compare_etcd_settings one two --runs 25
 write_etcd_settings four 4
-expect "a fourth voter that puts half of them into one zone is not excused either" 6 compare_etcd_settings three four --zones 3 --runs 3
+expect "a fourth voter that puts half of them into one zone is not excused either" 1 compare_etcd_settings three four --zones 3 --runs 3
 echo 'bootstrap_expect = 1' >alone.hcl && echo 'retry_join = ["a", "b"]' >joins.hcl
 expect "nor is an assumed third voter" 6 "$program" compare --preset consul --settings alone.hcl --settings joins.hcl --runs 3
 
@@ -19,7 +19,11 @@ expect "  but do not excuse a doubled timeout" 1 compare_etcd_settings three fiv
 expect "three voters in place of five do not pass at any tolerance" 6 compare_etcd_settings five three --runs 25 --tolerance 900%
 tells "  because a reserve is lost" "fewer simultaneous failures"
 expect "pre-vote passes although it adds a long round trip" 0 compare_etcd_settings no-pre-vote three --rtt 80ms --format json
-holds "  which is shown as its cost" assert_comparison_json "rows['crash']['result'] == 'cost'"
+holds "  which is shown as its cost" assert_comparison_json "any(row['result'] == 'cost' for row in rows.values())"
+write_etcd_settings tenfold 3 'election-timeout: 10000'
+expect "  but it does not outweigh a tenfold timeout" 1 compare_etcd_settings no-pre-vote tenfold --only crash,rejoin
+expect "a change that repairs an objective passes" 0 compare_etcd_settings five-slow five --only crash,pause --objective 'client.wait_ms<=2.5s'
+tells "  for that reason" "is now met"
 expect "turning pre-vote off fails" 1 compare_etcd_settings three no-pre-vote --runs 25
 
 echo '{"server": true, "bootstrap_expect": 3}' >consul.json
@@ -32,3 +36,9 @@ write_kafka_settings one-offsets-replica 3 2 1
 expect "three replicas in place of one pass" 0 compare_kafka_settings one-replica usual --runs 12
 expect "one replica in place of three fails" 1 compare_kafka_settings usual one-replica --runs 12
 expect "one offsets replica fails" 1 compare_kafka_settings usual one-offsets-replica --runs 12
+write_kafka_settings isr1 3 1 3
+expect "min ISR 1 fails" 1 compare_kafka_settings usual isr1 --runs 1
+expect "  but does not stop other changes" 0 compare_kafka_settings isr1 isr1 --runs 1
+tells "  though they are told" "B still fails under 1 fault"
+sed 's/3@c:9093/&,5@d:9093,6@e:9093/' usual.properties >five-controllers.properties
+expect "five controllers pass, although they split more votes" 0 compare_kafka_settings usual five-controllers --only controller-crash

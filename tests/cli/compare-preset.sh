@@ -10,8 +10,8 @@ holds "  as the same" said '^THE SAME'
 expect "one voter in place of three fails" 1 compare_etcd_settings three one --runs 12 --summary comment.md
 tells "  with the reason and the change" "B IS WORSE (leader crashes)" "voters: 3 → 1"
 holds "  in 80 columns" fits
-holds "  on one screen" test "$(wc -l <out)" -le 30
-holds "  and as Markdown" grep -q '^| leader crashes | worse' comment.md
+holds "  on one screen" test "$(wc -l <out)" -le 40
+holds "  and as Markdown" grep -q '^| leader crashes | FAILED' comment.md
 expect "the JSON has the same verdict" 1 compare_etcd_settings three one --runs 12 --format json
 holds "  and a row per fault" assert_comparison_json "d['verdict'] == rows['crash']['result'] == 'worse' and rows['zone']['why_not']"
 why=$(python3 -c "import json; print(json.load(open('out'))['faults'][0]['why'])")

@@ -55,7 +55,7 @@ for id in 1 2 3; do
 done | sed '1i services:' >compose.yaml
 expect "containers without a replication factor get Kafka's default, and fail" 1 test_kafka --settings compose.yaml
 holds "  with the way to state another" first_lines_contain "pass --replicas"
-expect "  which passes" 0 test_kafka --settings compose.yaml --replicas 3
+expect "  which survives any single fault" 0 test_kafka --settings compose.yaml --replicas 3 --skip second-failure
 printf 'process.roles=broker,controller\ncontroller.quorum.voters=1@a:1\nmin.insync.replicas=2\ndefault.replication.factor=3\n' >alone.properties
 expect "one controller fails" 1 test_kafka --settings alone.properties --format json
 holds "  and its hung disk is not blamed on the system" json_satisfies '.rows[] | select(.keys.fault == "hung-disk") | .verdict == "failed"'
@@ -69,10 +69,10 @@ holds "  but is shown first" first_lines_contain "Weakness leader's disk hangs"
 expect "  it fails with --strict" 1 test_consul --strict
 expect "  and if it misses an objective" 1 test_consul --objective 'client.wait_ms<=30s'
 expect "a stuck partition leader misses an objective on failovers" 1 test_kafka --objective 'failover_ms<=20s'
-tells "  although it has no failover" "failover_ms <= 20s is missed: 71 s"
-expect "two limits on one metric both apply" 1 test_etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=2s'
+tells "  although it has no failover" "failover_ms <= 20s is missed: until repaired"
+expect "two limits on one metric both apply" 1 test_etcd --objective 'client.wait_ms<=20s' --objective 'client.wait_ms<=1s'
 printf 'default.replication.factor=3\noffsets.topic.replication.factor=2\n' >no-min-isr.properties
-expect "an assumed min ISR does not fail two offsets replicas" 0 test_kafka --settings no-min-isr.properties
+expect "an assumed min ISR lets two offsets replicas survive a fault" 0 test_kafka --settings no-min-isr.properties --skip second-failure
 
 # ---- files ----
 

@@ -10,8 +10,9 @@ import sys
 from pathlib import Path
 
 RAFT_ONLY = ["rejoin", "replace"]
-KAFKA_ONLY = ["controller-crash", "controller-partition", "controller-hung-disk"]
-SHARED = ["crash", "power", "pause", "partition", "one-way", "loss", "slow-disk", "hung-disk", "zone", "zone:b", "rolling-restart"]
+KAFKA_ONLY = ["second-failure", "controller-crash", "controller-partition", "controller-hung-disk"]
+SHARED = ["crash", "power", "pause", "partition", "one-way", "loss", "slow-disk", "hung-disk", "zone", "zone:b", "rolling-restart",
+          "follower-hung-disk", "full-restart"]
 program, trace, chance = sys.argv[1], Path(sys.argv[2]) / "trace.jsonl", random.Random(int(sys.argv[3]))
 
 

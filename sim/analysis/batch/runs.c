@@ -312,7 +312,7 @@ static void run_sides(const struct runs *runs, struct run **worlds, struct seed_
         const struct side *side = &runs->sides[i];
         uint64_t size = 0;
         size_t head = result->size;
-        if (!side->plan)
+        if (!side->plan || side->repeats_first)
             continue;
         bytes_add(result, &size, sizeof size);
         if (!worlds[i])
@@ -431,6 +431,10 @@ void runs_take(struct runs *runs, uint64_t job, const struct bytes *result)
         uint64_t size;
         if (!runs->sides[i].plan)
             continue;
+        if (runs->sides[i].repeats_first) {
+            must(i == 1);
+            at = 0;
+        }
         memcpy(&size, result->data + at, sizeof size);
         at += sizeof size;
         take_side(runs, &runs->sides[i], job,

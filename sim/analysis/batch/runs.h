@@ -78,9 +78,10 @@ struct run_listener {
 struct side {
     const struct scenario *plan; /* NULL: it is not run, its values are given */
     struct columns columns;
-    uint64_t shift;                /* it runs seed + shift where the others run seed */
-    struct run_facts *facts;       /* [seed - first] */
-    struct pool *measured;         /* the runs as the yardstick measures them */
+    bool repeats_first;      /* it has the first side's scenario, whose runs it takes as its own */
+    uint64_t shift;          /* it runs seed + shift where the others run seed */
+    struct run_facts *facts; /* [seed - first] */
+    struct pool *measured;   /* the runs as the yardstick measures them */
     struct values_by_seed *values; /* [METRICS_MAX]: the asked metrics, from `measured` or given */
     uint64_t hash;                 /* of all its runs */
     double *largest;               /* [columns.run_count]: of all its runs; at least 0 */

@@ -7,6 +7,7 @@
 #include "sim/base/json.h"
 #include "sim/base/quantity.h"
 #include "sim/observe/measure/metric.h"
+#include "sim/scenario/deployed.h"
 
 /* ---- the runs with one setting undone ---- */
 
@@ -173,8 +174,10 @@ static struct differences find_untested_keys(const struct runs *runs, uint32_t b
     struct key_effect *effects = allocate(all.count + 1, sizeof *effects);
     for (size_t i = 0; i < all.count; i++)
         effects[i] = test_changed_key(runs, before, after, &all.items[i], exercised);
-    for (size_t i = 0; i < all.count; i++)
+    for (size_t i = 0; i < all.count; i++) {
         effects[i].exercised = is_setting_known_tested(exercised, second, &all.items[i]);
+        all.items[i].setting = effects[i].setting;
+    }
     size_t kept = 0;
     for (size_t i = 0; i < all.count; i++)
         if (is_key_covered(effects, all.count, &effects[i]))
@@ -280,14 +283,21 @@ static void describe_unsimulated_settings(const struct key_difference *differenc
              is_first ? "the" : " The", difference->path);
 }
 
+static const char *name_in_settings_file(const struct key_difference *difference)
+{
+    const char *name = difference->setting
+                           ? difference->setting
+                           : broker_setting_for_key(difference->path, difference->value);
+    return name ? name : difference->path;
+}
+
 void describe_settings_no_fault_tests(const struct differences *unexercised, struct text *text)
 {
     const struct key_difference *items = unexercised->items;
     size_t simulated = 0;
     for (const char *last = "";
          simulated < unexercised->count && items[simulated].field != &unsimulated; simulated++) {
-        const char *dot = strrchr(items[simulated].path, '.');
-        const char *key = dot ? dot + 1 : items[simulated].path;
+        const char *key = name_in_settings_file(&items[simulated]);
         if (strcmp(key, last) != 0) /* the key repeats for each topic */
             text_add(text, "%s%s", simulated ? ", " : "no standard fault exercises ", key);
         last = key;
@@ -327,6 +337,7 @@ void add_untested_settings_json(cJSON *object, const struct differences *unexerc
         if (side)
             cJSON_AddStringToObject(one, "side", side);
         cJSON_AddStringToObject(one, "setting", unexercised->items[i].path);
+        cJSON_AddStringToObject(one, "name", name_in_settings_file(&unexercised->items[i]));
         cJSON_AddStringToObject(one, "needs", fault_needed_to_test(&unexercised->items[i]));
         cJSON_AddItemToArray(list, one);
     }

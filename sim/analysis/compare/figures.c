@@ -10,7 +10,6 @@ static void set_count_of_total(struct result_summary *summary, int side, uint64_
                                uint64_t all)
 {
     summary->values[side] = (struct value){.known = true, .number = (double)count};
-    summary->totals[side] = all;
     snprintf(summary->texts[side].text, sizeof summary->texts[side].text, "%.13s of %.13s",
              short_count(count).text, short_count(all).text);
 }
@@ -132,19 +131,6 @@ static struct result_summary summarise_objective(const struct compare_report *re
              before ? before->value_text : "-");
     snprintf(summary.texts[1].text, sizeof summary.texts[1].text, "%.39s", answer->value_text);
     return summary;
-}
-
-void result_summary_use_percentages(struct result_summary *summary)
-{
-    for (int side = 0; side < 2; side++) {
-        if (!summary->totals[side])
-            continue;
-        double percent = 100 * summary->values[side].number / (double)summary->totals[side];
-        snprintf(summary->texts[side].text, sizeof summary->texts[side].text, "%.3g %%", percent);
-        char *unit = strstr(summary->title, " (");
-        if (unit)
-            *unit = '\0';
-    }
 }
 
 void result_summary_capitalise_title(struct result_summary *summary)

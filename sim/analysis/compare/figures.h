@@ -13,7 +13,6 @@ struct result_summary {
     bool is_time;
     struct value values[2];
     struct short_text texts[2];
-    uint64_t totals[2]; /* denominators if the values are counts, else 0 */
     const char *result; /* the verdict, such as "better" or "missed" */
     uint32_t objective; /* index into the changed scenario's objectives, for SUMMARY_OF_OBJECTIVE */
 };
@@ -27,8 +26,6 @@ struct result_summary summarise_metric_change(const struct comparison *c);
  * names first. */
 struct result_summary summarise_main_result(const struct compare_report *report);
 
-/* Rewrites counts such as "3 of 20" as percentages such as "15 %". */
-void result_summary_use_percentages(struct result_summary *summary);
 /* Capitalises the title, unless the title is a metric's key. */
 void result_summary_capitalise_title(struct result_summary *summary);
 /* Returns the name of the metric for use in charts. */

@@ -30,7 +30,7 @@ struct compare_report {
     const char *program;
     bool judged;          /* the first side is A, and the others are judged against it */
     bool is_gate;         /* and the exit status depends on that */
-    bool is_part;         /* it compares one of the standard faults (faults.h) */
+    bool is_part;         /* it compares one of the standard faults (standard/compare.h) */
     bool verbose, colour; /* of the terminal; other formats are always complete */
     struct runs *runs;
     struct variant *variants;

@@ -177,8 +177,10 @@ static struct runs *open_comparison_runs(struct compare_report *report, uint64_t
     for (uint32_t side = 0; side < report->side_count; side++)
         runs_add_side(runs, &report->variants[side].scenario);
     runs->with_results = true;
-    if (!report->judged)
+    if (!report->judged || report->is_part)
         runs->yardstick = NULL;
+    if (report->is_part)
+        runs->sides[1].repeats_first = runs->sides[0].plan->digest == runs->sides[1].plan->digest;
     report->runs = runs;
     return runs;
 }
@@ -202,6 +204,12 @@ static struct leading_causes leading_causes_in(const struct compare_report *repo
     return leading;
 }
 
+static bool loses_leaders(const struct side *side)
+{
+    struct leading_causes leading = leading_causes_of(side);
+    return leading.raft || leading.partitions;
+}
+
 static bool any_side_needs_seeds(const struct compare_report *report,
                                  const struct comparison_request *request)
 {
@@ -223,6 +231,9 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
     sweep_checks_execute(runs, request->jobs, checks);
+    /* The standard faults compare failovers. Where there is none, waits are ordinary latencies. */
+    report->criteria.ignores_times =
+        report->is_part && !loses_leaders(&runs->sides[0]) && !loses_leaders(&runs->sides[1]);
     if (!report->criteria.count)
         criteria_add_defaults(&report->criteria, runs, leading_causes_in(report));
     if (request->for_csv)

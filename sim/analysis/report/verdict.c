@@ -166,6 +166,7 @@ void part_limit(const struct report_page *report_page, struct doc *doc)
 {
     struct text words = {0};
     print_default_limit_if_green(&report_page->study->own.scenario,
+                                 &report_page->study->sweep.results,
                                  add_headline(report_page->study, &words), doc);
     text_close(&words);
 }

@@ -22,17 +22,30 @@ void declare_fault_chart_files(struct out_folder *folder)
         draw_file_names(&folder->declared, OBJECTIVE_NAME, i);
 }
 
-/* Returns an empty bar chart with one lane per tested fault, and a note on the preset and runs. */
+/* Waits and objectives are not judged under a fault that exceeds the redundancy. */
+static bool has_lane(const struct standard_row *row)
+{
+    return is_tested(row) && !row->fault.exceeds_redundancy;
+}
+
+static uint32_t count_lanes(const struct standard *standard, const struct standard_row *end)
+{
+    uint32_t lanes = 0;
+    for (const struct standard_row *row = standard->rows; row < end; row++)
+        lanes += has_lane(row);
+    return lanes;
+}
+
+/* Returns an empty bar chart with one lane per fault. */
 static struct diagram new_fault_diagram(const struct standard *standard, struct axis x)
 {
     enum { LANE_PIXELS = 36 };
-    const struct suite *suite = standard->suite;
-    struct diagram diagram = {.x = x,
-                              .y = {.label = "", .lanes = true, .to = suite->count},
-                              .height = suite->count * LANE_PIXELS};
+    uint32_t lanes = count_lanes(standard, standard->end);
+    struct diagram diagram = {
+        .x = x, .y = {.label = "", .lanes = true, .to = lanes}, .height = lanes * LANE_PIXELS};
     text_add(&diagram.y.ticks, "'' 0");
-    text_add(&diagram.note, "%s, %s per fault", standard->cluster->preset->name,
-             short_counted(suite->cases->seeds, "run").text);
+    text_add(&diagram.note, "%s; faults last %s", standard->cluster->preset->name,
+             short_span(STANDARD_FAULT_NS).text);
     return diagram;
 }
 
@@ -55,9 +68,9 @@ static void add_bar(struct diagram *diagram, const struct standard *standard,
     if (!in_key)
         diagram_add(diagram, SERIES_BOXES, colours[bar.light], bar.meaning);
     struct text words = {0};
-    text_add(&words, "%s: %s", row->title, bar.value_text);
-    bar_add(diagram, diagram->y.to - (double)(row->test_case - standard->suite->cases), bar.value,
-            colours[bar.light], text_of(&words));
+    text_add(&words, "%s: %s", row->fault.title, bar.value_text);
+    bar_add(diagram, diagram->y.to - count_lanes(standard, row), bar.value, colours[bar.light],
+            text_of(&words));
     text_close(&words);
 }
 
@@ -81,17 +94,18 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     struct diagram diagram =
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
     text_add(&diagram.title, "Longest wait of a client");
-    for (uint32_t i = 0; i < standard->count; i++) {
+    for (uint32_t i = 0; i < standard->table.count; i++) {
         const struct standard_row *row = &standard->rows[i];
-        if (!row->test_case)
+        if (!has_lane(row))
             continue;
-        struct table_statistic wait = longest_client_wait(row->test_case);
+        struct result_time wait = row->outcome.results.waits.longest;
         enum light light = standard->table.rows[i].light;
         add_bar(&diagram, standard, row,
-                (struct bar){{.known = wait.known, .number = wait.value},
-                             table_format_statistic(wait, true).text,
-                             light,
-                             meanings[light]});
+                (struct bar){
+                    {.known = wait.known && !wait.at_least, .number = wait.at_least ? 0 : wait.ms},
+                    result_time_text(wait).text,
+                    light,
+                    meanings[light]});
     }
     return draw_chart(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
 }
@@ -102,16 +116,15 @@ static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t pos
                                         [OBJECTIVE_UNDECIDED] = LIGHT_AMBER,
                                         [OBJECTIVE_MISSED] = LIGHT_RED};
     const struct standard *standard = canvas->standard;
-    const struct objective_answer *first = &standard->suite->cases->objectives.items[position];
+    const struct objective_answer *first = &standard_faults_objectives(standard)->items[position];
     const struct bound *limit = first->limit;
     struct diagram diagram = new_fault_diagram(
         standard, (struct axis){.label = "value", .time = limit->time, .to = limit->number});
     objective_name_text(first, &diagram.title);
-    for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
-         row++) {
-        if (!row->test_case || position >= row->test_case->objectives.count)
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (position >= row->outcome.objectives.count)
             continue;
-        const struct objective_answer *answer = &row->test_case->objectives.items[position];
+        const struct objective_answer *answer = &row->outcome.objectives.items[position];
         add_bar(&diagram, standard, row,
                 (struct bar){answer->value, answer->value_text, lights[answer->state],
                              objective_state_name(answer->state)});
@@ -128,9 +141,10 @@ enum drawn draw_fault_charts(const struct standard *standard, const char *folder
     const struct canvas canvas = {standard, folder, page, error};
     enum drawn drawn = DRAWN;
     doc_print(page, "<div class=\"figures\">\n");
-    for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard->suite->cases->objectives.count; i++)
+    for (uint32_t i = 0; drawn != DRAWN_FAILED && i < standard_faults_objectives(standard)->count;
+         i++)
         drawn = draw_objective_chart(&canvas, i);
-    if (drawn != DRAWN_FAILED)
+    if (drawn != DRAWN_FAILED && count_lanes(standard, standard->end))
         drawn = draw_wait_chart(&canvas);
     doc_print(page, "</div>\n");
     return drawn;

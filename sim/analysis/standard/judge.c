@@ -1,58 +1,94 @@
 /* Decides whether the cluster survived a standard fault, from the harms and objectives of its
  * runs. */
+#include <stdio.h>
+
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/statistics.h"
+#include "sim/scenario/behaviour.h"
 
-static bool has_failed_runs(const struct suite_case *test_case, enum suite_kind kind)
+/* ---- objectives ---- */
+
+/* Returns true if the objective at `position` was measured, and is met or missed, in any row. */
+static bool is_decided_under_some_fault(const struct standard *standard, uint32_t position)
 {
-    for (uint32_t i = 0; i < test_case->failure_count; i++)
-        if (test_case->failures[i].kind == kind && test_case->failures[i].source == SUITE_OF_RUNS)
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        const struct objective_answer *answer = &row->outcome.objectives.items[position];
+        if (answer->state != OBJECTIVE_UNDECIDED && answer->value.known)
             return true;
+    }
     return false;
 }
 
-/* Returns true if the fault's runs fail even if a cluster with default settings does no better:
- * after an error, a safety violation, data loss or a missed objective. */
-static bool fails_regardless_of_defaults(const struct suite_case *test_case)
+/* If the preset leaves out a layer that delays clients, their simulated times are lower bounds. */
+static void doubt_if_waits_are_unknown(struct objective_answer *answer,
+                                       const struct standard_row *row)
 {
-    return test_case->kind < SUITE_LIVENESS ||
-           test_case->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
-           objectives_find(&test_case->objectives, OBJECTIVE_MISSED);
+    if (answer->state != OBJECTIVE_MET || !preset_why_waits_unknown(row->scenario.preset) ||
+        !metric_list_contains("client* request* command* read* commit_gap_ms",
+                              answer->objective->metric))
+        return;
+    answer->state = OBJECTIVE_UNDECIDED;
+    snprintf(answer->reason, sizeof answer->reason, "the preset leaves out part of clients' waits");
 }
 
-bool may_be_system_weakness(const struct suite_case *test_case)
+void review_objectives(struct standard *standard)
 {
-    return test_case->over && test_case->seeds && harms_of_cluster(test_case) &&
-           !fails_regardless_of_defaults(test_case);
+    /* Packet loss, for example, may cause only two failovers in 400 runs, far too few for a p99.
+     * The objective then counts as met, provided that those two failovers are within its limit. */
+    for (struct standard_row *row = standard->rows; row < standard->end; row++)
+        for (uint32_t i = 0; i < row->outcome.objectives.count; i++) {
+            struct objective_answer *answer = &row->outcome.objectives.items[i];
+            bool rare = answer->runs_needed &&
+                        row->outcome.runs >= objective_runs_needed(answer->objective);
+            bool absent = !answer->value.known && is_decided_under_some_fault(standard, i);
+            if (answer->state == OBJECTIVE_UNDECIDED && (rare || absent) &&
+                !objective_is_needless(answer->objective)) {
+                answer->state = OBJECTIVE_MET;
+                answer->runs_needed = 0;
+                answer->reason[0] = '\0';
+                if (absent)
+                    snprintf(answer->value_text, sizeof answer->value_text, "did not occur");
+            }
+            doubt_if_waits_are_unknown(answer, row);
+        }
 }
+
+/* ---- weaknesses of the system ---- */
 
 /* Returns how many runs had this harm. For long-outage and client-outage, returns the number of
  * runs with not-survived instead if that is higher. The same outage can be reported as any of these
  * three harms, depending on the cluster's timeouts. */
-static uint64_t count_runs_with_harm(const struct suite_case *test_case, enum harm_id id)
+static uint64_t count_runs_with_harm(const struct fault_outcome *outcome, enum harm_id id)
 {
     bool is_outage = id == HARM_long_outage || id == HARM_client_outage;
-    return max_u64(test_case->harm_runs[id],
-                   is_outage ? test_case->harm_runs[HARM_not_survived] : 0);
+    return max_u64(outcome->harm[id].runs, is_outage ? outcome->harm[HARM_not_survived].runs : 0);
 }
 
-/* Returns true if each harm of the fault's runs also occurs on `reference`, a cluster with default
- * settings, and is not significantly rarer there. The harms then come from the system, not from the
- * user's configuration. Each harm is compared separately: a long outage on `reference` does not
- * excuse a cluster that ends without a leader. */
-static bool is_weakness_of_system(const struct suite_case *test_case,
-                                  const struct suite_case *reference)
+/* Returns true if something that `hits` of the outcome's runs have also occurs, `usual` times, on
+ * the reference cluster, and is not significantly rarer there. */
+static bool is_as_usual(uint64_t hits, const struct fault_outcome *outcome, uint64_t usual,
+                        const struct fault_outcome *reference)
 {
-    for (uint32_t left = harms_of_cluster(test_case); left; left &= left - 1) {
+    return !hits || (usual && rate_interval((double)hits, (double)outcome->runs).low <=
+                                  rate_interval((double)usual, (double)reference->runs).high);
+}
+
+/* Returns true if each harm also occurs on `reference`, a cluster with default settings. The harms
+ * then come from the system, not from the user's configuration. Each is compared separately: a long
+ * outage on `reference` does not excuse one that lasts until the repair, or for ever. */
+static bool is_weakness_of_system(const struct fault_outcome *outcome,
+                                  const struct fault_outcome *reference)
+{
+    for (uint32_t left = harms_of_cluster(outcome); left; left &= left - 1) {
         enum harm_id id = harms_first_in_table(left);
-        uint64_t usual = count_runs_with_harm(reference, id);
-        if (!usual ||
-            rate_interval((double)test_case->harm_runs[id], (double)test_case->seeds).low >
-                rate_interval((double)usual, (double)reference->seeds).high)
+        if (!is_as_usual(outcome->harm[id].runs, outcome, count_runs_with_harm(reference, id),
+                         reference))
             return false;
     }
-    return !has_failed_runs(test_case, SUITE_LIVENESS) ||
-           has_failed_runs(reference, SUITE_LIVENESS);
+    return is_as_usual(outcome->recoveries.count, outcome, reference->recoveries.count,
+                       reference) &&
+           (!outcome->verdicts[VERDICT_LIVENESS].runs ||
+            reference->verdicts[VERDICT_LIVENESS].runs);
 }
 
 /* A known `time` also counts as longer if `usual` is unknown. */
@@ -69,50 +105,81 @@ static struct result_time median_failover(const struct leader_results *leaders)
 /* Returns true if the median failover or client wait is over twice as long as in `larger`, the runs
  * of the same fault with more voters or replicas. The harm then comes from the cluster's size, and
  * is not a weakness of the system. */
-static bool is_larger_cluster_much_faster(const struct suite_case *test_case,
-                                          const struct suite_case *larger)
+static bool is_larger_cluster_much_faster(const struct fault_outcome *outcome,
+                                          const struct fault_outcome *larger)
 {
-    if (!larger)
-        return false;
-    const struct results *own = &test_case->results, *other = &larger->results;
+    const struct results *own = &outcome->results, *other = &larger->results;
     return is_over_twice_as_long(median_failover(&own->raft), median_failover(&other->raft)) ||
            is_over_twice_as_long(median_failover(&own->partitions),
                                  median_failover(&other->partitions)) ||
            is_over_twice_as_long(own->waits.p50, other->waits.p50);
 }
 
-/* Returns the verdict on one fault. A harm is a weakness of the system, and not a failure, if the
- * default cluster in `references` has it about as often or more, and a larger cluster is not much
- * faster. */
-static enum standard_verdict decide_verdict(const struct suite_case *test_case,
-                                            struct reference_results references)
+/* Returns how many seeds to run on a reference cluster. The rarer a harm was on the user's cluster,
+ * the more seeds the reference cluster needs to show the same harm. */
+static uint64_t reference_seed_count(const struct fault_outcome *outcome)
 {
-    const struct suite_case *reference = references.usual;
-    if (fails_regardless_of_defaults(test_case))
-        return STANDARD_FAILED;
-    if (!has_finished_all_runs(test_case) || (reference && !has_finished_all_runs(reference)) ||
-        (references.larger && !has_finished_all_runs(references.larger)))
-        return STANDARD_UNDECIDED;
-    bool harmed = harms_of_cluster(test_case) || has_failed_runs(test_case, SUITE_LIVENESS) ||
-                  has_failed_runs(test_case, SUITE_EXPECTATION);
-    if (harmed && (!reference || !is_weakness_of_system(test_case, reference) ||
-                   is_larger_cluster_much_faster(test_case, references.larger)))
-        return STANDARD_FAILED;
-    if (test_case->harms & HARMS_OF_SCENARIO || test_case->harm_runs[HARM_fault_not_fired] ||
-        has_failed_runs(test_case, SUITE_UNDECIDED) ||
-        objectives_find(&test_case->objectives, OBJECTIVE_UNDECIDED))
-        return STANDARD_UNDECIDED;
-    return harmed ? STANDARD_WEAKNESS : STANDARD_SURVIVED;
+    enum { WANTED_HITS = 10 };
+    uint64_t hits = WANTED_HITS;
+    for (uint32_t left = harms_of_cluster(outcome); left; left &= left - 1)
+        hits = min_u64(hits, outcome->harm[harms_first_in_table(left)].runs);
+    return outcome->runs * WANTED_HITS / hits;
 }
 
-void judge_standard_fault(struct standard_row *row, struct reference_results references)
+/* Runs the row's fault on another cluster, unless that gives the same scenario. */
+static struct fault_outcome run_on_cluster(const struct standard *standard,
+                                           const struct standard_row *row,
+                                           const struct cluster_spec *cluster)
 {
-    struct suite_case *test_case = row->test_case;
-    row->verdict = decide_verdict(test_case, references);
-    if (row->verdict == STANDARD_FAILED)
-        test_case->kind = test_case->kind < SUITE_HARM ? test_case->kind : SUITE_HARM;
-    else if (row->verdict == STANDARD_UNDECIDED)
-        test_case->kind = test_case->over ? SUITE_UNDECIDED : SUITE_NOT_RUN;
-    else
-        test_case->kind = row->verdict == STANDARD_WEAKNESS ? SUITE_AMBER : SUITE_PASSED;
+    const struct seeds_request seeds = {row->outcome.first_seed,
+                                        reference_seed_count(&row->outcome), standard->request.jobs,
+                                        .fixed = true};
+    const struct cluster_fault fault =
+        describe_fault_for_cluster(cluster, row->fault.fault, row->fault.zone);
+    struct fault_outcome outcome = {.complete = true};
+    struct scenario scenario;
+    if (read_fault_scenario(&scenario, cluster, &fault, NULL))
+        outcome = scenario.digest == row->scenario.digest ? row->outcome
+                                                          : run_fault_scenario(&scenario, seeds);
+    outcome.objectives.count = 0;
+    scenario_close(&scenario);
+    return outcome;
+}
+
+/* A harm is a weakness of the system, and not a failure, if a default cluster has it about as often
+ * or more, and a larger cluster is not much faster. */
+static enum standard_verdict judge_harms(const struct standard *standard,
+                                         const struct standard_row *row)
+{
+    if (standard->strict || !harms_of_cluster(&row->outcome))
+        return STANDARD_FAILED;
+    const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
+    struct fault_outcome other = run_on_cluster(standard, row, &redundant);
+    bool is_weakness = is_weakness_of_system(&row->outcome, &other);
+    if (is_weakness && cluster_lacks_redundancy(standard->cluster)) {
+        const struct cluster_spec larger = cluster_with_sizes_of(standard->cluster, &redundant);
+        other = run_on_cluster(standard, row, &larger);
+        is_weakness = !is_larger_cluster_much_faster(&row->outcome, &other);
+    }
+    return !other.complete ? STANDARD_UNDECIDED : is_weakness ? STANDARD_WEAKNESS : STANDARD_FAILED;
+}
+
+/* ---- the verdict ---- */
+
+enum standard_verdict judge_standard_fault(const struct standard *standard,
+                                           const struct standard_row *row)
+{
+    const struct fault_outcome *outcome = &row->outcome;
+    if (outcome->crashes.runs || outcome->harms & (HARM_BIT(safety) | HARM_BIT(data_lost)) ||
+        objectives_find(&outcome->objectives, OBJECTIVE_MISSED))
+        return STANDARD_FAILED;
+    if (!outcome->complete)
+        return STANDARD_UNDECIDED;
+    bool harmed = harms_of_cluster(outcome) || outcome->verdicts[VERDICT_LIVENESS].runs;
+    enum standard_verdict verdict = harmed ? judge_harms(standard, row) : STANDARD_SURVIVED;
+    bool in_doubt = outcome->harms & HARMS_OF_SCENARIO ||
+                    outcome->harm[HARM_fault_not_fired].runs ||
+                    outcome->verdicts[VERDICT_UNDECIDED].runs ||
+                    objectives_find(&outcome->objectives, OBJECTIVE_UNDECIDED);
+    return in_doubt && verdict != STANDARD_FAILED ? STANDARD_UNDECIDED : verdict;
 }

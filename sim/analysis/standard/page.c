@@ -33,7 +33,7 @@ static bool write_scenario(const struct standard_row *row, const char *folder, c
     text_add(&path, "%s/%s.json", folder, name);
     bool ok = file_out_open(&file, text_of(&path), error);
     if (ok) {
-        fputs(text_of(&row->scenario), file.stream);
+        fputs(text_of(&row->text), file.stream);
         ok = file_out_keep(&file, error);
     }
     text_close(&path);
@@ -52,13 +52,12 @@ static bool write_scenario_and_animation(const struct faults_page *page, uint32_
     struct text saved = {0};
     struct text file = {0};
     text_add(&name, "fault-");
-    text_file_name(&name, row->name);
+    text_file_name(&name, row->fault.name);
     text_add(&saved, "%s/runs/%s.json", page->final_folder, text_of(&name));
-    const struct picture_plan plan = {&scenario,          row->seed, standard->suite->program,
-                                      &standard->changes, folder,    text_of(&name)};
+    const struct picture_plan plan = {&scenario,     row->seed, standard->request.program,
+                                      &row->changes, folder,    text_of(&name)};
     bool ok = write_scenario(row, folder, text_of(&name), error) &&
-              variant_read(&scenario, text_of(&saved), text_of(&row->scenario), &standard->changes,
-                           error) &&
+              variant_read(&scenario, text_of(&saved), text_of(&row->text), &row->changes, error) &&
               picture_write(&plan, &file, error);
     if (ok)
         text_add(&standard->table.rows[fault_index].link, "runs/%s", text_of(&file));
@@ -75,10 +74,10 @@ static bool write_scenarios_and_animations(const struct faults_page *page, const
     struct text runs = {0};
     text_add(&runs, "%s/runs", folder);
     bool ok = directories_make(text_of(&runs), error);
-    for (uint32_t i = 0; ok && i < page->standard->count && !interrupt_signal(); i++) {
-        const struct suite_case *test_case = page->standard->rows[i].test_case;
+    for (uint32_t i = 0; ok && i < page->standard->table.count && !interrupt_signal(); i++) {
+        const struct standard_row *row = &page->standard->rows[i];
         /* Skip a fault that crashed raftsim, because rerunning its seed would crash again. */
-        if (test_case && test_case->kind > SUITE_FAULT)
+        if (is_tested(row) && !row->outcome.crashes.runs)
             ok = write_scenario_and_animation(page, i, text_of(&runs), error);
     }
     text_close(&runs);
@@ -99,12 +98,11 @@ static void add_verdict_banner_and_findings(const struct standard *standard, str
 static void add_details_section(const struct standard *standard, struct doc *doc)
 {
     web_section(doc, "details", "Details");
-    for (const struct standard_row *row = standard->rows; row < standard->rows + standard->count;
-         row++) {
-        if (!row->test_case)
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (!is_tested(row))
             continue;
         doc_print(doc, "<details><summary>");
-        html_add_escaped(doc_text(doc), row->title);
+        html_add_escaped(doc_text(doc), row->fault.title);
         doc_print(doc, ": %s</summary>\n", standard_verdict_name(row->verdict));
         standard_faults_print_details(row, doc);
         doc_print(doc, "</details>\n");

@@ -5,38 +5,64 @@
 #include "sim/analysis/standard/standard.h"
 #include "sim/show/gnuplot/draw.h"
 
-/* Returns the harms in the runs of one fault. Leaves out the harms that blame the scenario instead
- * of the cluster, such as a fault that never fired. */
-static inline uint32_t harms_of_cluster(const struct suite_case *test_case)
-{
-    return test_case->harms & ~HARMS_OF_SCENARIO;
-}
+/* ---- run.c ---- */
 
-/* Returns true if all runs of the fault have finished, which an interrupt may prevent. */
-static inline bool has_finished_all_runs(const struct suite_case *test_case)
-{
-    return test_case->over && test_case->ended == test_case->jobs;
-}
-
-static inline struct table_statistic longest_client_wait(const struct suite_case *test_case)
-{
-    struct result_time wait = test_case->results.waits.longest;
-    return (struct table_statistic){wait.known && has_finished_all_runs(test_case), wait.at_least,
-                                    .value = wait.ms};
-}
+/* Generates and parses one fault's scenario for another cluster. `changes` may be NULL. The caller
+ * closes `scenario` even on failure. */
+bool read_fault_scenario(struct scenario *scenario, const struct cluster_spec *cluster,
+                         const struct cluster_fault *fault, const struct settings *changes);
+struct seeds_request seeds_for_row(const struct standard *standard, const struct standard_row *row);
+/* Adds the shell command that explains one run of the row. */
+void add_explain_pipeline(const struct standard *standard, const struct standard_row *row,
+                          uint64_t seed, struct text *text);
+/* Judges all rows by their outcomes, and fills in the table. */
+void standard_faults_judge(struct standard *standard);
 
 /* ---- judge.c ---- */
 
-/* Returns true if the fault's runs have harms, but nothing that always fails, such as data loss. If
- * a cluster with default settings has the same harms, the verdict is "weakness", not "failed". */
-bool may_be_system_weakness(const struct suite_case *test_case);
-/* These are the results of the same fault on reference clusters. Each is NULL if it was not run. */
-struct reference_results {
-    const struct suite_case *usual;  /* with default settings and enough voters and replicas */
-    const struct suite_case *larger; /* with the user's settings, but enough voters and replicas */
+/* Decides objectives that a row has too few samples for, or that the preset cannot support. */
+void review_objectives(struct standard *standard);
+/* Decides whether the cluster survived this fault. A fault that causes harms may also be run on a
+ * cluster with default settings, to see whether the user's settings are to blame. */
+enum standard_verdict judge_standard_fault(const struct standard *standard,
+                                           const struct standard_row *row);
+
+/* ---- untested.c ---- */
+
+/* A search for the changed settings whose effect no fault shows. Start with {0}. */
+struct untested_search {
+    struct paths exercised;
+    struct differences left;
+    bool done; /* none is left */
 };
-/* Decides whether the cluster survived this fault. Sets row->verdict and row->test_case->kind. */
-void judge_standard_fault(struct standard_row *row, struct reference_results references);
+/* Takes the settings that these runs of two sides exercise out of the search. */
+void untested_search_add(struct untested_search *search, struct runs *runs);
+/* Ends the search. The caller closes the result. */
+struct differences untested_search_end(struct untested_search *search);
+/* Returns the settings of this cluster that differ from the defaults, but change no tested row. */
+struct differences find_settings_without_row(const struct standard *standard);
+
+/* ---- table.c ---- */
+
+struct fault_table {
+    struct doc *doc;
+    bool has_convergence;
+};
+/* Begins the table. It leaves room for the rows of `other` too, which may be the same test. */
+struct fault_table fault_table_begin(const struct standard *standard, const struct standard *other,
+                                     struct doc *doc);
+/* Adds the cells that follow a row's title. */
+void fault_table_add_cells(struct fault_table table, const struct standard *standard,
+                           const struct standard_row *row);
+void fault_table_legend(const struct standard *standard, struct doc *doc);
+enum data_fate { DATA_UNKNOWN, DATA_KEPT, DATA_LOST };
+enum data_fate fate_of_data(const struct standard_row *row);
+
+/* ---- json.c ---- */
+
+struct cJSON *standard_row_to_json(const struct standard *standard, const struct standard_row *row);
+/* Adds the preset's name, evidence and notes, and the cluster's properties. */
+void add_preset_json(struct cJSON *object, const struct standard *standard);
 
 /* ---- reason.c ---- */
 

@@ -1,13 +1,11 @@
 #include "sim/analysis/standard/print.h"
 
 #include <inttypes.h>
-#include <math.h>
 #include <string.h>
 
 #include "sim/analysis/standard/parts.h"
-#include "sim/base/quantity.h"
 #include "sim/show/default_limit.h"
-#include "sim/show/json/tree.h"
+#include "sim/show/evidence.h"
 #include "sim/show/notes.h"
 #include "sim/show/objectives.h"
 
@@ -52,10 +50,13 @@ static void add_cluster_size(const struct cluster_spec *cluster, struct text *te
 void standard_faults_headline(const struct standard *standard, struct text *text)
 {
     const struct cluster_spec *cluster = standard->cluster;
-    uint32_t tested = standard->suite->count;
+    uint32_t tested = count_tested_faults(standard);
     uint32_t failed = count_faults_with_verdict(standard, STANDARD_FAILED);
     uint32_t undecided = count_faults_with_verdict(standard, STANDARD_UNDECIDED);
     uint32_t weak = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
+    uint32_t left_out = 0;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        left_out += !is_tested(row) && !row->fault.why_not;
     text_add(text, "%s: %s with ",
              failed      ? "FAILED"
              : undecided ? "UNDECIDED"
@@ -67,18 +68,22 @@ void standard_faults_headline(const struct standard *standard, struct text *text
     else if (undecided || weak)
         text_add(text, " survived %u of %u faults", tested - undecided - weak, tested);
     else
-        text_add(text, " survived all %u faults", tested);
+        text_add(text, " survived %s%s", left_out ? "" : "all ",
+                 short_counted(tested, "fault").text);
     if (undecided)
         text_add(text, "; %u %s undecided", undecided, undecided == 1 ? "is" : "are");
     if (weak && !failed)
         text_add(text, "; %u %s a weakness of the system itself", weak,
                  weak == 1 ? "shows" : "show");
+    if (left_out)
+        text_add(text, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were");
     text_add(text, ".");
 }
 
 static bool have_same_cause(const struct standard_row *a, const struct standard_row *b)
 {
-    return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0;
+    return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0 &&
+           waited_for_repair(&a->outcome) == waited_for_repair(&b->outcome);
 }
 
 static uint32_t count_same_cause(const struct standard_row *row, const struct standard_row *from,
@@ -94,7 +99,7 @@ static uint32_t count_same_cause(const struct standard_row *row, const struct st
 static void print_reason(const struct standard_row *row, uint32_t others, struct doc *doc)
 {
     struct text *text = begin_labelled_paragraph(doc, verdict_labels[row->verdict]);
-    text_add(text, "%s", row->title);
+    text_add(text, "%s", row->fault.title);
     if (others)
         text_add(text, " (and %s)", short_counted(others, "more fault").text);
     text_add(text, ": %s", text_of(&row->reason));
@@ -106,7 +111,7 @@ static void print_reason(const struct standard_row *row, uint32_t others, struct
 static void print_reasons(const struct standard *standard, enum standard_verdict verdict,
                           struct doc *doc)
 {
-    const struct standard_row *end = standard->rows + standard->count;
+    const struct standard_row *end = standard->end;
     if (verdict == STANDARD_FAILED)
         describe_cluster_flaws(standard, doc_paragraph(doc, "", 0));
     for (const struct standard_row *row = standard->rows; row < end; row++)
@@ -117,22 +122,24 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
                  "A default cluster has the same harm. To fail on it, add --strict.");
 }
 
-static void print_objectives(const struct suite *suite, struct doc *doc)
+static void print_objectives(const struct standard *standard, struct doc *doc)
 {
-    for (uint32_t i = 0; i < suite->cases->objectives.count; i++) {
-        uint32_t met = 0, close = 0;
+    const struct objective_answers *first = standard_faults_objectives(standard);
+    for (uint32_t i = 0; i < first->count; i++) {
+        uint32_t judged = 0, met = 0, close = 0;
         const struct objective_answer *cautioned = NULL;
-        for (const struct suite_case *test_case = suite->cases;
-             test_case < suite->cases + suite->count; test_case++) {
-            if (test_case->objectives.items[i].caution)
-                cautioned = &test_case->objectives.items[i];
-            close += test_case->objectives.items[i].too_close;
-            met += test_case->objectives.count &&
-                   test_case->objectives.items[i].state == OBJECTIVE_MET;
+        for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+            const struct objective_answer *answer = &row->outcome.objectives.items[i];
+            if (!row->outcome.objectives.count)
+                continue;
+            cautioned = answer->caution ? answer : cautioned;
+            judged++;
+            close += answer->too_close;
+            met += answer->state == OBJECTIVE_MET;
         }
         struct text *text = begin_labelled_paragraph(doc, "Objective");
-        objective_name_text(&suite->cases->objectives.items[i], text);
-        text_add(text, " is met under %u of %u faults.", met, suite->count);
+        objective_name_text(&first->items[i], text);
+        text_add(text, " is met under %u of %s.", met, short_counted(judged, "fault").text);
         if (close)
             text_add(text, " It is too close to call under %s.",
                      short_counted(close, "fault").text);
@@ -168,13 +175,20 @@ static void print_assumed_properties(const struct cluster_spec *cluster, struct 
         text_add(text, ".");
 }
 
+void standard_faults_print_preset(const struct standard *standard, struct doc *doc)
+{
+    preset_describe_evidence(standard->cluster->preset, doc_paragraph(doc, "", 0));
+    notes_print(scenario_for_notes(standard), NULL, doc);
+}
+
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
 {
+    standard_faults_print_preset(standard, doc);
     if (!count_faults_with_verdict(standard, STANDARD_FAILED))
         print_assumed_properties(standard->cluster, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
-    print_objectives(standard->suite, doc);
+    print_objectives(standard, doc);
 }
 
 /* ---- the cluster ---- */
@@ -202,6 +216,24 @@ static void print_properties_by_origin(const struct cluster_spec *cluster, unsig
     }
 }
 
+void standard_faults_print_untested(const struct standard *standard, struct doc *doc)
+{
+    for (const struct standard_row *first = standard->rows; first < standard->end; first++) {
+        if (is_tested(first) || count_same_cause(first, standard->rows, first))
+            continue;
+        struct text *text =
+            begin_labelled_paragraph(doc, first->skipped ? "Skipped" : "Not tested");
+        for (const struct standard_row *row = first; row < standard->end; row++)
+            if (have_same_cause(first, row))
+                text_add(text, "%s%s", row == first ? "" : ", ",
+                         row->skipped ? row->fault.name : row->fault.title);
+        text_add(text, ": %s", first->cause);
+    }
+    if (standard->untested.count)
+        describe_settings_no_fault_tests(&standard->untested,
+                                         begin_labelled_paragraph(doc, "Not tested"));
+}
+
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc)
 {
     const struct cluster_spec *cluster = standard->cluster;
@@ -213,75 +245,30 @@ void standard_faults_print_cluster(const struct standard *standard, struct doc *
     if (standard->change_flags.count)
         text_add(begin_labelled_paragraph(doc, "Changed by"), "%s",
                  text_of(&standard->change_flags) + 1);
-    notes_print(&standard->suite->cases->scenario, NULL, doc);
-    print_reasons(standard, STANDARD_NOT_TESTED, doc);
-}
-
-/* ---- the table ---- */
-
-static bool loses_data(const struct suite_case *test_case)
-{
-    return test_case->harm_runs[HARM_data_lost] || harms_have(test_case->harms, HARM_data_lost) ||
-           suite_case_lost_data(test_case);
-}
-
-static void print_fault_row(const struct standard_row *row, const struct table_row *line,
-                            struct doc *doc)
-{
-    doc_row(doc, row->title);
-    doc_cell(doc, row->verdict == STANDARD_FAILED ? "FAILED" : text_of(&line->verdict));
-    doc_paint(doc, light_paint(line->light));
-    doc_link(doc, text_of(&line->link));
-    doc_cell(
-        doc,
-        table_format_statistic(line->figures[QUANTITY_FAILOVER][STATISTIC_TYPICAL], true).text);
-    doc_cell(
-        doc,
-        table_format_statistic(line->figures[QUANTITY_CONVERGENCE][STATISTIC_TYPICAL], true).text);
-    doc_cell(doc, line->runs ? short_number(line->figures[QUANTITY_CHURN]->value, 1).text : "-");
-    doc_cell(doc, table_format_statistic(longest_client_wait(row->test_case), true).text);
-    doc_cell(doc, loses_data(row->test_case) ? "LOST" : line->runs ? "kept" : "-");
-}
-
-void standard_faults_print_table(const struct standard *standard, struct doc *doc)
-{
-    static const struct doc_column columns[] = {{.title = "fault"},
-                                                {"verdict", 31, 26, .breaks = true},
-                                                {"failover", 49, 45, .right = true},
-                                                {"converge", 59, DOC_HIDDEN, .right = true},
-                                                {"churn", 65, DOC_HIDDEN, .right = true},
-                                                {"wait", 74, 54, .right = true},
-                                                {"data", 80, 60, .right = true},
-                                                {0}};
-    bool kafka = standard->cluster->brokers;
-    uint64_t seeds = 1;
-    doc_table(doc, columns);
-    for (uint32_t i = 0; i < standard->count; i++)
-        if (standard->rows[i].test_case) {
-            print_fault_row(&standard->rows[i], &standard->table.rows[i], doc);
-            seeds = max_u64(seeds, standard->rows[i].test_case->seeds);
-        }
-    text_add(doc_paragraph(doc, "\n", 0),
-             "%s per fault. Failover and convergence are medians, churn is %s per run, and wait "
-             "is the longest of any %s.",
-             short_counted(seeds, "run").text, kafka ? "partition leader changes" : "terms",
-             kafka ? "producer or consumer" : "client");
+    standard_faults_print_untested(standard, doc);
 }
 
 /* ---- the screen ---- */
 
 /* Prints the default failover limit, which is derived from the timeouts and applies when there
- * is no objective. Also suggests an objective that every survived fault would meet. */
+ * is no objective. Also suggests an objective that this cluster meets, which requires skipping the
+ * rows that meet no limit. */
 static void print_default_failover_limit(const struct standard *standard, struct doc *doc)
 {
     struct default_limits limits = {0};
-    double wait_ms = 0;
-    default_limits_add(&limits, &standard->suite->cases->scenario);
-    for (uint32_t i = 0; i < standard->count; i++)
-        if (standard->rows[i].verdict == STANDARD_SURVIVED)
-            wait_ms = fmax(wait_ms, longest_client_wait(standard->rows[i].test_case).value);
-    limits.suggested_ns = round_up((uint64_t)(wait_ms * NS_PER_MS), 1);
+    struct text skip = {0};
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        const struct results *results = &row->outcome.results;
+        if (!is_tested(row) || row->fault.exceeds_redundancy)
+            continue;
+        if (results->waits.longest.at_least || results_longest_failover(results).at_least)
+            text_add(&skip, "%s%s", skip.count ? "," : " --skip ", row->fault.name);
+        else
+            default_limits_add(&limits, &row->scenario, results);
+    }
+    limits.more_flags = skip.data;
     default_limits_print(limits, doc);
+    text_close(&skip);
 }
 
 static void print_explain_command(const struct standard_row *row, struct doc *doc)
@@ -298,8 +285,7 @@ static void print_explain_commands(const struct standard *standard, struct doc *
     uint32_t not_survived = 0;
     while (worst < STANDARD_WEAKNESS && !count_faults_with_verdict(standard, worst))
         worst++;
-    for (uint32_t i = 0; i < standard->count; i++) {
-        const struct standard_row *row = &standard->rows[i];
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
         not_survived += row->verdict < STANDARD_SURVIVED;
         if (row->verdict != worst || count_same_cause(row, standard->rows, row) ||
             printed == COMMANDS_MAX)
@@ -313,9 +299,9 @@ static void print_explain_commands(const struct standard *standard, struct doc *
 
 void standard_faults_print_details(const struct standard_row *row, struct doc *doc)
 {
-    text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s", row->title,
-             row->reason.count ? ": " : "", text_of(&row->reason));
-    objectives_write(&row->test_case->objectives, NULL, doc);
+    text_add(begin_labelled_paragraph(doc, verdict_labels[row->verdict]), "%s%s%s",
+             row->fault.title, row->reason.count ? ": " : "", text_of(&row->reason));
+    objectives_write(&row->outcome.objectives, NULL, doc);
     doc_print(doc, "%s", doc->format == DOC_MARKDOWN ? "\n" : "");
     print_explain_command(row, doc);
 }
@@ -333,72 +319,10 @@ void standard_faults_print(const struct standard *standard, bool verbose, struct
         print_default_failover_limit(standard, doc);
     if (!verbose)
         print_explain_commands(standard, doc);
-    for (uint32_t i = 0; verbose && i < standard->count; i++) {
-        if (!standard->rows[i].test_case)
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
+        if (!verbose || !is_tested(row))
             continue;
         doc_print(doc, "\n");
-        standard_faults_print_details(&standard->rows[i], doc);
+        standard_faults_print_details(row, doc);
     }
-}
-
-/* ---- JSON ---- */
-
-static void add_cluster_properties_json(cJSON *list, const struct cluster_spec *cluster)
-{
-    static const char *const origins[] = {
-        [SPEC_ASSUMED] = "assumed", [SPEC_FROM_FLAG] = "flag", [SPEC_FROM_FILE] = "file"};
-    struct spec_value properties[SPEC_PROPERTIES];
-    for (size_t i = 0, count = list_spec_properties(cluster, properties); i < count; i++) {
-        cJSON *property = cJSON_CreateObject();
-        tree_add_text(property, "name", properties[i].name);
-        tree_add_text(property, "value", properties[i].value);
-        tree_add_text(property, "origin", origins[properties[i].origin.kind]);
-        tree_add_text(property, "source", properties[i].origin.source);
-        if (properties[i].origin.line)
-            tree_add_count(property, "line", properties[i].origin.line);
-        cJSON_AddItemToArray(list, property);
-    }
-}
-
-static void add_run_results_json(cJSON *object, const struct standard_row *row)
-{
-    const struct suite_case *test_case = row->test_case;
-    tree_add_count(object, "exit_status", (uint64_t)suite_kind_status(test_case->kind));
-    tree_add_count(object, "seed", row->seed);
-    cJSON_AddBoolToObject(object, "data_lost", loses_data(test_case));
-    objectives_add_json(object, &test_case->objectives);
-    cJSON *harms = cJSON_AddArrayToObject(object, "harms");
-    for (uint32_t left = test_case->harms; left;) {
-        enum harm_id id = harms_pop_most_serious(&left, test_case->outweighed);
-        cJSON *harm = tree_of_harm(id, false);
-        tree_add_count(harm, "runs", max_u64(test_case->harm_runs[id], 1));
-        cJSON_AddItemToArray(harms, harm);
-    }
-    if (has_finished_all_runs(test_case))
-        tree_add_results(object, &test_case->results);
-}
-
-cJSON *standard_faults_results_json(const struct standard *standard)
-{
-    cJSON *object = cJSON_CreateObject();
-    struct text headline = {0};
-    standard_faults_headline(standard, &headline);
-    describe_cluster_flaws(standard, &headline);
-    tree_add_text(object, "schema", "raftsim-faults/1");
-    tree_add_text(object, "headline", text_of(&headline));
-    tree_add_text(object, "light", light_name(standard_faults_traffic_light(standard)));
-    tree_add_text(object, "preset", standard->cluster->preset->name);
-    tree_add_text(object, "settings", standard->cluster->settings_summary);
-    add_cluster_properties_json(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
-    notes_add_json(object, &standard->suite->cases->scenario);
-    cJSON *rows = cJSON_AddArrayToObject(object, "rows");
-    for (uint32_t i = 0; i < standard->count; i++) {
-        cJSON *row = table_row_to_json(&standard->table, &standard->table.rows[i]);
-        tree_add_text(row, "title", standard->rows[i].title);
-        if (standard->rows[i].test_case)
-            add_run_results_json(row, &standard->rows[i]);
-        cJSON_AddItemToArray(rows, row);
-    }
-    text_close(&headline);
-    return object;
 }

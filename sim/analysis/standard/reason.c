@@ -4,6 +4,7 @@
 
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/interrupt.h"
+#include "sim/observe/measure/outage.h"
 #include "sim/observe/run/run.h"
 #include "sim/show/objectives.h"
 
@@ -15,14 +16,15 @@ static struct text *begin_sentence(struct text *text)
 }
 
 /* Runs row->seed again and adds a sentence on what happened in that run. The rerun is needed
- * because a sweep keeps only the names of harms. */
-static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
+ * because a sweep keeps only the names of harms. Returns true if an outage lasted until the repair.
+ */
+static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
 {
     if (interrupt_signal())
-        return;
+        return false;
     struct run *run = run_new();
     struct text words = {0};
-    run_execute(run, &row->test_case->scenario, row->seed, NULL);
+    run_execute(run, &row->scenario, row->seed, NULL);
     if (harms_have(run->account.harms, id))
         account_harm_text(run, id, &words);
     else
@@ -35,22 +37,24 @@ static void rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
         text_add(begin_sentence(&row->reason), "On seed %" PRIu64 ", %s.", row->seed,
                  rest ? rest + strlen(": ") : text_of(&words));
     text_close(&words);
+    bool repaired =
+        outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &(struct outage){0});
     run_free(run);
+    return repaired;
 }
 
 /* Explains the fault's verdict by the most serious of `harms`. Runs a seed with that harm again, to
  * describe an example. */
 static void explain_worst_harm(struct standard_row *row, uint32_t harms)
 {
-    const struct suite_case *test_case = row->test_case;
-    enum harm_id id = harms_most_serious(harms, test_case->outweighed);
+    const struct fault_outcome *outcome = &row->outcome;
+    enum harm_id id = harms_most_serious(harms, outcome->outweighed);
     row->cause = harm_at(id)->name;
-    row->seed = test_case->harm[id].seed;
-    if (test_case->harm_runs[id])
-        text_add(&row->reason, "In %s of %s, the cluster %s.",
-                 short_count(test_case->harm_runs[id]).text,
-                 short_counted(test_case->seeds, "run").text, harm_at(id)->predicate);
-    rerun_seed_and_describe(row, id);
+    row->seed = outcome->harm[id].seed;
+    text_add(&row->reason, "In %s of %s, the cluster %s.", short_count(outcome->harm[id].runs).text,
+             short_counted(outcome->runs, "run").text, harm_at(id)->predicate);
+    if (rerun_seed_and_describe(row, id) && !row->fault.exceeds_redundancy)
+        text_add(&row->reason, " It recovered only after the repair.");
 }
 
 /* Appends a sentence on the missed or undecided objective to row->reason. If the row has no cause
@@ -68,38 +72,37 @@ static void explain_unmet_objective(struct standard_row *row, const struct objec
              missed ? answer->value_text : answer->reason);
 }
 
-/* Explains the fault's verdict by a failure of individual runs, as opposed to the sweep as a whole.
- * Uses the most serious such failure whose kind is `worst_kind` or milder. The limit lets an
- * undecided verdict be explained by the undecided runs. */
-static void explain_run_failure(struct standard_row *row, enum suite_kind worst_kind)
+/* Explains the fault's verdict by the runs with this result, if there are any. */
+static void explain_result(struct standard_row *row, struct side_failure runs, const char *result)
 {
-    for (uint32_t i = 0; i < row->test_case->failure_count && !row->cause; i++) {
-        const struct suite_failure *failure = &row->test_case->failures[i];
-        if (failure->source != SUITE_OF_RUNS || failure->kind < worst_kind)
-            continue;
-        row->cause = suite_kind_name(failure->kind);
-        row->seed = failure->seed;
-        text_add(&row->reason, "The result of %s is \"%s\".",
-                 short_counted(max_u64(failure->runs, 1), "run").text, row->cause);
-        /* Do not rerun a seed that crashed raftsim: it would crash this process too. */
-        if (failure->kind != SUITE_FAULT)
-            rerun_seed_and_describe(row, HARM_COUNT);
-    }
+    if (!runs.runs)
+        return;
+    row->cause = result;
+    row->seed = runs.seed;
+    text_add(&row->reason, "The result of %s is \"%s\".", short_counted(runs.runs, "run").text,
+             result);
+    /* Do not rerun a seed that crashed raftsim: it would crash this process too. */
+    if (!row->outcome.crashes.runs)
+        rerun_seed_and_describe(row, HARM_COUNT);
 }
 
 void find_reason_for_verdict(struct standard_row *row)
 {
-    const struct suite_case *test_case = row->test_case;
-    const struct objective_answer *answer = first_unmet_objective(&test_case->objectives);
+    const struct fault_outcome *outcome = &row->outcome;
+    const struct objective_answer *answer = first_unmet_objective(&outcome->objectives);
     bool undecided = row->verdict == STANDARD_UNDECIDED;
-    uint32_t harms = undecided ? test_case->harms & HARMS_OF_SCENARIO : harms_of_cluster(test_case);
-    row->seed = test_case->scenario.seed;
+    uint32_t harms = undecided ? outcome->harms & HARMS_OF_SCENARIO : harms_of_cluster(outcome);
+    row->seed = outcome->first_seed;
     if (row->verdict == STANDARD_SURVIVED)
         return;
-    if (harms && test_case->kind >= SUITE_SAFETY)
+    if (outcome->crashes.runs)
+        explain_result(row, outcome->crashes, "fault of raftsim");
+    else if (harms)
         explain_worst_harm(row, harms);
-    else if (test_case->kind != SUITE_OBJECTIVE)
-        explain_run_failure(row, undecided ? SUITE_UNDECIDED : SUITE_REFUSED);
+    else if (undecided)
+        explain_result(row, outcome->verdicts[VERDICT_UNDECIDED], "undecided");
+    else
+        explain_result(row, outcome->verdicts[VERDICT_LIVENESS], "liveness absent");
     if (answer && (!row->cause || answer->state == OBJECTIVE_MISSED))
         explain_unmet_objective(row, answer);
     if (!row->cause) {
@@ -137,6 +140,10 @@ static void describe_replica_flaws(const struct cluster_spec *cluster, struct te
     if (cluster->replicas <= cluster->min_isr && cluster->brokers > 1 && is_default)
         text_add(text,
                  " That factor is Kafka's default; if your topics have another, pass --replicas.");
+    if (cluster->min_isr == 1 && cluster->replicas > 1)
+        text_add(begin_sentence(text),
+                 "With min ISR 1%s, a leader may acknowledge records that no follower has.",
+                 cluster->origins[SPEC_MIN_ISR].line ? "" : ", Kafka's default");
     if (cluster->offsets_replicas <= cluster->min_isr &&
         cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED)
         text_add(begin_sentence(text),

@@ -10,19 +10,66 @@ const char *standard_verdict_name(enum standard_verdict verdict)
 uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict)
 {
     uint32_t count = 0;
-    for (uint32_t i = 0; i < standard->count; i++)
-        count += standard->rows[i].verdict == verdict;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        count += row->verdict == verdict;
     return count;
 }
 
-/* Returns the traffic-light colour of the verdict over all standard faults. */
+uint32_t count_tested_faults(const struct standard *standard)
+{
+    return (uint32_t)(standard->end - standard->rows) -
+           count_faults_with_verdict(standard, STANDARD_NOT_TESTED);
+}
+
 enum light standard_faults_traffic_light(const struct standard *standard)
 {
-    bool cautioned = false;
-    for (uint32_t i = 0; i < standard->suite->count; i++)
-        cautioned |= objectives_find_caution(&standard->suite->cases[i].objectives) ||
-                     objectives_are_too_close(&standard->suite->cases[i].objectives);
-    return light_of(!count_faults_with_verdict(standard, STANDARD_FAILED) &&
-                        !count_faults_with_verdict(standard, STANDARD_UNDECIDED),
-                    cautioned || count_faults_with_verdict(standard, STANDARD_WEAKNESS));
+    bool cautioned = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        cautioned |= objectives_find_caution(&row->outcome.objectives) ||
+                     objectives_are_too_close(&row->outcome.objectives);
+    return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
+}
+
+enum verdict standard_row_gate(const struct standard_row *row)
+{
+    if (row->verdict != STANDARD_FAILED)
+        return row->verdict == STANDARD_UNDECIDED ? VERDICT_UNDECIDED : VERDICT_PASS;
+    enum verdict verdict = 0;
+    while (verdict < VERDICT_EXPECTATION && !row->outcome.verdicts[verdict].runs)
+        verdict++;
+    return verdict;
+}
+
+enum verdict standard_faults_gate(const struct standard *standard)
+{
+    enum verdict worst = VERDICT_PASS;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (standard_row_gate(row) < worst)
+            worst = standard_row_gate(row);
+    return worst;
+}
+
+bool standard_faults_crashed(const struct standard *standard)
+{
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (row->outcome.crashes.runs)
+            return true;
+    return false;
+}
+
+const struct objective_answers *standard_faults_objectives(const struct standard *standard)
+{
+    const struct standard_row *row = standard->rows;
+    while (row + 1 < standard->end && !row->outcome.objectives.count)
+        row++;
+    return &row->outcome.objectives;
+}
+
+const struct scenario *scenario_for_notes(const struct standard *standard)
+{
+    const struct standard_row *row = standard->rows;
+    must(count_tested_faults(standard) > 0);
+    while (!is_tested(row))
+        row++;
+    return &row->scenario;
 }

@@ -2,8 +2,9 @@
 #ifndef SIM_ANALYSIS_STANDARD_STANDARD_H
 #define SIM_ANALYSIS_STANDARD_STANDARD_H
 
+#include "sim/analysis/standard/outcome.h"
 #include "sim/analysis/starter/starter.h"
-#include "sim/analysis/suite/suite.h"
+#include "sim/base/selection.h"
 #include "sim/show/table.h"
 
 /* Verdicts are ordered from the most serious to the least. */
@@ -17,13 +18,14 @@ enum standard_verdict {
 };
 
 struct standard_row {
-    const char *name;     /* the argument for `raftsim new --fault` */
-    const char *title;    /* for example "leader crashes" */
-    struct text scenario; /* the generated scenario's JSON text */
-    /* The test case that runs this fault, or NULL if the fault is not tested. judge_standard_fault
-     * sets the test case's outcome (`kind`) to match `verdict`. */
-    struct suite_case *test_case;
-    enum standard_verdict verdict;
+    struct cluster_fault fault;
+    struct text text;         /* the generated scenario; empty if the fault does not apply */
+    struct settings changes;  /* the overrides that apply to it */
+    struct scenario scenario; /* the text with these overrides */
+    struct fault_outcome outcome;
+    uint64_t work_ns;
+    enum standard_verdict verdict; /* undecided until the row is judged, unless it is not tested */
+    bool skipped;                  /* it is not tested because of --only or --skip */
     /* The harm, objective or failure behind the verdict, or why the fault is not tested. NULL if
      * the cluster survived. */
     const char *cause;
@@ -32,16 +34,29 @@ struct standard_row {
     struct text command; /* the `explain` command for that seed; empty if not tested */
 };
 
+static inline bool is_tested(const struct standard_row *row)
+{
+    return row->verdict != STANDARD_NOT_TESTED;
+}
+
+/* What the user asked for, apart from the cluster. */
+struct standard_request {
+    const char *program;
+    const struct settings *settings; /* --set, --objective and --strict */
+    const struct selection *selection;
+    uint64_t first_seed, runs; /* if `runs` is 0, each row has its own number */
+    uint32_t jobs;
+};
+
 /* A test of one cluster against all standard faults. */
 struct standard {
     const struct cluster_spec *cluster;
-    struct suite *suite;
-    struct standard_row *rows; /* in the order of the table of faults */
-    uint32_t count;
-    struct results_table table; /* one table row per fault, with statistics and colour */
-    struct cluster_fault faults[CLUSTER_FAULTS_MAX];
-    bool strict;             /* a weakness fails too */
-    struct settings changes; /* overrides such as --set, applied to each scenario */
+    struct standard_request request;
+    struct standard_row *rows, *end; /* in the order of the table of faults */
+    struct results_table table;      /* one table row per fault, with statistics and colour */
+    struct differences untested;     /* the cluster's settings whose effect no row shows */
+    bool strict;                     /* a weakness fails too */
+    struct settings changes;         /* overrides such as --set */
     const char **change_items;
     struct text change_flags; /* `changes` as shell flags, without --objective */
 };
@@ -49,6 +64,15 @@ struct standard {
 /* Returns "survived", "weakness", "failed", "undecided" or "not tested". */
 const char *standard_verdict_name(enum standard_verdict verdict);
 uint32_t count_faults_with_verdict(const struct standard *standard, enum standard_verdict verdict);
+uint32_t count_tested_faults(const struct standard *standard);
 enum light standard_faults_traffic_light(const struct standard *standard);
+/* These return the verdict that gives the exit status, unless raftsim crashed. */
+enum verdict standard_row_gate(const struct standard_row *row);
+enum verdict standard_faults_gate(const struct standard *standard);
+bool standard_faults_crashed(const struct standard *standard);
+/* Returns the first tested row's scenario, whose notes are about the whole cluster. */
+const struct scenario *scenario_for_notes(const struct standard *standard);
+/* Returns the first row's objectives that were judged. All rows that have any have the same. */
+const struct objective_answers *standard_faults_objectives(const struct standard *standard);
 
 #endif

@@ -13,14 +13,18 @@ uint64_t client_deadline_ns(const struct cluster_spec *given)
                                     : usual_client_of(given->preset->name)->deadline_ns;
 }
 
-void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns)
+void append_client_json(struct text *text, const struct cluster_spec *given, uint64_t every_ns,
+                        uint64_t from_ns)
 {
     enum client_routing routing = routing_of(given);
-    text_add(
-        text, "{\"propose\": {\"every\": \"%s\"%s}, %s\"timeout\": \"%s\",\n               %s}",
-        duration_write(every_ns).text, routing == ROUTING_ROTATE ? ", \"ask\": \"any\"" : "",
-        routing == ROUTING_ONE ? "\"endpoints\": \"n1\", " : "",
-        duration_write(client_deadline_ns(given)).text, usual_client_of(given->preset->name)->keys);
+    text_add(text, "{\"propose\": {\"every\": \"%s\"", duration_write(every_ns).text);
+    if (from_ns)
+        text_add(text, ", \"from\": \"%s\"", duration_write(from_ns).text);
+    text_add(text, "%s}, %s\"timeout\": \"%s\",\n               %s}",
+             routing == ROUTING_ROTATE ? ", \"ask\": \"any\"" : "",
+             routing == ROUTING_ONE ? "\"endpoints\": \"n1\", " : "",
+             duration_write(client_deadline_ns(given)).text,
+             usual_client_of(given->preset->name)->keys);
 }
 
 void append_client_description(struct text *text, const struct cluster_spec *given)

@@ -55,6 +55,16 @@ struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
     return reshaped;
 }
 
+struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
+                                             const struct cluster_spec *other)
+{
+    struct cluster_spec changed = *given;
+    changed.setup = other->setup;
+    changed.topic = other->topic;
+    changed.elector = other->elector;
+    return changed;
+}
+
 static void describe_zones(struct text *text, const struct zones *zones)
 {
     for (uint64_t zone = 0; zone < zones->count; zone++)

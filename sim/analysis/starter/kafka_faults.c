@@ -27,7 +27,6 @@ static void append_extra_json_members(struct text *text, const cJSON *member)
 }
 
 struct kafka_times {
-    uint64_t up_ns, begin_ns; /* when the producer and the fault begin */
     /* The time allowed for a partition's failover, and the same if the active controller fails
      * too. */
     uint64_t failover_ns, with_controller_ns;
@@ -37,25 +36,16 @@ struct kafka_times {
     uint64_t rejoin_ns; /* the time allowed for a broker to rejoin the ISR */
 };
 
-/* Returns true if this cluster, or the one it is compared with, has nodes that are both broker
- * and controller. */
-static bool has_combined_nodes(const struct cluster_spec *given)
-{
-    return given->combined || (given->other && given->other->combined);
-}
-
 static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
 {
     struct kafka_times at = {0};
     uint64_t trips_ns = 5 * plan->given->zones.longest_ns;
-    at.up_ns = max_u64(round_up_to_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
-    at.begin_ns = at.up_ns + plan->timing.broker_heartbeat_ns;
     at.failover_ns =
         round_up_to_seconds(plan->timing.session_ns + plan->timing.broker_heartbeat_ns + trips_ns);
     /* A failover in which the controller fails too must first wait for a controller election. The
      * new controller then restarts every broker's session timeout. */
     at.with_controller_ns = at.failover_ns + 5 * plan->timing.slowest_ns;
-    if (has_combined_nodes(plan->given))
+    if (plan->given->combined)
         at.failover_ns = round_up_to_seconds(at.with_controller_ns);
     /* Allow for two request timeouts. The producer gives up on an unresponsive broker only when its
      * request times out, and may then try that broker once more before new metadata arrives. */
@@ -70,10 +60,18 @@ static struct kafka_times compute_scenario_times(const struct fault_plan *plan)
 /* The first broker leads this partition, and also coordinates the consumer's group. */
 #define BROKER "\"partition-leader:orders/0\""
 
-/* Returns the first partition of the offsets topic that the first broker leads. */
-static uint32_t offsets_partition_led_by_b1(const struct cluster_spec *given)
+enum topic_position { ORDERS_POSITION, OFFSETS_POSITION };
+
+/* The first partition of a topic that the first broker leads. */
+struct led_by_b1 {
+    uint32_t partition;
+    uint32_t follower; /* 0 if it has none */
+};
+
+static struct led_by_b1 find_partition_led_by_b1(const struct cluster_spec *given,
+                                                 enum topic_position topic)
 {
-    enum { OFFSETS_POSITION = 1 };
+    uint64_t factor = topic == ORDERS_POSITION ? given->replicas : given->offsets_replicas;
     struct scenario cluster = {.elector = &elector_kraft,
                                .zone_count = (uint32_t)given->zones.count,
                                .nodes = allocate(given->brokers + 1, sizeof *cluster.nodes)};
@@ -84,13 +82,12 @@ static uint32_t offsets_partition_led_by_b1(const struct cluster_spec *given)
     struct placer placer;
     uint16_t replicas[RAFT_NODES_MAX] = {0};
     uint32_t placed = 0;
-    placer_open(&placer, &cluster, &cluster.brokers, OFFSETS_POSITION);
+    placer_open(&placer, &cluster, &cluster.brokers, topic);
     for (; replicas[0] != 1; placed++)
-        placer_next(&placer, (uint32_t)min_u64(max_u64(given->offsets_replicas, 1), given->brokers),
-                    replicas);
+        placer_next(&placer, (uint32_t)min_u64(max_u64(factor, 1), given->brokers), replicas);
     placer_close(&placer);
     free(cluster.nodes);
-    return placed - 1;
+    return (struct led_by_b1){placed - 1, replicas[1]};
 }
 
 /* Returns the name of a group whose offsets are stored in this partition. */
@@ -119,22 +116,11 @@ static void begin_topic_json(struct fault_plan *plan, const char *name, uint64_t
         append_extra_json_members(text, given->topic->child->next); /* skip "name" */
 }
 
-/* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
- * one partition per broker, because Kafka's 50 would only slow the run down. Returns the scenario's
- * times. */
-static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan,
-                                                         const char *consumer_keys)
+/* Closes the list of topics, and writes the elector and the producer. */
+static void add_elector_and_producer(struct fault_plan *plan, uint64_t from_ns)
 {
     const struct cluster_spec *given = plan->given;
     struct text *text = &plan->keys;
-    struct kafka_times at = compute_scenario_times(plan);
-    uint32_t coordinated = offsets_partition_led_by_b1(given);
-    uint64_t partitions = max_u64(given->brokers, given->other ? given->other->brokers : 0);
-    uint64_t offsets_partitions = max_u64(partitions, coordinated + 1);
-    text_add(text, "  \"topics\": [\n");
-    begin_topic_json(plan, "orders", partitions, SPEC_REPLICAS);
-    text_add(text, "},\n");
-    begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
     text_add(text, "}\n  ],\n");
     if (given->elector && !given->follows) {
         text_add(text, "  \"elector\": {\"rules\": \"kraft\"");
@@ -143,104 +129,181 @@ static struct kafka_times add_workload_and_open_timeline(struct fault_plan *plan
     }
     text_add(text,
              "  \"clients\": [\n"
-             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"from\": \"%s\"}},\n"
+             "    {\"produce\": {\"topic\": \"orders\", \"every\": \"100ms\", \"from\": \"%s\"}}",
+             duration_write(from_ns).text);
+}
+
+/* Writes the topics, the clients and the start of the "timeline" array. The offsets topic has about
+ * one partition per broker, because Kafka's 50 would only slow the run down. `consumer_keys` is
+ * extra JSON for the consumer. */
+static void add_workload_and_open_timeline(struct fault_plan *plan, uint64_t from_ns,
+                                           const char *consumer_keys)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text *text = &plan->keys;
+    uint32_t coordinated = find_partition_led_by_b1(given, OFFSETS_POSITION).partition;
+    uint64_t offsets_partitions = max_u64(given->brokers, coordinated + 1);
+    text_add(text, "  \"topics\": [\n");
+    begin_topic_json(plan, "orders", given->brokers, SPEC_REPLICAS);
+    text_add(text, "},\n");
+    begin_topic_json(plan, OFFSETS_TOPIC, offsets_partitions, SPEC_OFFSETS_REPLICAS);
+    add_elector_and_producer(plan, from_ns);
+    text_add(text,
+             ",\n"
              "    {\"consume\": {\"topic\": \"orders\", \"group\": \"%s\", \"from\": \"%s\"}%s}\n"
              "  ],\n"
              "  \"timeline\": [\n",
-             duration_write(at.up_ns).text,
              group_name_for_partition(coordinated, offsets_partitions).text,
-             duration_write(at.up_ns - JOIN_NS).text, consumer_keys);
-    return at;
+             duration_write(from_ns - JOIN_NS).text, consumer_keys);
 }
 
 /* ---- one fault ---- */
 
-/* Writes the topics and clients, and begins the fault's timeline entry at a random instant between
- * two broker heartbeats. `consumer_keys` is extra JSON for the consumer. Returns the scenario's
- * times. */
-static struct kafka_times begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
+static void begin_fault_plan(struct fault_plan *plan, const char *consumer_keys)
 {
-    struct kafka_times at = add_workload_and_open_timeline(plan, consumer_keys);
-    plan_begin_timeline_entry(&plan->keys, at.begin_ns, plan->timing.broker_heartbeat_ns);
-    return at;
+    add_workload_and_open_timeline(plan, plan->warm_ns, consumer_keys);
+    plan_begin_standard_entry(plan);
 }
 
-/* Completes the fault's timeline entry, and sets the suggested objectives and the run's duration.
- * The fault lasts longer than `wait_ns`, the longest acceptable client wait, so that the end of the
- * fault does not cut a client's wait short. The run then leaves time for brokers to rejoin the
- * ISR. */
-static void finish_fault_plan(struct fault_plan *plan, uint64_t failover_ns, uint64_t wait_ns)
+static void finish_fault_plan(struct fault_plan *plan, enum fault_force force)
 {
-    struct kafka_times at = compute_scenario_times(plan);
-    uint64_t for_ns = round_up_to_seconds(wait_ns + plan->timing.session_ns);
-    text_add(&plan->keys, ", \"for\": \"%s\"}\n  ],\n", duration_write(for_ns).text);
-    plan->limits = (struct suggested_limits){failover_ns, wait_ns};
-    plan->seeds = failover_ns ? SEEDS_WITH_FAILOVER : SEEDS_WITHOUT_FAILOVER;
-    plan->end_ns = at.begin_ns + for_ns + 3 * at.rejoin_ns;
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
 }
 
 /* ---- faults of a broker ---- */
 
 #define THE_BROKER "a broker that leads a partition and coordinates a group "
 
-/* Plans a broker crash. The suggested objective for client waits is short: the crash resets the
- * clients' connections, so they need no timeout to notice it. */
-static void plan_crash(struct fault_plan *plan)
+/* The limit on waits is short: a crash resets the clients' connections, so they need no timeout to
+ * notice it. */
+static void suggest_limits_for_crash(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault_plan(plan, "");
+    uint64_t failover_ns = compute_scenario_times(plan).failover_ns;
+    plan->limits = (struct suggested_limits){failover_ns + NS_PER_S, failover_ns + 3 * NS_PER_S};
+}
+
+/* Plans the first scenario of a system. The broker returns soon after the failover, which keeps
+ * sweeps quick. */
+static void plan_brief_crash(struct fault_plan *plan)
+{
+    const struct kafka_times at = compute_scenario_times(plan);
+    uint64_t up_ns = max_u64(round_up_to_seconds(5 * plan->timing.slowest_ns), 10 * NS_PER_S);
+    uint64_t begin_ns = up_ns + plan->timing.broker_heartbeat_ns;
     uint64_t for_ns = at.failover_ns + NS_PER_S;
     text_add(&plan->description, THE_BROKER "crashes");
+    add_workload_and_open_timeline(plan, up_ns, "");
+    plan_begin_timeline_entry(&plan->keys, begin_ns, plan->timing.broker_heartbeat_ns);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
              duration_write(for_ns).text);
-    plan->limits = (struct suggested_limits){for_ns, at.failover_ns + 3 * NS_PER_S};
-    plan->end_ns = at.begin_ns + for_ns + at.rejoin_ns;
+    suggest_limits_for_crash(plan);
+    plan->seeds = SEEDS_OF_BRIEF_CRASH;
+    plan->end_ns = begin_ns + for_ns + at.rejoin_ns;
     /* Run longer if brokers are also controllers, because the crash may then break the controller
      * quorum. The crashed broker's session can expire only once the quorum is back, so the broker
      * rejoins later. */
-    if (has_combined_nodes(plan->given))
+    if (plan->given->combined)
         plan->end_ns += at.failover_ns;
 }
 
-/* Plans a fault in which a broker stops working without resetting its connections. */
-static void plan_silent_broker(struct fault_plan *plan, const char *words, const char *action,
-                               const char *consumer_keys)
+const struct fault_definition kafka_brief_crash = {"crash", .plan = plan_brief_crash};
+
+static void plan_broker_fault(struct fault_plan *plan, const char *words, const char *action,
+                              const char *consumer_keys)
 {
-    struct kafka_times at = begin_fault_plan(plan, consumer_keys);
+    begin_fault_plan(plan, consumer_keys);
     text_add(&plan->description, THE_BROKER "%s", words);
     text_add(&plan->keys, "\"do\": %s", action);
-    finish_fault_plan(plan, at.failover_ns + NS_PER_S, at.silent_ns);
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+/* For a broker that stops working without resetting its connections. */
+static void suggest_limits_for_silence(struct fault_plan *plan)
+{
+    const struct kafka_times at = compute_scenario_times(plan);
+    plan->limits = (struct suggested_limits){at.failover_ns + NS_PER_S, at.silent_ns};
+}
+
+static void plan_crash(struct fault_plan *plan)
+{
+    plan_broker_fault(plan, "crashes", "\"crash\", \"node\": " BROKER, "");
+    suggest_limits_for_crash(plan);
 }
 
 static void plan_power_loss(struct fault_plan *plan)
 {
-    plan_silent_broker(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+    plan_broker_fault(plan, "loses power", "\"crash\", \"node\": " BROKER ", \"power\": true", "");
+    suggest_limits_for_silence(plan);
 }
 
 static void plan_pause(struct fault_plan *plan)
 {
-    plan_silent_broker(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+    plan_broker_fault(plan, "pauses", "\"pause\", \"node\": " BROKER, "");
+    suggest_limits_for_silence(plan);
 }
 
 /* Plans a network partition of the first broker. The consumer is placed on b2, so that it is cut
  * off from the first broker too. */
 static void plan_network_partition(struct fault_plan *plan)
 {
-    plan_silent_broker(plan, "is cut off from all other nodes",
-                       "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
-                       plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+    plan_broker_fault(plan, "is cut off from all other nodes",
+                      "\"partition\", \"sides\": [[" BROKER "], [\"others\"]]",
+                      plan->given->brokers > 1 ? ", \"at\": \"b2\"" : "");
+    suggest_limits_for_silence(plan);
     plan->churns = plan->given->combined && !plan->given->setup.options.raft.pre_vote;
 }
 
 static void plan_one_way_cut(struct fault_plan *plan)
 {
-    plan_silent_broker(plan, "receives nothing from other nodes, but still answers clients",
-                       "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
+    plan_broker_fault(plan, "receives nothing from other nodes, but still answers clients",
+                      "\"cut\", \"from\": \"others\", \"to\": " BROKER, "");
 }
 
 static void plan_hung_disk(struct fault_plan *plan)
 {
-    plan_silent_broker(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
+    plan_broker_fault(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
+}
+
+/* ---- faults of a follower ---- */
+
+/* Begins a scenario in which `action` hits a follower. It has a single partition and no offsets
+ * topic, so that this broker leads nothing. */
+static void begin_follower_fault(struct fault_plan *plan, const char *action)
+{
+    text_add(&plan->keys, "  \"topics\": [\n");
+    begin_topic_json(plan, "orders", 1, SPEC_REPLICAS);
+    add_elector_and_producer(plan, plan->warm_ns);
+    text_add(&plan->keys, "\n  ],\n  \"timeline\": [\n");
+    plan_begin_standard_entry(plan);
+    text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"b%u\"", action,
+             find_partition_led_by_b1(plan->given, ORDERS_POSITION).follower);
+}
+
+static void plan_follower_hung_disk(struct fault_plan *plan)
+{
+    text_add(&plan->description, "a broker that only follows a partition has a hung disk");
+    begin_follower_fault(plan, "disk-stall");
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+/* Plans the failure that min ISR guards against: the leader is left as the only replica in sync,
+ * and then loses what it has not flushed. With two replicas, no follower is left to fetch. */
+static void plan_second_failure(struct fault_plan *plan)
+{
+    text_add(&plan->description, "a follower crashes; meanwhile the leader stops serving its other "
+                                 "followers, and then loses power");
+    begin_follower_fault(plan, "crash");
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    text_add(&plan->keys,
+             ",\n    {\"at\": \"%s\", \"do\": \"drop\", \"kinds\": \"fetch\", \"to\": " BROKER
+             ", \"optional\": true",
+             duration_write(plan->warm_ns + FAULT_LAST_NS).text);
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    text_add(&plan->keys,
+             ",\n    {\"at\": \"%s\", \"do\": \"crash\", \"node\": " BROKER ", \"power\": true",
+             duration_write(plan->warm_ns + STANDARD_FAULT_NS).text);
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    plan_end_timeline(plan, 2 * STANDARD_FAULT_NS);
 }
 
 /* ---- faults of the active controller ---- */
@@ -249,13 +312,12 @@ static void plan_hung_disk(struct fault_plan *plan)
  * completes the description. */
 static void plan_controller_fault(struct fault_plan *plan, const char *words, const char *action)
 {
-    struct kafka_times at = begin_fault_plan(plan, "");
+    begin_fault_plan(plan, "");
     text_add(&plan->description, "the active controller %s", words);
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"controller\"", action);
-    finish_fault_plan(plan, at.with_controller_ns,
-                      has_combined_nodes(plan->given) ? at.silent_ns : at.with_controller_ns);
+    finish_fault_plan(plan, FAULT_STOPS);
     /* A separate controller leads no partition, so only its own election takes time. */
-    if (!has_combined_nodes(plan->given))
+    if (!plan->given->combined)
         plan->limits =
             (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
 }
@@ -278,34 +340,35 @@ static void plan_controller_hung_disk(struct fault_plan *plan)
 
 static void plan_slow_disk(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault_plan(plan, "");
-    /* Use a smaller delay if brokers are also controllers. The disk then also stores Kafka records,
-     * and must keep up with the producer. */
-    int sync_ms = has_combined_nodes(plan->given) ? 40 : 200;
-    text_add(&plan->description, "each sync of the active controller takes %d ms for a while",
-             sync_ms);
-    text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
-             sync_ms);
-    finish_fault_plan(plan, 0, at.calm_ns);
+    begin_fault_plan(plan, "");
+    text_add(&plan->description,
+             "each sync of the active controller takes " STANDARD_SLOW_SYNC_MS " ms");
+    text_add(&plan->keys,
+             "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS
+             "ms\"");
+    finish_fault_plan(plan, FAULT_SLOWS);
 }
 
 /* ---- faults of the whole cluster ---- */
 
 static void plan_packet_loss(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault_plan(plan, "");
-    text_add(&plan->description, "all links lose 5 %% of their packets for a while");
+    begin_fault_plan(plan, "");
+    text_add(&plan->description, "all links lose 5 %% of their packets");
     text_add(&plan->keys, "\"do\": \"loss\", \"probability\": 0.05");
-    finish_fault_plan(plan, 0, at.calm_ns);
+    finish_fault_plan(plan, FAULT_SLOWS);
+    plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
 }
 
 static void plan_zone_failure(struct fault_plan *plan)
 {
-    struct kafka_times at = begin_fault_plan(plan, "");
+    const struct kafka_times at = compute_scenario_times(plan);
     const char *zone = plan->given->zones.names[plan->row->zone];
+    begin_fault_plan(plan, "");
     text_add(&plan->description, "zone %s loses power", zone);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    finish_fault_plan(plan, at.with_controller_ns, at.silent_ns);
+    finish_fault_plan(plan, FAULT_STOPS);
+    plan->limits = (struct suggested_limits){at.with_controller_ns, at.silent_ns};
 }
 
 static uint64_t node_count(const struct cluster_spec *given)
@@ -315,25 +378,29 @@ static uint64_t node_count(const struct cluster_spec *given)
 
 static void plan_rolling_restart(struct fault_plan *plan)
 {
-    struct kafka_times at = add_workload_and_open_timeline(plan, "");
-    uint64_t turn_ns = RESTART_NS + plan->timing.session_ns + at.rejoin_ns;
-    text_add(&plan->description, "each node in turn is stopped and started again");
-    text_add(&plan->keys,
-             "    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", "
-             "\"for\": \"%s\"}\n  ],\n",
-             duration_write(at.begin_ns).text, duration_write(turn_ns).text,
-             duration_write(RESTART_NS).text);
-    const struct cluster_spec *other = plan->given->other ? plan->given->other : plan->given;
-    plan->end_ns = at.begin_ns + max_u64(node_count(plan->given), node_count(other)) * turn_ns;
-    plan->limits.wait_ns = at.calm_ns;
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
+    const struct cluster_spec *given = plan->given;
+    begin_fault_plan(plan, "");
+    plan_end_rolling_restart(plan, node_count(given),
+                             plan->row->loses_quorum || given->replicas <= given->min_isr);
+    plan->limits.wait_ns = compute_scenario_times(plan).calm_ns;
 }
 
-/* Returns the reason for skipping a network fault on a single-node cluster, or NULL if the cluster
- * has more nodes. */
+static void plan_full_restart(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    plan_end_full_restart(plan);
+}
+
+/* ---- the table ---- */
+
 static const char *skip_reason_if_single_node(const struct cluster_spec *given)
 {
     return node_count(given) > 1 ? NULL : "needs a second node";
+}
+
+static const char *skip_reason_if_single_replica(const struct cluster_spec *given)
+{
+    return given->replicas > 1 && given->brokers > 1 ? NULL : "needs a second replica";
 }
 
 const struct fault_definition kafka_faults[] = {
@@ -343,15 +410,23 @@ const struct fault_definition kafka_faults[] = {
     {"partition", "broker is cut off", plan_network_partition,
      .why_not = skip_reason_if_single_node},
     {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
-    {"hung-disk", "broker's disk hangs", .plan = plan_hung_disk},
-    {"controller-crash", "controller crashes", .plan = plan_controller_crash},
+    {"hung-disk", "broker's disk hangs", plan_hung_disk, .quiet = true},
+    {"follower-hung-disk", "follower's disk hangs", plan_follower_hung_disk,
+     skip_reason_if_single_replica, .quiet = true},
+    {"controller-crash", "controller crashes", plan_controller_crash, .stops = STOPS_VOTER},
     {"controller-partition", "controller is cut off", plan_controller_isolation,
-     .why_not = skip_reason_if_single_node},
-    {"slow-disk", "controller's slow disk", .plan = plan_slow_disk},
-    {"controller-hung-disk", "controller's hung disk", .plan = plan_controller_hung_disk},
-    {"loss", "5 % packet loss", plan_packet_loss, .why_not = skip_reason_if_single_node},
-    {"zone", .plan = plan_zone_failure},
-    {"zone", "fails", plan_zone_failure, .per_zone = true},
-    {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
+     skip_reason_if_single_node, .stops = STOPS_VOTER},
+    {"slow-disk", "controller's slow disk", plan_slow_disk, .quiet = true},
+    {"controller-hung-disk", "controller's hung disk", plan_controller_hung_disk,
+     .stops = STOPS_VOTER},
+    {"loss", "5 % packet loss", plan_packet_loss, skip_reason_if_single_node, .quiet = true},
+    {"zone", .plan = plan_zone_failure, .stops = STOPS_ZONE},
+    {"zone", "fails", plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
+    {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER,
+     .quiet = true},
+    {"second-failure", "a second broker fails", plan_second_failure, skip_reason_if_single_replica,
+     .exceeds_redundancy = true, .quiet = true},
+    {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
+     .exceeds_redundancy = true, .quiet = true},
     {0},
 };

@@ -7,14 +7,20 @@
 
 #include "sim/analysis/starter/starter.h"
 
-#define RESTART_NS (3 * NS_PER_S) /* from SIGTERM to the next start */
+/* The schedule of a standard fault. Clients start after the warm-up. The fault begins at a random
+ * instant soon after, because the phase of the timers affects an election. */
+#define WARM_UP_NS (30 * NS_PER_S)
+#define FAULT_FIRST_NS NS_PER_S
+#define FAULT_LAST_NS (5 * NS_PER_S)
+#define AFTER_REPAIR_NS (15 * NS_PER_S)
+#define STEP_NS (30 * NS_PER_S) /* between the steps of maintenance */
 
-/* Faults that cause a failover get more seeds, so that an objective on the p99 failover time can be
- * decided. A 95 % confidence interval for a p99 needs at least 368 samples. */
-enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 200 };
+/* The seeds of a scenario's sweep. A brief crash is cheap enough for the 368 samples that a 95 %
+ * confidence interval for a p99 needs. */
+enum { SEEDS_OF_BRIEF_CRASH = 400, SEEDS_OF_FAULT = 100 };
 
-/* All times in a generated scenario derive from these values. When two clusters are compared,
- * both use the same values. */
+/* The times that follow from a cluster's settings. They give the suggested objectives and the
+ * schedule of a brief crash. */
 struct scenario_timing {
     uint64_t heartbeat_ns;
     /* The width of the window in which the fault begins at random. The window covers one cycle of
@@ -25,9 +31,7 @@ struct scenario_timing {
     /* In practically every run, the first leader is elected within `elected_ns`, and a failed
      * leader is replaced within `failover_ns`. Both are round numbers. */
     uint64_t elected_ns, failover_ns;
-    uint64_t request_ns; /* the timeout of a Raft client */
     uint64_t session_ns, broker_heartbeat_ns;
-    uint64_t voters;
 };
 
 /* These limits are suggested as a generated scenario's objectives. 0 means no limit. */
@@ -36,11 +40,12 @@ struct suggested_limits {
 };
 
 /* The parts of a scenario that is being generated. Each fault's `plan` function fills in the
- * fields after `timing`. */
+ * fields after `warm_ns`. */
 struct fault_plan {
     const struct cluster_spec *given;
     const struct cluster_fault *row;
     struct scenario_timing timing;
+    uint64_t warm_ns; /* the end of the warm-up, which only a very slow cold start prolongs */
 
     struct text description;
     struct text keys; /* the scenario's clients, timeline and so on; each ends with ",\n" */
@@ -59,8 +64,12 @@ struct fault_definition {
     /* If true, the fault is tested once for each zone. Each test is named "NAME:ZONE", and has the
      * title "zone ZONE TITLE". */
     bool per_zone;
+    enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_ZONE, STOPS_ALL } stops;
+    bool exceeds_redundancy; /* as in struct cluster_fault */
+    bool quiet;              /* no failover time is to be measured, so fewer seeds suffice */
 };
 extern const struct fault_definition raft_faults[], kafka_faults[];
+extern const struct fault_definition raft_brief_crash, kafka_brief_crash;
 
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,
                                       const struct cluster_fault *row);
@@ -98,5 +107,19 @@ static inline uint64_t round_up_to_plain_time(uint64_t ns)
 
 /* Begins a timeline entry at a random instant in [first_ns, first_ns + spread_ns]. */
 void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns);
+/* Begins the entry of a standard fault. */
+void plan_begin_standard_entry(struct fault_plan *plan);
+
+/* A fault that stops something can hold up the cluster until it is repaired. One that only slows
+ * things down cannot, so an outage that happens to span its end is an ordinary one. */
+enum fault_force { FAULT_SLOWS, FAULT_STOPS };
+/* Completes an entry with its length. */
+void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force);
+/* Closes the timeline of standard faults that take `faults_ns` in all, and sets the duration. */
+void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
+/* These complete the timeline, once its first entry has been begun. `stops_service` says that the
+ * cluster cannot spare a node. */
+void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service);
+void plan_end_full_restart(struct fault_plan *plan);
 
 #endif

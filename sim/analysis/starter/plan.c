@@ -12,11 +12,6 @@ static uint64_t elector_option_ns(const struct cluster_spec *given, const char *
     return time && duration_parse(time, &ns) ? ns : default_ns;
 }
 
-static void raise_to_at_least(uint64_t *value, uint64_t least)
-{
-    *value = max_u64(*value, least);
-}
-
 /* ---- how long elections take ---- */
 
 /* Returns the time after which TCP sends a dropped SYN again, or 0 without TCP. */
@@ -75,7 +70,7 @@ static uint64_t election_ns(const struct cluster_spec *given, uint64_t voters, u
            max_u64(retry_ns, connect_retry_ns(given));
 }
 
-static void extend_election_times(struct scenario_timing *timing, const struct cluster_spec *given)
+static void set_election_times(struct scenario_timing *timing, const struct cluster_spec *given)
 {
     /* After a start, etcd shortens its first election timeout: it skips all but two ticks of the
      * minimum timeout. Connecting takes up to one more tick. */
@@ -93,30 +88,27 @@ static void extend_election_times(struct scenario_timing *timing, const struct c
     if (raft->election_min * unit < connect_retry_ns(given))
         elected_ns += connect_retry_ns(given);
     uint64_t failover_ns = unnoticed_ns + election_ns(given, given->nodes - 1, failed);
-    raise_to_at_least(&timing->elected_ns, round_up_to_plain_time(elected_ns));
-    raise_to_at_least(&timing->failover_ns, round_up_to_plain_time(failover_ns));
+    timing->elected_ns = round_up_to_plain_time(elected_ns);
+    timing->failover_ns = round_up_to_plain_time(failover_ns);
 }
 
 /* ---- the plan ---- */
 
-/* Raises each value of `timing` to at least what this cluster needs. */
-static void extend_timing_for_cluster(struct scenario_timing *timing,
-                                      const struct cluster_spec *given)
+static struct scenario_timing timing_of_cluster(const struct cluster_spec *given)
 {
     const struct node_options *options = &given->setup.options;
     const struct elector_options *kafka = &elector_kraft.options;
     const struct raft_options *raft = &options->raft;
     uint64_t unit = timer_unit_ns(raft);
     bool restarts = raft->election_timer == RAFT_TIMER_RESTART;
-    extend_election_times(timing, given);
-    raise_to_at_least(&timing->heartbeat_ns, raft->heartbeat * unit);
-    raise_to_at_least(&timing->phase_ns, (restarts ? raft->heartbeat : raft->election_max) * unit);
-    raise_to_at_least(&timing->slowest_ns, max_u64(raft->candidate_max, raft->election_max) * unit);
-    raise_to_at_least(&timing->request_ns, client_timeout_ns(&options->host, raft));
-    raise_to_at_least(&timing->session_ns, elector_option_ns(given, "timeout", kafka->timeout_ns));
-    raise_to_at_least(&timing->broker_heartbeat_ns,
-                      elector_option_ns(given, "heartbeat", kafka->heartbeat_ns));
-    raise_to_at_least(&timing->voters, given->nodes);
+    struct scenario_timing timing = {
+        .heartbeat_ns = raft->heartbeat * unit,
+        .phase_ns = (restarts ? raft->heartbeat : raft->election_max) * unit,
+        .slowest_ns = max_u64(raft->candidate_max, raft->election_max) * unit,
+        .session_ns = elector_option_ns(given, "timeout", kafka->timeout_ns),
+        .broker_heartbeat_ns = elector_option_ns(given, "heartbeat", kafka->heartbeat_ns)};
+    set_election_times(&timing, given);
+    return timing;
 }
 
 void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t spread_ns)
@@ -125,19 +117,55 @@ void plan_begin_timeline_entry(struct text *text, uint64_t first_ns, uint64_t sp
              duration_write(first_ns + spread_ns).text);
 }
 
+void plan_begin_standard_entry(struct fault_plan *plan)
+{
+    plan_begin_timeline_entry(&plan->keys, plan->warm_ns + FAULT_FIRST_NS,
+                              FAULT_LAST_NS - FAULT_FIRST_NS);
+    text_add(&plan->keys, "\"wait_for_leader\": true,\n     ");
+}
+
+void plan_end_timeline_entry(struct fault_plan *plan, uint64_t for_ns, enum fault_force force)
+{
+    text_add(&plan->keys, ", \"for\": \"%s\"%s}", duration_write(for_ns).text,
+             force == FAULT_STOPS ? ", \"until_repaired\": true" : "");
+}
+
+void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns)
+{
+    text_add(&plan->keys, "\n  ],\n");
+    plan->end_ns = plan->warm_ns + FAULT_LAST_NS + faults_ns + AFTER_REPAIR_NS;
+}
+
+void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service)
+{
+    text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
+    text_add(&plan->keys, "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\"",
+             duration_write(STEP_NS).text);
+    plan_end_timeline_entry(plan, STANDARD_RESTART_NS, stops_service ? FAULT_STOPS : FAULT_SLOWS);
+    plan_end_timeline(plan, (nodes - 1) * STEP_NS);
+}
+
+void plan_end_full_restart(struct fault_plan *plan)
+{
+    text_add(&plan->description, "all processes are killed at once, and started again");
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"all\"");
+    plan_end_timeline_entry(plan, STANDARD_RESTART_NS, FAULT_STOPS);
+    plan_end_timeline(plan, STANDARD_RESTART_NS);
+}
+
 /* Works out the timeline, duration and seeds of one standard fault on this cluster. If the cluster
  * has measured leader changes, plans a long run without faults instead. */
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,
                                       const struct cluster_fault *row)
 {
-    struct fault_plan plan = {given, row, .seeds = SEEDS_WITH_FAILOVER};
-    extend_timing_for_cluster(&plan.timing, given);
-    if (given->other)
-        extend_timing_for_cluster(&plan.timing, given->other);
+    struct fault_plan plan = {given, row, timing_of_cluster(given), .seeds = SEEDS_OF_FAULT};
+    plan.warm_ns = max_u64(WARM_UP_NS, plan.timing.elected_ns);
     if (given->changes.count)
         plan_long_run(&plan);
     else
         row->fault->plan(&plan);
+    if (row->loses_quorum) /* no limit could be met */
+        plan.limits = (struct suggested_limits){0};
     return plan;
 }
 

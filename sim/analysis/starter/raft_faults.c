@@ -1,176 +1,131 @@
 /* Plans the standard faults of a Raft cluster. */
 #include <inttypes.h>
 
+#include "sim/analysis/starter/client.h"
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
 /* The client writes at this interval, unless metrics say how often the real log was synced. */
 #define WRITE_INTERVAL_NS (100 * NS_PER_MS)
-/* Minimum fault durations, for clusters with very short timeouts. The harm not-survived needs over
- * 2 s without a quorum, or over 5 s with a stuck leader, so a shorter fault would hide it. */
+/* The harm not-survived needs over 2 s without a quorum, so a shorter crash would hide it. */
 #define CRASH_MIN_NS (3 * NS_PER_S)
-#define FAULT_MIN_NS (8 * NS_PER_S)
 
-/* Adds a writing client. It gets a timeout, which makes it wait for replies as a real client
- * does, and as the client of `raftsim live` does. */
-static void add_client(struct fault_plan *plan, uint64_t every_ns)
+static void add_client(struct fault_plan *plan, uint64_t every_ns, uint64_t from_ns)
 {
-    text_add(&plan->keys,
-             "  \"clients\": [{\"propose\": {\"every\": \"%s\"}, \"timeout\": \"%s\"}],\n",
-             duration_write(every_ns).text, duration_write(plan->timing.request_ns).text);
+    text_add(&plan->keys, "  \"clients\": [");
+    append_client_json(&plan->keys, plan->given, every_ns, from_ns);
+    text_add(&plan->keys, "],\n");
 }
 
-/* Adds the client, opens the "timeline" list, and sets the default seeds and suggested
- * objectives. */
+/* Plans the first scenario of a system. The old leader returns soon after the failover, which keeps
+ * sweeps quick. The crash waits for a leader, in case the user tries much longer timeouts. */
+static void plan_brief_crash(struct fault_plan *plan)
+{
+    uint64_t for_ns = max_u64(plan->timing.failover_ns, CRASH_MIN_NS);
+    text_add(&plan->description, "the leader crashes at a random instant");
+    add_client(plan, WRITE_INTERVAL_NS, 0);
+    text_add(&plan->keys, "  \"timeline\": [\n");
+    plan_begin_timeline_entry(&plan->keys, plan->timing.elected_ns, plan->timing.phase_ns);
+    text_add(&plan->keys,
+             "\"wait_for_leader\": true,\n"
+             "     \"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"}\n  ],\n",
+             duration_write(for_ns).text);
+    plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
+    plan->end_ns = round_up_to_plain_time(plan->timing.elected_ns + 2 * for_ns);
+    plan->seeds = SEEDS_OF_BRIEF_CRASH;
+}
+
+const struct fault_definition raft_brief_crash = {"crash", .plan = plan_brief_crash};
+
+/* ---- one fault ---- */
+
 static void add_client_and_begin_timeline(struct fault_plan *plan)
 {
-    add_client(plan, WRITE_INTERVAL_NS);
+    add_client(plan, WRITE_INTERVAL_NS, plan->warm_ns);
     text_add(&plan->keys, "  \"timeline\": [\n");
-    plan->seeds = 100;
-    plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
-}
-
-/* Begins the fault's timeline entry, at a random instant after the first election. The entry
- * waits for a leader, in case the user tries much longer timeouts. */
-static void begin_fault_entry(struct fault_plan *plan)
-{
-    plan_begin_timeline_entry(&plan->keys, plan->timing.elected_ns, plan->timing.phase_ns);
-    text_add(&plan->keys, "\"wait_for_leader\": true,\n     ");
 }
 
 static void begin_fault_plan(struct fault_plan *plan)
 {
     add_client_and_begin_timeline(plan);
-    begin_fault_entry(plan);
-}
-
-/* Closes the "timeline" list and sets the duration. The faults take `faults_ns` in all. The run
- * then continues for `after_ns`, which shows the recovery and leaves room for another fault. */
-static void end_timeline(struct fault_plan *plan, uint64_t faults_ns, uint64_t after_ns)
-{
-    text_add(&plan->keys, "\n  ],\n");
-    plan->end_ns = round_up_to_plain_time(plan->timing.elected_ns + faults_ns + after_ns);
-}
-
-/* Plans a leader crash. The old leader returns after the failover, and the run shows whether it
- * disturbs the new one. */
-static void plan_crash(struct fault_plan *plan)
-{
-    uint64_t for_ns = max_u64(plan->timing.failover_ns, CRASH_MIN_NS);
-    text_add(&plan->description, "the leader crashes at a random instant");
-    begin_fault_plan(plan);
-    text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"leader\", \"for\": \"%s\"}",
-             duration_write(for_ns).text);
-    end_timeline(plan, for_ns, for_ns);
-    plan->seeds = SEEDS_WITH_FAILOVER;
-}
-
-/* ---- faults that reset no connection ---- */
-
-/* Suggests a limit on the wait of a client whose request gets no reply, `timeouts` times in a row.
- * If the failover may outlast the first timeout, a retry can be lost as well. */
-static void allow_client_timeouts(struct fault_plan *plan, uint64_t timeouts)
-{
-    uint64_t request_ns = plan->timing.request_ns, failover_ns = plan->limits.failover_ns;
-    plan->limits.wait_ns = round_up_to_plain_time(
-        timeouts * request_ns + (request_ns < failover_ns ? failover_ns : NS_PER_S));
-}
-
-enum fault_reach { KEEPS_LINKS, CUTS_LINKS };
-
-/* Completes the fault's timeline entry, sets the run's duration, and decides whether to expect term
- * churn. The fault outlasts the longest expected client wait, so that its end does not shorten that
- * wait. */
-static void finish_fault_plan(struct fault_plan *plan, enum fault_reach reach)
-{
-    uint64_t for_ns = round_up_to_plain_time(plan->limits.wait_ns + 2 * plan->timing.slowest_ns);
-    for_ns = max_u64(for_ns, FAULT_MIN_NS);
-    text_add(&plan->keys, ", \"for\": \"%s\"}", duration_write(for_ns).text);
-    /* After a cut, keep running for as long as the cut lasted: TCP's retransmission backoff can
-     * keep the link silent for that long. */
-    end_timeline(plan, for_ns,
-                 reach == CUTS_LINKS ? for_ns : max_u64(plan->timing.failover_ns, CRASH_MIN_NS));
-    /* Without pre-vote, a node that was cut off returns with a higher term and a stale log. It
-     * deposes the leader, and disturbs the next election until all its connections work again. */
-    bool disturbs = reach == CUTS_LINKS && !plan->given->setup.options.raft.pre_vote;
-    if (disturbs) {
-        plan->limits.wait_ns += plan->limits.failover_ns;
-        plan->limits.failover_ns *= 2;
-    }
-    /* Expect term churn if the system has no pre-vote by default: a cut-off node then begins a
-     * new term at each timeout. If the user turned pre-vote off, the churn is not excused. */
-    plan->churns = disturbs && !preset_options(plan->given->preset).raft.pre_vote;
+    plan_begin_standard_entry(plan);
 }
 
 /* Plans a scenario with one temporary fault. `action` holds the JSON members of its timeline
  * entry. */
-static void plan_fault(struct fault_plan *plan, enum fault_reach reach, const char *description,
+static void plan_fault(struct fault_plan *plan, enum fault_force force, const char *description,
                        const char *action)
 {
     text_add(&plan->description, "%s", description);
     begin_fault_plan(plan);
     text_add(&plan->keys, "%s", action);
-    allow_client_timeouts(plan, 1);
-    finish_fault_plan(plan, reach);
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, force);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
 }
 
-static void plan_network_partition(struct fault_plan *plan)
+/* Suggests limits for a failover in which a client's request gets no reply, `timeouts` times in a
+ * row. */
+static void suggest_limits(struct fault_plan *plan, uint64_t timeouts)
 {
-    plan_fault(plan, CUTS_LINKS, "the leader is cut off from all other nodes",
-               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
-    plan->seeds = SEEDS_WITH_FAILOVER;
+    uint64_t failover_ns = plan->timing.failover_ns;
+    plan->limits = (struct suggested_limits){
+        failover_ns, failover_ns + timeouts * client_deadline_ns(plan->given)};
 }
 
-static void plan_one_way_cut(struct fault_plan *plan)
+/* Without pre-vote, a node that was cut off returns with a higher term and a stale log. It deposes
+ * the leader, and disturbs the next election until all its connections work again. */
+static void allow_for_returning_node(struct fault_plan *plan)
 {
-    plan_fault(plan, CUTS_LINKS, "the leader can send, but receives nothing from the other nodes",
-               "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
+    if (plan->given->setup.options.raft.pre_vote)
+        return;
+    plan->limits = (struct suggested_limits){0};
+    /* If the user turned pre-vote off, the churn is not excused. */
+    plan->churns = !preset_options(plan->given->preset).raft.pre_vote;
 }
 
-static void plan_follower_rejoin(struct fault_plan *plan)
+static void plan_crash(struct fault_plan *plan)
 {
-    plan_fault(plan, CUTS_LINKS, "a follower is cut off from all other nodes, and then returns",
-               "\"do\": \"isolate\", \"node\": \"follower\"");
+    plan_fault(plan, FAULT_STOPS, "the leader crashes", "\"do\": \"crash\", \"node\": \"leader\"");
+    suggest_limits(plan, 1);
 }
 
 static void plan_power_loss(struct fault_plan *plan)
 {
-    plan_fault(plan, CUTS_LINKS, "the leader loses power, which resets no connection",
+    plan_fault(plan, FAULT_STOPS, "the leader loses power, which resets no connection",
                "\"do\": \"crash\", \"node\": \"leader\", \"power\": true");
+    suggest_limits(plan, 1);
+    allow_for_returning_node(plan);
 }
 
 static void plan_pause(struct fault_plan *plan)
 {
-    plan_fault(plan, KEEPS_LINKS, "the leader's process freezes, and then resumes",
+    plan_fault(plan, FAULT_STOPS, "the leader's process freezes, and then resumes",
                "\"do\": \"pause\", \"node\": \"leader\"");
+    suggest_limits(plan, 1);
 }
 
-static void plan_hung_disk(struct fault_plan *plan)
+static void plan_network_partition(struct fault_plan *plan)
 {
-    plan_fault(plan, KEEPS_LINKS, "the leader's disk writes hang for a while",
-               "\"do\": \"disk-stall\", \"node\": \"leader\"");
+    plan_fault(plan, FAULT_STOPS, "the leader is cut off from all other nodes",
+               "\"do\": \"partition\", \"sides\": [[\"leader\"], [\"others\"]]");
+    suggest_limits(plan, 1);
+    allow_for_returning_node(plan);
+}
+
+static void plan_follower_rejoin(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_STOPS, "a follower is cut off from all other nodes, and then returns",
+               "\"do\": \"isolate\", \"node\": \"follower\"");
+    suggest_limits(plan, 1);
+    allow_for_returning_node(plan);
 }
 
 static void plan_packet_loss(struct fault_plan *plan)
 {
-    plan_fault(plan, KEEPS_LINKS, "all links lose 5 % of their packets for a while",
+    plan_fault(plan, FAULT_SLOWS, "all links lose 5 % of their packets",
                "\"do\": \"loss\", \"probability\": 0.05");
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
-}
-
-static void plan_slow_disk(struct fault_plan *plan)
-{
-    /* Use a smaller delay for hashicorp/raft: its leader's reply can wait for many syncs, and
-     * must still arrive within the client's timeout. */
-    int sync_ms = plan->given->setup.options.host.applies_between_writes ? 40 : 200;
-    text_add(&plan->description, "each sync of the leader takes %d ms for a while", sync_ms);
-    begin_fault_plan(plan);
-    text_add(&plan->keys, "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"%dms\"",
-             sync_ms);
-    allow_client_timeouts(plan, 1);
-    finish_fault_plan(plan, KEEPS_LINKS);
-    plan->seeds = SEEDS_WITHOUT_FAILOVER;
+    suggest_limits(plan, 1);
 }
 
 /* Plans a power loss in one zone. If the fault names a zone, that zone fails. Otherwise, a zone
@@ -179,8 +134,7 @@ static void plan_slow_disk(struct fault_plan *plan)
 static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct cluster_spec *given = plan->given;
-    uint64_t voters = count_voters_in_zone(given, plan->row->zone);
-    bool named = plan->row->fault->per_zone || 2 * voters >= given->nodes;
+    bool named = plan->row->fault->per_zone || plan->row->loses_quorum;
     const char *zone = named ? given->zones.names[plan->row->zone] : "leader";
     text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
     add_client_and_begin_timeline(plan);
@@ -189,33 +143,56 @@ static void plan_zone_failure(struct fault_plan *plan)
                  "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
                  "\", \"optional\": true},\n",
                  duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
-    begin_fault_entry(plan);
+    plan_begin_standard_entry(plan);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
-    /* Allow clients to wait longer: a client may time out once at each other node of the failed
-     * zone. */
-    allow_client_timeouts(plan, 1 + (plan->timing.voters - 1) / given->zones.count);
-    finish_fault_plan(plan, CUTS_LINKS);
-    if (!plan->row->fault->per_zone)
-        plan->seeds = SEEDS_WITH_FAILOVER;
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
+    /* A client may time out once at each node of the failed zone. */
+    suggest_limits(plan, count_voters_in_zone(given, 0));
+    allow_for_returning_node(plan);
 }
 
-/* ---- maintenance ---- */
+/* ---- faults that no timeout need detect, so that no limit can be suggested ---- */
 
-/* Plans a rolling restart. Before the next node stops, the previous one has time to start and
- * catch up, and the cluster has time to elect a leader. */
+static void plan_one_way_cut(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_STOPS, "the leader can send, but receives nothing from the other nodes",
+               "\"do\": \"partition\", \"sides\": [[\"others\"], [\"leader\"]], \"one_way\": true");
+    allow_for_returning_node(plan);
+}
+
+static void plan_slow_disk(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_SLOWS, "each sync of the leader takes " STANDARD_SLOW_SYNC_MS " ms",
+               "\"do\": \"disk-slow\", \"node\": \"leader\", \"fsync\": \"" STANDARD_SLOW_SYNC_MS
+               "ms\"");
+}
+
+static void plan_hung_disk(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_STOPS, "the leader's disk writes hang",
+               "\"do\": \"disk-stall\", \"node\": \"leader\"");
+}
+
+static void plan_follower_hung_disk(struct fault_plan *plan)
+{
+    plan_fault(plan, FAULT_STOPS, "a follower's disk writes hang",
+               "\"do\": \"disk-stall\", \"node\": \"follower\"");
+}
+
+/* ---- restarts and maintenance ---- */
+
 static void plan_rolling_restart(struct fault_plan *plan)
 {
-    uint64_t elect_ns = round_up_to_seconds(3 * plan->timing.slowest_ns);
-    uint64_t turn_ns = 2 * RESTART_NS + elect_ns;
-    text_add(&plan->description, "each node in turn is stopped and started again, the leader last");
     begin_fault_plan(plan);
-    text_add(&plan->keys,
-             "\"do\": \"stop\", \"node\": \"each:node\", \"every\": \"%s\", \"for\": \"%s\"}",
-             duration_write(turn_ns).text, duration_write(RESTART_NS).text);
-    allow_client_timeouts(plan, 1);
-    /* Leave time for two more turns, so that the scenario also suits the next larger cluster. */
-    end_timeline(plan, plan->timing.voters * turn_ns, 2 * turn_ns);
-    plan->seeds = SEEDS_WITH_FAILOVER;
+    plan_end_rolling_restart(plan, plan->given->nodes, plan->row->loses_quorum);
+    suggest_limits(plan, 1);
+}
+
+static void plan_full_restart(struct fault_plan *plan)
+{
+    begin_fault_plan(plan);
+    plan_end_full_restart(plan);
 }
 
 /* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
@@ -223,8 +200,6 @@ static void plan_rolling_restart(struct fault_plan *plan)
  * remove a dead member themselves. */
 static void plan_member_replacement(struct fault_plan *plan)
 {
-    uint64_t step_ns = max_u64(
-        round_up_to_plain_time(plan->timing.phase_ns + 2 * plan->timing.slowest_ns), CRASH_MIN_NS);
     text_add(&plan->description, "a follower fails for good; it is removed, and a new node joins");
     begin_fault_plan(plan);
     text_add(&plan->keys,
@@ -232,10 +207,10 @@ static void plan_member_replacement(struct fault_plan *plan)
              "    {\"at\": \"%s\", \"do\": \"remove-node\", \"node\": \"same-as:lost\", "
              "\"optional\": true},\n"
              "    {\"at\": \"%s\", \"do\": \"add-node\", \"node\": \"n%" PRIu64 "\"}",
-             duration_write(plan->timing.elected_ns + step_ns).text,
-             duration_write(plan->timing.elected_ns + 2 * step_ns).text, plan->given->nodes + 1);
-    allow_client_timeouts(plan, 1);
-    end_timeline(plan, 2 * step_ns, plan->limits.wait_ns + step_ns);
+             duration_write(plan->warm_ns + STEP_NS).text,
+             duration_write(plan->warm_ns + 2 * STEP_NS).text, plan->given->nodes + 1);
+    plan_end_timeline(plan, 2 * STEP_NS);
+    suggest_limits(plan, 1);
     plan->has_spare = true;
 }
 
@@ -249,22 +224,27 @@ static const char *skip_reason_if_single_node(const struct cluster_spec *given)
 }
 
 const struct fault_definition raft_faults[] = {
-    {"crash", "leader crashes", .plan = plan_crash},
-    {"power", "leader loses power", .plan = plan_power_loss},
-    {"pause", "leader pauses", .plan = plan_pause},
-    {"partition", "leader is cut off", plan_network_partition,
-     .why_not = skip_reason_if_single_node},
-    {"one-way", "leader cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
-    {"rejoin", "cut-off follower returns", plan_follower_rejoin,
-     .why_not = skip_reason_if_single_node},
-    {"loss", "5 % packet loss", plan_packet_loss, .why_not = skip_reason_if_single_node},
-    {"slow-disk", "leader's disk is slow", .plan = plan_slow_disk},
-    {"hung-disk", "leader's disk hangs", .plan = plan_hung_disk},
-    {"zone", .plan = plan_zone_failure},
-    {"zone", "fails", plan_zone_failure, .per_zone = true},
-    {"rolling-restart", "rolling restart", .plan = plan_rolling_restart},
-    {"replace", "a member is replaced", plan_member_replacement,
-     .why_not = skip_reason_if_single_node},
+    {"crash", "leader crashes", plan_crash, .stops = STOPS_VOTER},
+    {"power", "leader loses power", plan_power_loss, .stops = STOPS_VOTER},
+    {"pause", "leader pauses", plan_pause, .stops = STOPS_VOTER},
+    {"partition", "leader is cut off", plan_network_partition, skip_reason_if_single_node,
+     .stops = STOPS_VOTER},
+    {"one-way", "leader cut off one way", plan_one_way_cut, skip_reason_if_single_node,
+     .stops = STOPS_VOTER},
+    {"rejoin", "follower is cut off", plan_follower_rejoin, skip_reason_if_single_node,
+     .stops = STOPS_VOTER, .quiet = true},
+    {"loss", "5 % packet loss", plan_packet_loss, skip_reason_if_single_node, .quiet = true},
+    {"slow-disk", "leader's disk is slow", plan_slow_disk, .quiet = true},
+    {"hung-disk", "leader's disk hangs", plan_hung_disk, .stops = STOPS_VOTER},
+    {"follower-hung-disk", "follower's disk hangs", plan_follower_hung_disk,
+     skip_reason_if_single_node, .stops = STOPS_VOTER, .quiet = true},
+    {"zone", .plan = plan_zone_failure, .stops = STOPS_ZONE},
+    {"zone", "fails", plan_zone_failure, .per_zone = true, .stops = STOPS_ZONE},
+    {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER},
+    {"replace", "a member is replaced", plan_member_replacement, skip_reason_if_single_node,
+     .stops = STOPS_VOTER, .quiet = true},
+    {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
+     .exceeds_redundancy = true, .quiet = true},
     {0},
 };
 
@@ -310,7 +290,7 @@ void plan_long_run(struct fault_plan *plan)
     struct long_run run = choose_long_run_size(plan->given, &plan->timing);
     text_add(&plan->description,
              "no faults: do the measured disks and network cause the leader changes?");
-    add_client(plan, run.every_ns);
+    add_client(plan, run.every_ns, 0);
     text_add(&plan->keys, "  \"measured\": {\"leader_changes\": %" PRIu64, changes->count);
     if (changes->over_ns)
         text_add(&plan->keys, ", \"over\": \"%s\"", duration_write(changes->over_ns).text);

@@ -4,13 +4,25 @@
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/suggest.h"
 
-/* Returns one standard fault as it applies to this cluster: its name, its title, and any reason to
- * skip it. `zone` matters only for a fault that is tested once per zone. */
-static struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
-                                                       const struct fault_definition *fault,
-                                                       uint64_t zone)
+/* Kafka's runs cost more, and its failovers vary less. A comparison needs at least 10 seeds to call
+ * a harm significant. */
+enum { RAFT_SEEDS = 40, KAFKA_SEEDS = 25, QUIET_SEEDS = 12 };
+
+static uint64_t count_stopped_voters(const struct cluster_spec *given,
+                                     const struct cluster_fault *row)
 {
-    struct cluster_fault row = {.fault = fault, .zone = zone};
+    if (row->fault->stops == STOPS_ZONE)
+        return count_voters_in_zone(given, row->zone);
+    return row->fault->stops == STOPS_ALL ? given->nodes : row->fault->stops == STOPS_VOTER;
+}
+
+struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
+                                                const struct fault_definition *fault, uint64_t zone)
+{
+    struct cluster_fault row = {
+        .fault = fault, .zone = zone, .exceeds_redundancy = fault->exceeds_redundancy};
+    row.seeds = fault->quiet ? QUIET_SEEDS : given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
+    row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
     const char *title = fault->title ? fault->title : "";
     if (fault->per_zone && given->zones.count) {
         snprintf(row.name, sizeof row.name, "%s:%s", fault->name, given->zones.names[zone]);
@@ -52,6 +64,11 @@ size_t list_standard_faults(const struct cluster_spec *given,
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
                          struct cluster_fault *row, struct error *error)
 {
+    if (!name) {
+        *row = describe_fault_for_cluster(
+            given, given->brokers ? &kafka_brief_crash : &raft_brief_crash, 0);
+        return true;
+    }
     struct cluster_fault rows[CLUSTER_FAULTS_MAX];
     struct suggestion nearest = {.word = name};
     for (size_t i = 0, count = list_cluster_faults(given, true, rows); i < count; i++) {
@@ -64,20 +81,9 @@ bool find_standard_fault(const struct cluster_spec *given, const char *name,
                   name, suggest_hint(&nearest).text);
 }
 
-uint64_t default_seeds_per_fault(const struct cluster_spec *given)
-{
-    enum { RAFT_SEEDS = 100, KAFKA_SEEDS = 40 };
-    return given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
-}
-
 void append_raftsim_new_command(struct text *text, const char *program,
                                 const struct cluster_spec *given, const struct cluster_fault *row)
 {
     text_shell(text, program);
-    text_add(text, " new%s", given->flags);
-    if (given->other && given->other->file) {
-        text_add(text, " --also-for ");
-        text_shell(text, given->other->file);
-    }
-    text_add(text, " --fault %s", row->name);
+    text_add(text, " new%s --fault %s", given->flags, row->name);
 }

@@ -57,9 +57,6 @@ struct cluster_spec {
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
     const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
-    /* The cluster that this one is compared with, or NULL. Faults are timed to suit both
-     * clusters. */
-    const struct cluster_spec *other;
 
     /* Only `raftsim new` sets these. */
     bool follows;     /* the scenario refers to `file` instead of copying its values */
@@ -96,10 +93,18 @@ bool cluster_lacks_redundancy(const struct cluster_spec *given);
  * has. */
 struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
                                           const struct cluster_spec *shape);
+/* Returns `given` with all other settings of `other`. */
+struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
+                                             const struct cluster_spec *other);
 /* Returns the number of voters in a zone. The first zone is the largest. */
 uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 
 /* ---- the standard faults (rows.c) ---- */
+
+/* Every system gets the same faults, whatever its settings. */
+#define STANDARD_FAULT_NS (60 * NS_PER_S)
+#define STANDARD_RESTART_NS (3 * NS_PER_S) /* from the signal to the next start */
+#define STANDARD_SLOW_SYNC_MS "200"
 
 /* One standard fault, as it applies to a particular cluster. */
 struct cluster_fault {
@@ -107,20 +112,28 @@ struct cluster_fault {
     char title[64];      /* for example "leader crashes" */
     const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
     const struct fault_definition *fault;
-    uint64_t zone; /* the index of the failing zone, if the fault is tested once per zone */
+    uint64_t zone;     /* the index of the failing zone, if the fault is tested once per zone */
+    uint64_t seeds;    /* the default for commands that run all standard faults */
+    bool loses_quorum; /* it takes out at least half of this cluster's voters */
+    /* No cluster can stay available under it. Only lost data and the recovery are judged. */
+    bool exceeds_redundancy;
 };
+
+/* Returns one standard fault as it applies to this cluster. `zone` matters only for a fault that is
+ * tested once per zone. */
+struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
+                                                const struct fault_definition *fault,
+                                                uint64_t zone);
 
 enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX };
 /* Lists the standard faults, including those that cannot be tested on this cluster. Returns
  * their number. */
 size_t list_standard_faults(const struct cluster_spec *given,
                             struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
-/* Finds the fault that --fault names. Fails if it is unknown or cannot be tested on this
- * cluster. */
+/* Finds the fault that --fault names; for NULL, a crash that is just long enough for a failover.
+ * Fails if it is unknown or cannot be tested on this cluster. */
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
                          struct cluster_fault *row, struct error *error);
-/* Returns the default number of seeds per fault, for commands that run all standard faults. */
-uint64_t default_seeds_per_fault(const struct cluster_spec *given);
 /* Adds "PROGRAM new --preset ... --fault NAME", quoted for a shell. */
 void append_raftsim_new_command(struct text *text, const char *program,
                                 const struct cluster_spec *given, const struct cluster_fault *row);
@@ -129,7 +142,7 @@ void append_raftsim_new_command(struct text *text, const char *program,
 
 /* What the generated scenario is for. */
 enum scenario_use {
-    SCENARIO_TO_TEST, /* the scenario gets only the user's objectives, and no expected harms */
+    SCENARIO_TO_TEST, /* the scenario gets only the user's objectives */
     SCENARIO_TO_EDIT, /* the scenario gets suggested objectives if the user gave none */
 };
 /* Adds the scenario's text. Returns false if the cluster's values make no valid scenario. */

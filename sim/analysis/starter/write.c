@@ -249,7 +249,10 @@ static void add_checks(struct text *text, const struct fault_plan *plan, enum sc
     const struct cluster_spec *given = plan->given;
     if (use == SCENARIO_TO_EDIT && plan->churns)
         text_add(text, "  \"expected_harms\": [\"term-churn\"],\n");
-    if (given->objectives)
+    if (plan->row->exceeds_redundancy)
+        text_add(text, "  \"expected_harms\": [\"not-survived\", \"requests-failed\", \"backlog\", "
+                       "\"term-churn\"],\n");
+    else if (given->objectives)
         add_given_objectives(text, given->objectives);
     else if (use == SCENARIO_TO_EDIT && plan->limits.wait_ns)
         add_suggested_objectives(text, plan->limits);

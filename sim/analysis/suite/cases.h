@@ -91,7 +91,7 @@ struct suite_harm {
 struct suite_case {
     struct scenario scenario; /* if it was refused, only `file` is valid */
     bool swarm;               /* each seed is a random scenario; `scenario` is the first */
-    bool generated;           /* the scenario has no file, and so no baseline or golden file */
+    bool deselected;          /* skipped because of --only or --skip */
     bool left_out;            /* a file that is reported but not run, such as an unused baseline */
     struct text qualified;    /* "NAME (FILE)" if another case has the same name; else empty */
     bool has_baseline, over;

@@ -144,23 +144,6 @@ static void add_file(struct suite *suite, const char *path, bool may_skip, bool 
     one->weight = weigh(scenario);
 }
 
-bool suite_add_text(struct suite *suite, const char *name, const char *text, uint64_t seeds,
-                    struct error *error)
-{
-    struct suite_case *one = add_case(suite);
-    struct scenario *scenario = &one->scenario;
-    one->generated = true;
-    if (!variant_read(scenario, name, text, suite->settings, error))
-        return false;
-    scenario->seeds_given = true;
-    one->seeds = suite->runs ? suite->runs : objectives_default_runs(scenario, seeds);
-    scenario->sweep_first = suite->runs ? suite->first_seed : 1;
-    scenario->sweep_last = scenario->sweep_first + one->seeds - 1;
-    scenario->seed = scenario->sweep_first;
-    one->weight = weigh(scenario);
-    return true;
-}
-
 static void add_left_out(struct suite *suite, const struct paths *paths, enum suite_kind kind,
                          struct error (*why)(const char *path))
 {
@@ -222,4 +205,39 @@ bool suite_add_default(struct suite *suite, struct error *error)
     if (settings_have_backend(suite->settings))
         return add_operand(suite, "library", true, error);
     return refuse(error, "there is no scenarios/ folder here; name a file or folder to test");
+}
+
+/* Adds the two names of a test case: its scenario's, and its file's without folder and extension.
+ */
+static void add_names(const struct suite_case *one, struct paths *names)
+{
+    const char *file = path_basename(one->scenario.file);
+    paths_add(names, one->refusal || one->swarm ? file : one->scenario.name);
+    paths_add(names, file);
+    char *dot = strrchr(names->items[names->count - 1], '.');
+    if (dot)
+        *dot = '\0';
+}
+
+bool suite_select(struct suite *suite, const struct selection *selection, struct error *error)
+{
+    struct paths names = {0};
+    for (uint32_t i = 0; i < suite->count; i++)
+        add_names(&suite->cases[i], &names);
+    bool known = selection_check(selection, &names, "scenario", error);
+    for (size_t i = 0; known && i < suite->count; i++) {
+        struct suite_case *one = &suite->cases[i];
+        const char *why =
+            selection_why_skipped(selection, names.items[2 * i], names.items[2 * i + 1]);
+        if (!why)
+            continue;
+        char *path = copy_text(one->scenario.file);
+        free(one->refusal);
+        free(one->errors);
+        *one = (struct suite_case){.scenario = one->scenario, .deselected = true};
+        set_aside(one, path, SUITE_SKIPPED, why);
+        free(path);
+    }
+    paths_close(&names);
+    return known;
 }

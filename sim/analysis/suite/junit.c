@@ -10,7 +10,7 @@
 
 /* ---- cases ---- */
 
-enum junit_outcome suite_kind_outcome(enum suite_kind kind)
+static enum junit_outcome suite_kind_outcome(enum suite_kind kind)
 {
 #define X(id, name, status, junit) JUNIT_##junit,
     static const enum junit_outcome outcomes[] = {SUITE_KINDS(X)};
@@ -108,26 +108,12 @@ static void add_harms(struct junit *junit, const struct suite *suite, enum harm_
     }
 }
 
-/* name="objective.met" value="FILE: client.wait_ms.p99: 3.39 s, limit <= 5s" */
-static void add_objectives(struct junit *junit, const struct suite_case *one)
-{
-    for (uint32_t i = 0; i < one->objectives.count; i++) {
-        struct text name = {0}, value = {0};
-        text_add(&name, "objective.%s", objective_state_name(one->objectives.items[i].state));
-        text_add(&value, "%s: ", one->scenario.file);
-        describe_objective_value(&one->objectives.items[i], &value);
-        junit_add_property(junit, text_of(&name), text_of(&value));
-        text_close(&name);
-        text_close(&value);
-    }
-}
-
-void suite_junit_properties(const struct suite *suite, struct junit *junit)
+static void add_properties(const struct suite *suite, struct junit *junit)
 {
     for (uint32_t i = 0; i < suite->settings->count; i++)
         junit_add_property(junit, "set", suite->settings->items[i]);
     for (uint32_t i = 0; i < suite->count; i++)
-        add_objectives(junit, &suite->cases[i]);
+        junit_add_objectives(junit, suite->cases[i].scenario.file, &suite->cases[i].objectives);
     uint32_t outweighed = 0;
     for (uint32_t i = 0; i < suite->count; i++)
         outweighed |= suite->cases[i].outweighed;
@@ -158,7 +144,7 @@ static void add_output(const struct suite *suite, struct text *lines)
 void suite_junit(const struct suite *suite, struct junit_times times, FILE *out)
 {
     struct junit junit = {0};
-    suite_junit_properties(suite, &junit);
+    add_properties(suite, &junit);
     for (uint32_t i = 0; i < suite->count; i++)
         add_case(&junit, suite, &suite->cases[i]);
     add_output(suite, &junit.output);

@@ -161,7 +161,8 @@ void overview_caveats(const struct suite *suite, struct text *text)
                  short_counted(not_run, "scenario").text, not_run == 1 ? "was" : "were");
     for (uint32_t i = 0; i < suite->count; i++) {
         baselines += suite->cases[i].has_baseline;
-        unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].left_out;
+        unsupported += suite->cases[i].kind == SUITE_SKIPPED && !suite->cases[i].left_out &&
+                       !suite->cases[i].deselected;
     }
     if (unsupported)
         text_add(text, " Skipped because the library lacks a required feature: %u.", unsupported);

@@ -186,6 +186,9 @@ static void print_harms(const struct suite *suite, FILE *out)
 
 static void print_library_verdict(const struct suite *suite, FILE *out)
 {
+    for (uint32_t i = 0; i < suite->count; i++)
+        if (suite->cases[i].deselected)
+            return;
     if (settings_have_backend(suite->settings) && !suite_count_failed(suite) &&
         !suite->accepted_count && !suite_count(suite, SUITE_NOT_RUN))
         fprintf(out, "Your library passed every scenario%s.\n",

@@ -396,12 +396,10 @@ static void prepare(struct suite *suite)
         if (one->refusal)
             continue;
         if (one->seeds > 0 && !one->swarm) {
-            if (!one->generated)
-                objectives_warn_of_too_few_runs(&one->scenario, one->seeds);
+            objectives_warn_of_too_few_runs(&one->scenario, one->seeds);
             columns_open(&one->columns, &one->scenario);
         }
-        if (!one->generated)
-            suite_baseline_open(suite, one);
+        suite_baseline_open(suite, one);
         one->jobs = 1 + one->seeds;
         if (one->baseline)
             one->jobs += one->baseline->runs->last - one->baseline->runs->first + 1 - one->shared;

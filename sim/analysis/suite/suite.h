@@ -8,6 +8,7 @@
 #define SIM_ANALYSIS_SUITE_SUITE_H
 
 #include "sim/analysis/suite/cases.h"
+#include "sim/base/selection.h"
 
 struct suite_plan {
     uint32_t workers; /* 0: one for each processor */
@@ -25,9 +26,9 @@ struct suite_plan {
 bool suite_add(struct suite *suite, const char *path, struct error *error);
 /* The same without an operand: scenarios/, or the shipped scenarios for the user's code. */
 bool suite_add_default(struct suite *suite, struct error *error);
-/* Adds a generated scenario, with this many seeds unless --runs or an objective needs others. */
-bool suite_add_text(struct suite *suite, const char *name, const char *text, uint64_t seeds,
-                    struct error *error);
+/* Skips the added scenarios that are not selected by their own name or their file's. Fails if a
+ * pattern matches none. */
+bool suite_select(struct suite *suite, const struct selection *selection, struct error *error);
 /* Runs everything. Cases that were not over when it was interrupted are SUITE_NOT_RUN. */
 void suite_run(struct suite *suite, const struct suite_plan *plan);
 void suite_close(struct suite *suite);

@@ -123,9 +123,28 @@ void suite_describe_ignored(const struct suite *suite, const char *before, struc
     add_deployed(suite, before, text);
 }
 
+/* Returns true if any scenario was left out by --only or --skip. */
+static bool add_deselected(const struct suite *suite, const char *before, struct text *text)
+{
+    enum { NAMES_MAX = 20 };
+    uint32_t count = 0;
+    for (const struct suite_case *one = suite->cases; one < suite->cases + suite->count; one++) {
+        if (!one->deselected || ++count > NAMES_MAX)
+            continue;
+        text_add(text, "%s%s", count > 1 ? "" : before, count > 1 ? ", " : "Skipped on request: ");
+        text_escape(text, path_basename(one->scenario.file));
+    }
+    if (count > NAMES_MAX)
+        text_add(text, " and %u more, which -v lists", count - NAMES_MAX);
+    text_add(text, "%s", count ? "." : "");
+    return count > 0;
+}
+
 void suite_describe_scope(const struct suite *suite, const char *before, struct text *text)
 {
     uint32_t sweeps = 0, baselines = 0;
+    if (add_deselected(suite, before, text))
+        before = " ";
     for (size_t i = 0; i < suite->found_by_name.count; i++, before = " ") {
         const char *path = suite->found_by_name.items[i];
         text_add(text, "%sTested %s", before, scenario_is_shipped(path) ? "raftsim's own " : "");
@@ -291,7 +310,7 @@ void suite_default_limits(const struct suite *suite, struct doc *doc)
     struct default_limits limits = {0};
     for (uint32_t i = 0; i < suite->count; i++)
         if (suite->cases[i].kind == SUITE_PASSED && !suite->cases[i].swarm)
-            default_limits_add(&limits, &suite->cases[i].scenario);
+            default_limits_add(&limits, &suite->cases[i].scenario, &suite->cases[i].results);
     default_limits_print(limits, doc);
 }
 

@@ -101,8 +101,8 @@ static enum suite_kind try_own(struct worker_state *state, const struct suite_ca
     run_verify(state->run, scenario, scenario->seed, &options);
     baseline_excuse_run(one->baseline, state->run, scenario->seed);
     enum suite_kind kind = kind_of(state->run);
-    bool changed = kind == SUITE_PASSED && !one->swarm && !one->generated &&
-                   golden_compare(report, &accepted) == GOLDEN_DIFFERS;
+    bool changed =
+        kind == SUITE_PASSED && !one->swarm && golden_compare(report, &accepted) == GOLDEN_DIFFERS;
     return changed ? SUITE_CHANGED : kind;
 }
 

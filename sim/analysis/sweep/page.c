@@ -407,7 +407,7 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     print_headline(report, doc);
     int status = sweep_status(sweep, report->findings, report->finding_count);
     notes_print(sweep->scenario, NULL, doc);
-    print_default_limit_if_green(sweep->scenario, sweep_light(sweep, status), doc);
+    print_default_limit_if_green(sweep->scenario, &sweep->results, sweep_light(sweep, status), doc);
     if (sweep->results.runs)
         doc_print(doc, "\n");
     results_print(&sweep->results, doc);

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "sim/analysis/baseline/baseline.h"
-#include "sim/analysis/compare/faults.h"
 #include "sim/analysis/matrix/matrix.h"
+#include "sim/analysis/standard/compare.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -24,6 +24,7 @@ struct compare_flags {
         char *items[2]; /* "cluster.raft.settings=FILE" */
     } deployed;
     struct cluster_flags cluster;
+    struct selection selection;
     const char *summary;
     struct folder_flag folder;
     enum sweep_format format;
@@ -78,6 +79,7 @@ static const struct flag flags[] = {
                 "instead of FILE, run this system's standard faults on two --settings files"),
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
+    FLAGS_SELECTION(AT(selection), "standard faults"),
     {"strict", NULL,
      "exit with 1 if B is worse or misses an objective, and with 6 if the result is mixed or "
      "inconclusive",
@@ -345,6 +347,8 @@ static const char *scenario_flag(const struct compare_flags *given)
 
 static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)
 {
+    if (!given->cluster.preset && given->selection.only.count + given->selection.skip.count)
+        return refuse(error, "--only and --skip need --preset");
     if (!given->cluster.preset)
         return check_cluster_flags_have_preset(&given->cluster, error) &&
                (file || refuse(error, "expected FILE or --preset (see raftsim compare --help)"));
@@ -410,24 +414,29 @@ static void note_overridden(const struct cluster_flags *given, struct cluster_sh
 static int compare_preset(const char *program, const struct compare_flags *given)
 {
     struct resolved_cluster clusters[2] = {0};
-    struct fault_comparison all = {.program = program,
-                                   .request = request_of(given, given->seeds, BASELINE_TOLERANCE),
-                                   .seeds_given = given->seeds.given,
-                                   .tolerance_given = given->tolerance >= 0,
-                                   .verbose = given->verbose};
+    const struct seeds_flag seeds = given->seeds;
+    struct fault_comparison all = {
+        .request = {program, &given->both.settings, &given->selection, seeds.first,
+                    seeds.given ? seeds.last - seeds.first + 1 : 0, (uint32_t)given->jobs},
+        .tolerance = given->tolerance < 0 ? BASELINE_TOLERANCE : given->tolerance,
+        .verbose = given->verbose};
     struct error error;
-    bool ok = true;
+    bool ok = !seeds.given || runs_can_hold(seeds.first, seeds.last, &error);
     for (int side = 0; ok && side < 2; side++) {
         struct resolved_cluster *cluster = &clusters[side];
-        all.files[side] = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
-        ok = cluster_resolve_from_flags(cluster, &given->cluster, all.files[side],
-                                        &given->both.settings, &error);
+        const char *file = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
+        ok = cluster_resolve_from_flags(cluster, &given->cluster, file, &given->both.settings,
+                                        &error);
+        if (ok && cluster->found.is_empty) { /* `new` accepts such a file only beside another */
+            text_add(&cluster->flags, " --also-for ");
+            text_shell(&cluster->flags, given->deployed.items[!side] + strlen(SETTING_DEPLOYED));
+            cluster->cluster_spec.flags = text_of(&cluster->flags);
+        }
         if (!ok && side == 0) { /* scripts/ci/raftsim-check looks for these words */
             const struct error why = error;
             refuse(&error, "cannot simulate the old settings: %.400s", why.text);
         }
         note_overridden(&given->cluster, &cluster->found.shape);
-        cluster->cluster_spec.other = &clusters[!side].cluster_spec;
         all.clusters[side] = &cluster->cluster_spec;
         all.shapes[side] = &cluster->found.shape;
     }
@@ -456,6 +465,7 @@ static int command(int argc, char **argv)
                                         : compare_file(argv[0], &given, argv[operands]);
     for (uint32_t i = 0; i < given.deployed.count; i++)
         free(given.deployed.items[i]);
+    selection_close(&given.selection);
     return status;
 }
 

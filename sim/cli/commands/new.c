@@ -18,7 +18,7 @@ struct new_flags {
 
 static const struct flag flags[] = {
     FLAG_PRESET(AT(cluster), "the system and its settings; default: etcd"),
-    {"fault", "NAME", "the fault to inject, as listed below; default: crash", take_text,
+    {"fault", "NAME", "the fault to inject, as listed below; default: a brief crash", take_text,
      .offset = AT(fault)},
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
@@ -27,8 +27,8 @@ static const struct flag flags[] = {
      "make the scenario read the --settings file on every run, instead of copying its values",
      take_switch, .offset = AT(follow)},
     {"also-for", "FILE",
-     "time the fault to suit this settings file too, as `compare --preset` does", take_text,
-     .offset = AT(also_for)},
+     "the other file of `compare --preset`; the --settings file may then be without settings",
+     take_text, .offset = AT(also_for)},
     FLAG_OBJECTIVE(AT(settings)),
     {"name", "NAME", "the scenario's name; default: preset and fault, such as etcd-3.7-crash",
      take_text, .offset = AT(name)},
@@ -39,7 +39,7 @@ static const struct flag flags[] = {
 static void print_notes(const struct cluster_spec *given, const struct cluster_fault *row)
 {
     uint64_t lost = count_voters_in_zone(given, row->zone);
-    if (starts_with(row->name, "zone") && 2 * lost >= given->nodes)
+    if (starts_with(row->name, "zone") && row->loses_quorum)
         fprintf(stderr,
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
                 "The run will fail: each zone must hold fewer than half of the voters.\n",
@@ -92,10 +92,13 @@ static const struct usage usage = {
                 "         partition        it is cut off; one-way: in one direction only\n"
                 "         rejoin           a follower is cut off and returns (not for Kafka)\n"
                 "         loss             all links lose 5 % of their packets\n"
-                "         slow-disk        the leader's syncs take 200 ms (hashicorp/raft: 40)\n"
+                "         slow-disk        the leader's syncs take 200 ms\n"
                 "         zone, zone:NAME  a zone loses power; 3 zones are assumed\n"
                 "         rolling-restart  each node gets SIGTERM and restarts, the leader last\n"
                 "         replace          a new node replaces a dead one (not for Kafka)\n"
+                "         full-restart     all nodes are killed at once, and restart\n"
+                "         second-failure   a broker fails while another is down (Kafka)\n"
+                "         follower-hung-disk\n"
                 "         controller-crash, controller-partition, controller-hung-disk (Kafka)\n"
                 "\n"
                 "example: raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json\n"
@@ -151,9 +154,8 @@ static bool print_scenario(const struct new_flags *given, struct cluster_spec *c
         return false;
     struct cluster_fault row;
     struct text text = {0};
-    bool ok =
-        find_standard_fault(cluster_spec, given->fault ? given->fault : "crash", &row, error) &&
-        write_fault_scenario(&text, cluster_spec, &row, SCENARIO_TO_EDIT, error);
+    bool ok = find_standard_fault(cluster_spec, given->fault, &row, error) &&
+              write_fault_scenario(&text, cluster_spec, &row, SCENARIO_TO_EDIT, error);
     if (ok)
         fputs(text_of(&text), stdout);
     text_close(&text);
@@ -189,20 +191,15 @@ static int make_new(int argc, char **argv)
         return flags_status(end);
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
     given.cluster.has_two_files = given.also_for != NULL;
-    struct resolved_cluster cluster, other = {0};
+    struct resolved_cluster cluster;
     bool ok =
         cluster_resolve_from_flags(&cluster, &given.cluster, settings_flag_file(&given.settings),
                                    &given.settings.settings, &error);
-    if (ok && given.also_for) {
-        ok = cluster_resolve_from_flags(&other, &given.cluster, given.also_for, NULL, &error);
-        cluster.cluster_spec.other = &other.cluster_spec;
-    }
     ok = ok && (!given.follow || follow_file(&cluster.cluster_spec, &error)) &&
          print_scenario(&given, &cluster.cluster_spec, &error);
     if (!ok)
         fprintf(stderr, "raftsim new: %s\n", error.text);
     resolved_cluster_close(&cluster);
-    resolved_cluster_close(&other);
     return ok ? STATUS_HELD : STATUS_USAGE;
 }
 

@@ -272,7 +272,7 @@ static void print_verdict(const struct study *study)
     struct doc doc = {.columns = COLUMNS_USUAL};
     enum light light = report_verdict(study, doc_paragraph(&doc, "", 0));
     objectives_write(&study->sweep.objectives, NULL, &doc);
-    print_default_limit_if_green(&study->own.scenario, light, &doc);
+    print_default_limit_if_green(&study->own.scenario, &study->sweep.results, light, &doc);
     notes_print(&study->own.scenario, NULL, &doc);
     settings_caveat(&study->own.scenario, doc_paragraph(&doc, "", 0));
     results_print(&study->sweep.results, &doc);

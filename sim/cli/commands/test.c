@@ -45,6 +45,7 @@ struct test_flags {
     bool verbose;
     struct settings_flag settings;
     struct cluster_flags cluster;
+    struct selection selection;
 };
 
 static bool take_format(void *field, const char *argument, struct error *error)
@@ -64,6 +65,7 @@ static const struct flag flags[] = {
     FLAG_PRESET(AT(cluster), "test a cluster of this system against the standard faults"),
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
+    FLAGS_SELECTION(AT(selection), "scenarios or standard faults"),
     FLAG_JOBS(AT(jobs)),
     {"seeds", "A..B", "run these seeds of every scenario instead of its sweep.seeds", take_seeds,
      .offset = AT(seeds)},
@@ -145,7 +147,7 @@ static bool waits(const struct session *session, const struct suite_case *one)
 static bool is_listed(const struct session *session, const struct suite_case *one)
 {
     bool needs_no_look = one->kind == SUITE_PASSED || one->kind == SUITE_AS_EXPECTED ||
-                         (one->kind == SUITE_SKIPPED && session->of_library);
+                         (one->kind == SUITE_SKIPPED && session->of_library) || one->deselected;
     return session->given->format == FORMAT_TEXT && one->kind != SUITE_NOT_RUN &&
            (session->given->verbose || !needs_no_look || suite_scenario_with_notes(one) ||
             one->objectives.count);
@@ -338,26 +340,6 @@ static int run_suite(struct session *session, struct suite *suite)
 
 /* ---- --preset ---- */
 
-/* A row is printed only when all rows have been judged. */
-static void show_nothing(void *context, const struct suite *suite, uint32_t number)
-{
-    (void)context;
-    (void)suite;
-    (void)number;
-}
-
-static bool tick_faults(void *context, const struct suite *suite)
-{
-    static const char bar[] = "####################";
-    const int width = sizeof bar - 1;
-    struct session *session = context;
-    double share = (double)suite->ended / (double)suite->jobs;
-    progress_line(&session->progress, "[%-*.*s] %3d %% %.*s%s", width, (int)(share * width), bar,
-                  (int)(100 * share), NAME_COLUMNS, suite->cases[suite->shown].scenario.file,
-                  suite == session->standard.suite ? "" : " (default cluster)");
-    return true;
-}
-
 static void print_faults(const struct standard *standard, const struct test_flags *given)
 {
     struct doc doc = doc_terminal();
@@ -380,16 +362,11 @@ static int run_faults(struct session *session)
 {
     struct standard *standard = &session->standard;
     struct error error;
-    struct suite_plan plan = {.workers = workers_of(session->given),
-                              .context = session,
-                              .show = show_nothing,
-                              .tick = tick_faults};
     int status = open_outputs(session);
     if (status != STATUS_HELD)
         return status;
     interrupt_watch();
-    standard_faults_run(standard, &plan);
-    progress_end(&session->progress);
+    standard_faults_run(standard);
     print_faults(standard, session->given);
     if (session->junit.stream)
         standard_faults_write_junit(standard, times_of(session), session->junit.stream);
@@ -400,8 +377,12 @@ static int run_faults(struct session *session)
         !written || !session->folder.path || standard_faults_write_page(standard, &session->folder);
     if (written && drawn && session->folder.path && session->given->format <= FORMAT_TABLE)
         web_print_path(session->folder.path);
-    return status_with_files(exit_status(standard->suite, interrupt_signal(), written, &error),
-                             drawn);
+    if (!written)
+        fault(&error, 0);
+    status = interrupt_signal()                  ? STATUS_SIGNAL + interrupt_signal()
+             : standard_faults_crashed(standard) ? STATUS_OWN_FAULT
+                                                 : verdict_status(standard_faults_gate(standard));
+    return status_with_files(status, written && drawn);
 }
 
 static bool check_preset_flags(const struct test_flags *given, int operands, struct error *error)
@@ -417,18 +398,21 @@ static bool check_preset_flags(const struct test_flags *given, int operands, str
     return !other || refuse(error, "expected --preset or %s, got both", other);
 }
 
-static int test_cluster(struct session *session, struct suite *suite, int operands)
+static int test_cluster(struct session *session, const struct suite *suite, int operands)
 {
     const struct test_flags *given = session->given;
     struct resolved_cluster cluster = {0};
     struct error error;
+    struct standard_request request = {suite->program,    suite->settings, &given->selection,
+                                       suite->first_seed, suite->runs,     (uint32_t)given->jobs};
     if (given->quick)
-        suite->first_seed = suite->runs = 1;
+        request.first_seed = request.runs = 1;
     bool ready =
         check_preset_flags(given, operands, &error) &&
         cluster_resolve_from_flags(&cluster, &given->cluster, settings_flag_file(&given->settings),
                                    suite->settings, &error) &&
-        standard_faults_open(&session->standard, &cluster.cluster_spec, suite, &error);
+        standard_faults_open(&session->standard, &cluster.cluster_spec, &request, &error) &&
+        standard_faults_check_selection(&session->standard, &error);
     int status = ready ? run_faults(session) : fault(&error, STATUS_USAGE);
     resolved_cluster_close(&cluster);
     return status;
@@ -443,6 +427,14 @@ static bool add_all(struct suite *suite, char **paths, int count, struct error *
     for (int i = 0; i < count; i++)
         if (!suite_add(suite, paths[i], error))
             return false;
+    return true;
+}
+
+static bool select_cases(struct suite *suite, const struct selection *selection,
+                         struct error *error)
+{
+    if (!suite_select(suite, selection, error))
+        return false;
     return suite_count(suite, SUITE_SKIPPED) < suite->count ||
            refuse(error, "every scenario would be skipped: %s", suite->cases[0].refusal);
 }
@@ -469,10 +461,10 @@ static int command(int argc, char **argv)
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return fault(&error, STATUS_USAGE);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
-    if (end != FLAGS_GO)
-        return flags_status(end);
-    if (!check_cluster_flags_have_preset(&given.cluster, &error))
-        return fault(&error, STATUS_USAGE);
+    if (end != FLAGS_GO || !check_cluster_flags_have_preset(&given.cluster, &error)) {
+        selection_close(&given.selection);
+        return end != FLAGS_GO ? flags_status(end) : fault(&error, STATUS_USAGE);
+    }
     strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
              gmtime_r(&now, &date));
     suite.first_seed = given.seeds.first;
@@ -495,8 +487,9 @@ static int command(int argc, char **argv)
         fault(&error, 0);
     else if (given.cluster.preset)
         status = test_cluster(&session, &suite, argc - operands);
-    else if (given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
-                            : add_all(&suite, argv + operands, argc - operands, &error))
+    else if ((given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
+                             : add_all(&suite, argv + operands, argc - operands, &error)) &&
+             select_cases(&suite, &given.selection, &error))
         status = run_suite(&session, &suite);
     else
         fault(&error, 0);
@@ -506,6 +499,7 @@ static int command(int argc, char **argv)
     text_close(&session.page);
     suite_close(&suite);
     standard_faults_close(&session.standard);
+    selection_close(&given.selection);
     return status;
 }
 

@@ -284,7 +284,7 @@ void page_verdict(const struct page *page)
     }
     notes_print(run->scenario, NULL, page->doc);
     action_notes_print(run, page->doc);
-    print_default_limit_if_green(run->scenario, run_verdict_colour(run), page->doc);
+    print_default_limit_if_green(run->scenario, &results, run_verdict_colour(run), page->doc);
     doc_print(page->doc, "\n");
     results_print(&results, page->doc);
     bool outlasted = false;

@@ -2,8 +2,9 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "sim/analysis/compare/faults.h"
-#include "sim/analysis/compare/figures.h"
+#include "sim/analysis/standard/compare.h"
+#include "sim/analysis/standard/parts.h"
+#include "sim/analysis/standard/print.h"
 #include "sim/show/comment.h"
 #include "sim/show/json/tree.h"
 
@@ -11,75 +12,41 @@
 
 static const char *result_label(const struct compared_fault *fault)
 {
-    if (!fault->report.runs)
-        return "not tested";
-    const struct variant *b = &fault->report.variants[1];
     if (fault->gate == VERDICT_SAFETY)
         return "unsafe";
     if (fault->gate == VERDICT_EXPECTATION)
         return fault->rating == RATING_WORSE ? "worse" : "missed";
     if (fault->gate == VERDICT_UNDECIDED)
         return fault->rating == RATING_MIXED ? "mixed" : "unsure";
-    if (fault->excuse == EXCUSE_GROWTH || fault->excuse == EXCUSE_FIX)
+    if (!fault->report.runs)
+        return "not tested";
+    if (fault->outweighed)
         return "cost";
-    if (fault->rating == RATING_SAME && b->change.harms.harms[0] & b->change.harms.harms[1])
+    if (fault->rating != RATING_SAME)
+        return rating_name(fault->rating);
+    if (fault->b->verdict < STANDARD_SURVIVED)
         return "weakness";
-    return fault->excuse ? "similar" : rating_name(fault->rating);
+    return fault->report.variants[1].change.rating == RATING_SAME ? "same" : "similar";
 }
 
 static enum light traffic_light_of_fault(const struct compared_fault *fault)
 {
-    return light_of(fault->gate == VERDICT_PASS,
-                    strcmp(result_label(fault), "cost") == 0 ||
-                        change_has_caveat(&fault->report.variants[1].change));
+    const struct change_verdict *change = fault->report.runs && !fault->b->fault.exceeds_redundancy
+                                              ? &fault->report.variants[1].change
+                                              : NULL;
+    return light_of(fault->gate == VERDICT_PASS, fault->b->verdict < STANDARD_SURVIVED ||
+                                                     fault->outweighed ||
+                                                     (change && change_has_caveat(change)));
 }
 
-/* Returns the result to show in a fault's table row, with its values for both clusters. That is
- * normally the harm or metric that decided the fault's verdict. If the clusters did equally well,
- * it is the most serious harm that both have. Without such a harm it is the client wait, which is
- * measured under every fault. */
-static struct result_summary summarise_fault_result(const struct compared_fault *fault)
-{
-    const struct change_verdict *change = &fault->report.variants[1].change;
-    const char *result = result_label(fault);
-    if (strcmp(result, "weakness") == 0)
-        return summarise_harm(&change->harms,
-                              harms_most_serious(change->harms.harms[0] & change->harms.harms[1],
-                                                 change->harms.outweighed));
-    if (strcmp(result, "same") == 0 || strcmp(result, "similar") == 0)
-        return summarise_metric_change(change->comparisons);
-    if (fault->excuse && change->harms.verdict != RATING_WORSE)
-        return summarise_metric_change(change->deciding);
-    return summarise_main_result(&fault->report);
-}
-
-/* Returns the seed that best shows the changed cluster's problem: broken safety, else a missed
- * objective, else the main harm, else the largest rise of the deciding metric, else the first
- * seed. */
-static uint64_t seed_to_explain(const struct compared_fault *fault)
-{
-    const struct variant *b = &fault->report.variants[1];
-    const struct harm_comparison *harms = &b->change.harms;
-    const struct objective_answer *missed = objectives_find(&b->objectives, OBJECTIVE_MISSED);
-    uint32_t row = harms_headline_row(harms);
-    if (fault->gate == VERDICT_SAFETY)
-        return side_failure(harms->runs, 1, VERDICT_SAFETY).seed;
-    if (missed && missed->has_seed)
-        return missed->seed;
-    if (row != HARM_ROWS && harms->rows[row].runs[1] && harms->verdict == fault->rating)
-        return harms->rows[row].seed;
-    uint64_t seed = b->change.deciding->rose.seed;
-    return seed == UINT64_MAX ? harms->runs->first : seed;
-}
-
+/* Adds the command that explains why B did not survive, or else the run that got slower most. */
 static void add_explain_command(const struct fault_comparison *all,
                                 const struct compared_fault *fault, struct text *text)
 {
-    append_raftsim_new_command(text, all->program, all->clusters[1], &fault->row);
-    text_add(text, " | ");
-    add_seed_command(&fault->report, 1, seed_to_explain(fault), text);
-    if (!all->clusters[1]->objectives) /* The objectives that `new` suggests could hide the harm. */
-        text_add(text, " --set objectives=null");
+    uint64_t seed = fault->report.runs && fault->b->verdict == STANDARD_SURVIVED
+                        ? fault->report.variants[1].change.deciding->rose.seed
+                        : UINT64_MAX;
+    add_explain_pipeline(all->b, fault->b, seed == UINT64_MAX ? fault->b->seed : seed, text);
 }
 
 /* ---- the verdict ---- */
@@ -87,17 +54,16 @@ static void add_explain_command(const struct fault_comparison *all,
 static size_t count_faults_with_result(const struct fault_comparison *all, const char *result)
 {
     size_t count = 0;
-    for (size_t i = 0; i < all->count; i++)
-        count += strcmp(result_label(&all->faults[i]), result) == 0;
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        count += strcmp(result_label(fault), result) == 0;
     return count;
 }
 
 static enum light overall_traffic_light(const struct fault_comparison *all)
 {
     bool caveat = false;
-    for (size_t i = 0; i < all->count; i++)
-        caveat |=
-            all->faults[i].report.runs && traffic_light_of_fault(&all->faults[i]) != LIGHT_GREEN;
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        caveat |= traffic_light_of_fault(fault) != LIGHT_GREEN;
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
@@ -114,35 +80,49 @@ static void describe_untested_changes(const struct fault_comparison *all, struct
         text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
 }
 
+/* Appends "VERDICT: the reason". */
+static void describe_fault_result(const struct compared_fault *fault, struct text *text)
+{
+    const char *reason = text_of(&fault->b->reason);
+    if (fault->gate == VERDICT_SAFETY)
+        text_add(text, "SAFETY BROKEN: %s", reason);
+    else if (fault->by_verdict && fault->rating == RATING_BETTER)
+        text_add(text, "B IS BETTER: A did not survive this fault. %s", text_of(&fault->a->reason));
+    else if (fault->by_verdict)
+        text_add(text, "%s: %s", fault->rating == RATING_WORSE ? "B IS WORSE" : "UNDECIDED",
+                 reason);
+    else if (fault->report.runs)
+        compare_headline(&fault->report, text);
+    else
+        text_add(text, "%s: %s",
+                 fault->gate == VERDICT_UNDECIDED ? "UNDECIDED" : "OBJECTIVE MISSED", reason);
+}
+
 /* Appends the verdict of the comparison under one fault, with the fault's title inserted before the
  * reason, as in "B IS WORSE (leader crashes): ...". */
 static void add_fault_headline(const struct compared_fault *fault, struct text *text)
 {
     struct text own = {0};
-    if (fault->gate == VERDICT_SAFETY)
-        text_add(&own, "SAFETY BROKEN: B violates %s.", fault->report.runs->sides[1].rule);
-    else
-        compare_headline(&fault->report, &own);
+    describe_fault_result(fault, &own);
     int verdict = (int)strcspn(text_of(&own), ":");
-    text_add(text, "%.*s (%s)%s", verdict, text_of(&own), fault->row.title,
+    text_add(text, "%.*s (%s)%s", verdict, text_of(&own), fault->b->fault.title,
              text_of(&own) + verdict);
     text_close(&own);
 }
 
 static bool clusters_are_identical(const struct fault_comparison *all)
 {
-    const struct variant *crash = all->faults[0].report.variants;
     struct text list = {0};
     uint32_t differences =
         shape_add_differences(all->shapes[0], all->shapes[1], SHAPE_ANY_DIFFERENCE, &list);
     text_close(&list);
-    return !differences && crash[0].scenario.digest == crash[1].scenario.digest;
+    return !differences && all->a == all->b;
 }
 
 /* Appends the verdict over all faults, with which the report begins. */
 static void add_headline(const struct fault_comparison *all, struct text *text)
 {
-    size_t tested = all->count - count_faults_with_result(all, "not tested");
+    size_t tested = (size_t)(all->end - all->faults) - count_faults_with_result(all, "not tested");
     if (!all->complete)
         text_add(text, "INCOMPLETE: raftsim %s.", all->crashed ? "crashed" : "was interrupted");
     else if (all->leading)
@@ -150,11 +130,14 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
     else if (all->gate != VERDICT_PASS)
         describe_untested_changes(all, text);
     else if (count_faults_with_result(all, "cost"))
-        text_add(text, "PASSED: B is no worse in %zu faults, apart from the cost of more copies.",
+        text_add(text, "PASSED: B has no new harm in %zu faults, but its size makes some slower.",
                  tested);
     else
         text_add(text, "%s: B is not significantly worse in any of %zu faults.",
                  clusters_are_identical(all) ? "THE SAME" : "PASSED", tested);
+    uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
+    if (failed && all->gate == VERDICT_PASS)
+        text_add(text, " B still fails under %s.", short_counted(failed, "fault").text);
 }
 
 /* ---- the two clusters ---- */
@@ -183,13 +166,13 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
     list_cluster_differences(all, &lines);
     struct text *text = doc_paragraph(doc, "\n", 0);
     text_add(text, "A is ");
-    text_escape(text, all->files[0]);
+    text_escape(text, all->clusters[0]->file);
     text_add(text, ", and B is ");
-    text_escape(text, all->files[1]);
+    text_escape(text, all->clusters[1]->file);
     text_add(text, ".%s", lines.count ? "" : " No setting that raftsim simulates has changed.");
     if (doc->format == DOC_MARKDOWN)
         pr_comment_add_list(doc, "Changed from A to B", &lines);
-    text = doc_paragraph(doc, "Changed", 9);
+    text = doc_paragraph(doc, "Changed", 12);
     for (const char *line = text_of(&lines); *line; line = strchr(line, '\n') + 1)
         text_add(text, "%s%.*s", text->count ? "; " : "", (int)strcspn(line, "\n"), line);
     text_close(&lines);
@@ -198,7 +181,7 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
 static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
 {
     struct spec_value properties[SPEC_PROPERTIES];
-    struct text *text = doc_paragraph(doc, "Assumed", 9);
+    struct text *text = doc_paragraph(doc, "Assumed", 12);
     const char *start = doc->format == DOC_TEXT ? "" : "Assumed: ";
     for (size_t i = 0, count = list_spec_properties(all->clusters[1], properties); i < count; i++)
         if (properties[i].origin.kind == SPEC_ASSUMED && properties[i].property != SPEC_TIMERS)
@@ -208,58 +191,35 @@ static void print_assumed_settings(const struct fault_comparison *all, struct do
 
 /* ---- text and Markdown ---- */
 
-static void print_fault_results_table(const struct fault_comparison *all, struct doc *doc)
+/* Prints B's table as `test` does. Below each row that differs comes A's. */
+static void print_table(const struct fault_comparison *all, struct doc *doc)
 {
-    static const struct doc_column columns[] = {
-        {"fault", .at = 0},
-        {"result", .at = 27},
-        {"measure", .at = 36, .narrow = DOC_HIDDEN},
-        {"A", .at = 71, .narrow = DOC_HIDDEN, .right = true},
-        {"B", .at = 80, .narrow = DOC_HIDDEN, .right = true},
-        {0}};
-    enum { MEASURE_COLUMNS = 34 };
     doc_print(doc, "\n");
-    doc_table(doc, columns);
-    for (const struct compared_fault *fault = all->faults; fault < all->faults + all->count;
-         fault++) {
-        if (!fault->report.runs)
+    const struct fault_table table = fault_table_begin(all->b, all->a, doc);
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        if (!is_tested(fault->b))
             continue;
-        struct result_summary summary = summarise_fault_result(fault);
-        result_summary_use_percentages(&summary);
-        size_t room = MEASURE_COLUMNS - min_u64(text_width(summary.texts[0].text), 20);
-        doc_row(doc, fault->row.title);
-        doc_cell(doc, result_label(fault));
+        doc_row(doc, fault->b->fault.title);
+        fault_table_add_cells(table, all->b, fault->b);
+        if (!fault->report.runs ||
+            (fault->rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
+            continue;
+        text_add(doc_row(doc, doc->format == DOC_TEXT ? "  " : "↳ "), "%s; A had",
+                 result_label(fault));
         doc_paint(doc, light_paint(traffic_light_of_fault(fault)));
-        text_shortened(doc_cell(doc, ""), summary.title,
-                       doc->format == DOC_TEXT ? room : sizeof summary.title);
-        doc_cell(doc, summary.texts[0].text);
-        doc_cell(doc, summary.texts[1].text);
+        fault_table_add_cells(table, all->a, fault->a);
     }
-}
-
-/* Explains the less obvious result labels that the table uses, and lists the faults that were not
- * tested. */
-static void print_legend(const struct fault_comparison *all, struct doc *doc)
-{
-    static const char *const meanings[][2] = {
-        {"missed", "B misses an objective"},
-        {"weakness", "both sides have this harm, in that share of their runs"},
-        {"cost", "accepted as the price of more copies, or of a harm that B fixes"},
-        {"similar", "no significant change, but the times vary widely"}};
-    doc_print(doc, "\n");
-    for (size_t i = 0; i < countof(meanings); i++)
-        if (count_faults_with_result(all, meanings[i][0]))
-            text_add(doc_paragraph(doc, "", 0), "%s: %s.", meanings[i][0], meanings[i][1]);
+    fault_table_legend(all->b, doc);
     struct text *text = doc_paragraph(doc, "", 0);
-    for (size_t i = 0; i < all->count; i++) {
-        const struct cluster_fault *row = &all->faults[i].row;
-        if (!row->why_not)
-            continue;
-        text_add(text, "%s%s", text->count ? ", " : "Not tested: ", row->title);
-        if (i + 1 == all->count || all->faults[i + 1].row.why_not != row->why_not)
-            text_add(text, " (%s)", row->why_not);
-    }
-    text_add(text, "%s", text->count ? "." : "");
+    text_add(text, "The rows are B's; A's follow where they differ.");
+    if (count_faults_with_result(all, "cost"))
+        text_add(text, " A cost is a slower row that passes, because B repairs another or differs "
+                       "only in size.");
+    text = doc_paragraph(doc, "", 0);
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (is_tested(fault->b) && !fault->a)
+            text_add(text, "%s%s",
+                     text->count ? ", " : "Tested only on B: ", fault->b->fault.title);
 }
 
 /* Prints where each cluster's settings come from, and each tested fault's own verdict with a
@@ -269,14 +229,13 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
     for (int side = 0; side < 2; side++)
         text_add(doc_paragraph(doc, "\n", 0), "%c uses settings from %s.", "AB"[side],
                  all -> clusters[side] -> settings_summary);
-    for (const struct compared_fault *fault = all->faults; fault < all->faults + all->count;
-         fault++) {
-        if (!fault->report.runs)
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        if (!fault->report.runs || (fault->b->fault.exceeds_redundancy && !fault->by_verdict))
             continue;
         struct text *text = doc_paragraph(doc, "\n", 0);
-        text_add(text, "%c%s, judged alone on %s. ", toupper((unsigned char)*fault->row.title),
-                 fault->row.title + 1, short_counted(fault->report.runs->done, "seed").text);
-        compare_headline(&fault->report, text);
+        text_add(text, "%c%s, judged alone on %s. ", toupper((unsigned char)*fault->b->fault.title),
+                 fault->b->fault.title + 1, short_counted(fault->report.runs->done, "seed").text);
+        describe_fault_result(fault, text);
         add_explain_command(all, fault, doc_command(doc, "", 2));
     }
 }
@@ -294,12 +253,16 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     text_close(&headline);
     if (all->leading)
         describe_untested_changes(all, doc_paragraph(doc, "", 0));
-    if (all->faults[0].report.runs)
-        compare_warnings(&all->faults[0].report, doc_paragraph(doc, "", 0));
+    const struct compared_fault *first = all->faults;
+    while (first < all->end && !first->report.runs)
+        first++;
+    if (first < all->end)
+        compare_warnings(&first->report, doc_paragraph(doc, "", 0));
+    standard_faults_print_preset(all->b, doc);
     print_changes(all, doc);
     print_assumed_settings(all, doc);
-    print_fault_results_table(all, doc);
-    print_legend(all, doc);
+    standard_faults_print_untested(all->b, doc);
+    print_table(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
         add_explain_command(all, all->leading, doc_command(doc, "To see why:", 12));
     if (doc->format == DOC_MARKDOWN) {
@@ -316,10 +279,16 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
 static cJSON *fault_to_json(const struct fault_comparison *all, const struct compared_fault *fault)
 {
     cJSON *object = cJSON_CreateObject();
-    cJSON_AddStringToObject(object, "fault", fault->row.name);
-    cJSON_AddStringToObject(object, "title", fault->row.title);
+    cJSON_AddStringToObject(object, "fault", fault->b->fault.name);
+    cJSON_AddStringToObject(object, "title", fault->b->fault.title);
     cJSON_AddStringToObject(object, "result", result_label(fault));
-    tree_add_text(object, "why_not", fault->row.why_not);
+    tree_add_text(object, "why_not",
+                  !is_tested(fault->b) ? fault->b->cause
+                  : fault->a           ? NULL
+                                       : "does not apply to A");
+    cJSON_AddItemToObject(object, "a",
+                          fault->a ? standard_row_to_json(all->a, fault->a) : cJSON_CreateNull());
+    cJSON_AddItemToObject(object, "b", standard_row_to_json(all->b, fault->b));
     if (!fault->report.runs)
         return object;
     struct text command = {0};
@@ -337,7 +306,7 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     cJSON *object = cJSON_CreateObject();
     add_headline(all, &text);
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
-    cJSON_AddStringToObject(object, "preset", all->clusters[0]->preset->name);
+    add_preset_json(object, all->b);
     cJSON_AddStringToObject(object, "verdict", rating_name(all->rating));
     cJSON_AddStringToObject(object, "light", light_name(overall_traffic_light(all)));
     cJSON_AddStringToObject(object, "headline", text_of(&text));
@@ -353,7 +322,7 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     add_untested_settings_json(object, &all->unexercised, NULL);
     tree_add_text(object, "lost_reserve", all->lost_reserve.data);
     cJSON *faults = cJSON_AddArrayToObject(object, "faults");
-    for (size_t i = 0; i < all->count; i++)
-        cJSON_AddItemToArray(faults, fault_to_json(all, &all->faults[i]));
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        cJSON_AddItemToArray(faults, fault_to_json(all, fault));
     return object;
 }

@@ -1,42 +1,31 @@
-/* Implements `compare --preset`: compares two clusters under each standard fault, and combines the
- * results into one verdict. */
-#ifndef SIM_ANALYSIS_COMPARE_FAULTS_H
-#define SIM_ANALYSIS_COMPARE_FAULTS_H
+/* Implements `compare --preset`: tests two clusters against the standard faults on the same seeds,
+ * and judges the difference. */
+#ifndef SIM_ANALYSIS_STANDARD_COMPARE_H
+#define SIM_ANALYSIS_STANDARD_COMPARE_H
 
-#include "sim/analysis/compare/report.h"
-#include "sim/analysis/starter/starter.h"
-#include "sim/config/lookup/shape.h"
+#include "sim/analysis/standard/standard.h"
 
-/* The reasons for accepting B (the changed scenario) under one fault, even though it looks worse
- * than A (the original scenario) or cannot be shown to be as good. */
-enum fault_excuse {
-    EXCUSE_NONE,
-    EXCUSE_NOISE, /* times vary too much to prove them equal, but none is significantly worse */
-    EXCUSE_FIX,   /* B is a little slower, but fixes a harm under another fault */
-    /* B is slower only because it has more nodes or replicas: B passes if A is given the same
-     * cluster size. */
-    EXCUSE_GROWTH
-};
-
+/* One of B's faults. */
 struct compared_fault {
-    struct cluster_fault row;
-    struct compare_report report; /* `runs` is NULL if the fault was not run */
-    enum fault_excuse excuse;
+    struct standard_row *a, *b;   /* `a` is NULL unless the fault is tested on both clusters */
+    struct compare_report report; /* `runs` is NULL unless it was run on both */
     enum rating rating;
+    bool by_verdict; /* the rating comes from the rows' verdicts, not from `report` */
+    bool outweighed; /* B may be slower, but that ranks below what it gains */
     enum verdict gate;
 };
 
 struct fault_comparison {
     /* The caller sets this first group of fields. */
-    const char *program, *files[2];
     const struct cluster_spec *clusters[2];
     /* The cluster size and replicas that each file describes. */
     const struct cluster_shape *shapes[2];
-    struct comparison_request request;
-    bool seeds_given, tolerance_given, verbose;
+    struct standard_request request;
+    double tolerance;
+    bool verbose;
 
-    struct compared_fault faults[CLUSTER_FAULTS_MAX];
-    size_t count;
+    struct standard tests[2], *a, *b; /* `a` is `b` if the clusters are simulated alike */
+    struct compared_fault faults[CLUSTER_FAULTS_MAX], *end;
     struct text edits; /* a line for each changed setting other than cluster size and replicas */
     struct differences unexercised; /* changes that no fault tested */
     /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
@@ -54,7 +43,7 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
 void fault_comparison_run(struct fault_comparison *all);
 void fault_comparison_close(struct fault_comparison *all);
 
-/* ---- faults_print.c ---- */
+/* ---- compare_print.c ---- */
 
 /* Prints text or Markdown. */
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);

@@ -1,0 +1,306 @@
+#include "sim/analysis/standard/compare.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/analysis/standard/parts.h"
+#include "sim/analysis/standard/run.h"
+#include "sim/base/interrupt.h"
+#include "sim/scenario/edits.h"
+
+/* ---- the two tests ---- */
+
+static struct standard_row *find_tested_row(const struct standard *standard, const char *name)
+{
+    for (struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (is_tested(row) && strcmp(row->fault.name, name) == 0)
+            return row;
+    return NULL;
+}
+
+/* Describes the settings that differ between the clusters, apart from their sizes. */
+static void describe_changed_settings(struct fault_comparison *all)
+{
+    const struct cluster_spec before = cluster_with_settings_of(all->clusters[1], all->clusters[0]);
+    const struct standard_row *row = all->b->rows;
+    struct scenario scenario;
+    if (read_fault_scenario(&scenario, &before, &row->fault, &row->changes))
+        describe_scenario_changes(&scenario, &row->scenario, &(struct settings){0}, &all->edits);
+    else
+        text_add(&all->edits, "settings that do not suit the new size\n");
+    scenario_close(&scenario);
+}
+
+bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
+{
+    all->end = all->faults;
+    for (int side = 0; side < 2; side++)
+        if (!standard_faults_open(&all->tests[side], all->clusters[side], &all->request, error))
+            return false;
+    all->b = &all->tests[1];
+    all->a =
+        all->tests->rows->scenario.digest == all->b->rows->scenario.digest ? all->b : all->tests;
+    for (struct standard_row *row = all->b->rows; row < all->b->end; row++)
+        *all->end++ = (struct compared_fault){
+            is_tested(row) ? find_tested_row(all->a, row->fault.name) : NULL, row,
+            .gate = VERDICT_PASS};
+    describe_changed_settings(all);
+    return standard_faults_check_selection(all->b, error);
+}
+
+/* ---- running one fault ---- */
+
+/* Returns true if an inconclusive metric's mean has risen noticeably or is unknown. Only then
+ * could more seeds prove a regression. */
+static bool seems_slower(const struct change_verdict *change)
+{
+    for (const struct comparison *c = change->comparisons; c < change->comparisons + change->count;
+         c++) {
+        const struct change *mean = c->unsettled_outages ? &c->outage : &c->changes[CHANGE_MEAN];
+        double margin = fmax(compare_margin(c) * mean->a.number, c->tolerance.least_ms);
+        if (c->verdict == RATING_UNSURE &&
+            (c->unsettled.suspect || !mean->gap.known || mean->gap.number > margin / 2))
+            return true;
+    }
+    return false;
+}
+
+/* Times under some faults vary too much to be proved equal. A row is in doubt only if B looks
+ * worse. */
+static bool looks_worse(const struct change_verdict *change)
+{
+    return change->undecided || change->reason || change->harms.verdict == RATING_UNSURE ||
+           seems_slower(change);
+}
+
+static bool fault_needs_seeds(const struct change_request *request)
+{
+    if (runs_objectives_need_seeds(request->runs, request->after))
+        return true;
+    if (!change_needs_seeds(request))
+        return false;
+    struct change_verdict change = judge_change(request);
+    bool needed = looks_worse(&change);
+    change_close(&change);
+    return needed;
+}
+
+/* Runs both rows on the same seeds, which gives their outcomes and their difference. */
+static void run_both(const struct fault_comparison *all, struct compared_fault *fault,
+                     bool may_add_seeds)
+{
+    struct standard_row *const rows[] = {fault->a, fault->b};
+    const struct seeds_request seeds = seeds_for_row(all->b, fault->b);
+    struct comparison_request request = {seeds.first, seeds.first + seeds.count - 1,
+                                         .tolerance = all->tolerance, .jobs = seeds.jobs};
+    struct compare_report *report = &fault->report;
+    *report = (struct compare_report){all->request.program,
+                                      .judged = true,
+                                      .is_gate = true,
+                                      .is_part = true,
+                                      .variants = allocate(2, sizeof *report->variants),
+                                      .side_count = 2,
+                                      .first_row = 1};
+    for (int side = 0; side < 2; side++) {
+        struct variant *variant = &report->variants[side];
+        variant->file = "-"; /* printed commands pipe the scenario in from `raftsim new` */
+        variant->settings.items = variant->items;
+        bool read = read_fault_scenario(&variant->scenario, all->clusters[side], &rows[side]->fault,
+                                        &rows[side]->changes);
+        must(read);
+    }
+    if (may_add_seeds && !seeds.fixed && !fault->b->fault.exceeds_redundancy)
+        request.needs_seeds = fault_needs_seeds;
+    run_compared_scenarios(report, &request);
+    for (uint32_t side = 0; side < 2; side++) {
+        rows[side]->outcome = fault_outcome_of(report->runs, side);
+        rows[side]->outcome.objectives = report->variants[side].objectives;
+    }
+}
+
+/* ---- the difference ---- */
+
+/* Rates the difference in harms and times between the two sides' runs. */
+static void rate_runs(struct compared_fault *fault)
+{
+    const struct change_verdict *change = &fault->report.variants[1].change;
+    bool enough_seeds = fault->b->outcome.runs >= fault->b->fault.seeds;
+    if (fault->b->fault.exceeds_redundancy ||
+        (change->rating == RATING_UNSURE && enough_seeds && !looks_worse(change)))
+        return;
+    fault->rating = change->rating;
+    fault->gate = change_gate(change);
+}
+
+static bool is_repaired(const struct compared_fault *fault)
+{
+    return fault->b->verdict > fault->a->verdict && fault->b->verdict > STANDARD_UNDECIDED &&
+           fault->a->verdict != STANDARD_UNDECIDED;
+}
+
+/* A row that `test` newly fails is worse, whatever its times. */
+static void rate_verdicts(struct compared_fault *fault)
+{
+    enum verdict before = standard_row_gate(fault->a), after = standard_row_gate(fault->b);
+    if (after < before && after < fault->gate) {
+        fault->by_verdict = true;
+        fault->rating = after == VERDICT_UNDECIDED ? RATING_UNSURE : RATING_WORSE;
+        fault->gate = after == VERDICT_LIVENESS ? VERDICT_EXPECTATION : after;
+    } else if (is_repaired(fault) && fault->b->fault.exceeds_redundancy) {
+        fault->by_verdict = true;
+        fault->rating = RATING_BETTER;
+    }
+}
+
+static bool differs_only_in_size(const struct fault_comparison *all)
+{
+    return !all->edits.count && all->clusters[0]->combined == all->clusters[1]->combined;
+}
+
+/* Returns true if B is only slower under this fault, and by too little to have a harm under A's
+ * limit. */
+static bool is_only_slower(const struct fault_comparison *all, const struct compared_fault *fault)
+{
+    const struct change_verdict *change = &fault->report.variants[1].change;
+    const struct result_cause *failover = results_main_failover(&fault->b->outcome.results);
+    double limit_ms = value_ms(scenario_ordinary_failover_max_ns(&fault->a->scenario)).number;
+    bool has_other_reason = change->reason && !(change->reason == REASON_COPIES &&
+                                                change->harms.acks.rating == RATING_BETTER);
+    return fault->gate != VERDICT_PASS && standard_row_gate(fault->b) == VERDICT_PASS &&
+           !has_other_reason && !change->undecided &&
+           (fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all) ||
+            !harms_added(&change->harms)) &&
+           (!failover || failover->times.p50.at_least || failover->times.p50.ms <= limit_ms);
+}
+
+/* Harms and objectives rank above times, across the rows as within one comparison (change.h). So a
+ * repaired row outweighs a slower one, as pre-vote outweighs its extra round trip. A cluster's size
+ * is judged by the failures that it survives: five voters split more votes than three. */
+static void rank_harms_above_times(struct fault_comparison *all)
+{
+    bool ranks_above = differs_only_in_size(all);
+    for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        ranks_above |= fault->rating == RATING_BETTER && is_repaired(fault);
+    for (struct compared_fault *fault = all->faults; ranks_above && fault < all->end; fault++) {
+        fault->outweighed = fault->report.runs && is_only_slower(all, fault);
+        fault->gate = fault->outweighed ? VERDICT_PASS : fault->gate;
+    }
+}
+
+/* Appends a warning if cluster `b` tolerates fewer simultaneous failures than `a`. Each standard
+ * fault hits only one node or zone, so no comparison would show that. */
+static void add_fault_tolerance_warning(const struct cluster_spec *a, const struct cluster_spec *b,
+                                        struct text *text)
+{
+    const struct {
+        const char *name;
+        uint64_t before, after;
+        bool needs_majority;
+    } counts[] = {{a->brokers ? "controllers" : "voters", a->nodes, b->nodes, true},
+                  {"replicas", a->replicas, b->replicas, false},
+                  {"offsets replicas", a->offsets_replicas, b->offsets_replicas, false},
+                  {"zones", a->zones.count, b->zones.count, true}};
+    for (size_t i = 0; i < countof(counts) && !text->count; i++) {
+        uint64_t before = counts[i].before, after = counts[i].after;
+        if (counts[i].needs_majority ? (after + 1) / 2 < (before + 1) / 2 : after < before)
+            text_add(text,
+                     "B tolerates fewer simultaneous failures, because its %s fall from %" PRIu64
+                     " to %" PRIu64 ". No standard fault tests that.",
+                     counts[i].name, before, after);
+    }
+}
+
+static void find_untested_changes(struct fault_comparison *all)
+{
+    struct untested_search search = {0};
+    if (all->gate >= VERDICT_UNDECIDED) {
+        for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
+            if (fault->report.runs)
+                untested_search_add(&search, fault->report.runs);
+        add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
+    }
+    all->unexercised = untested_search_end(&search);
+    add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1], SHAPE_RISKS_ONLY);
+}
+
+/* Returns the rating that a fault contributes to the whole. */
+static enum rating counted_rating(const struct compared_fault *fault)
+{
+    return fault->outweighed ? RATING_SAME : fault->rating;
+}
+
+static bool has_more_serious_result(const struct compared_fault *one,
+                                    const struct compared_fault *other)
+{
+    if (one->gate != other->gate)
+        return one->gate < other->gate;
+    if (counted_rating(one) != counted_rating(other))
+        return rating_rank(counted_rating(one)) < rating_rank(counted_rating(other));
+    return one->a && other->a && one->a->verdict != one->b->verdict &&
+           other->a->verdict == other->b->verdict;
+}
+
+/* Sets the overall rating and gate verdict from those of all faults and their objectives, and picks
+ * the fault to report first. Untested settings, lower fault tolerance or incomplete runs turn a
+ * pass into undecided. */
+static void combine_verdicts(struct fault_comparison *all)
+{
+    for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        fault->gate = objectives_verdict(&fault->b->outcome.objectives, fault->gate);
+        all->rating = rating_worst(all->rating, counted_rating(fault));
+        if (!all->leading || has_more_serious_result(fault, all->leading))
+            all->leading = fault;
+    }
+    must(all->leading != NULL);
+    all->gate = all->leading->gate;
+    find_untested_changes(all);
+    all->crashed = standard_faults_crashed(all->b);
+    all->complete = !interrupt_signal() && !all->crashed;
+    if (all->unexercised.count || all->lost_reserve.count || !all->complete) {
+        all->rating = rating_worst(all->rating, RATING_UNSURE);
+        all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
+    }
+    if (!all->complete || (all->leading->gate == VERDICT_PASS &&
+                           (all->gate != VERDICT_PASS || all->rating == RATING_SAME)))
+        all->leading = NULL;
+}
+
+void fault_comparison_run(struct fault_comparison *all)
+{
+    bool is_worse = false;
+    if (all->request.runs)
+        objectives_warn_of_too_few_runs(&all->b->rows->scenario, all->request.runs);
+    for (struct compared_fault *fault = all->faults; fault < all->end && !interrupt_signal();
+         fault++) {
+        if (fault->a) {
+            run_both(all, fault, !is_worse);
+            rate_runs(fault);
+            is_worse |= fault->gate < VERDICT_UNDECIDED;
+        } else if (is_tested(fault->b)) {
+            fault->b->outcome =
+                run_fault_scenario(&fault->b->scenario, seeds_for_row(all->b, fault->b));
+        }
+    }
+    standard_faults_judge(all->b);
+    if (all->a != all->b)
+        standard_faults_judge(all->a);
+    for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
+        if (fault->report.runs) {
+            fault->report.variants[1].objectives = fault->b->outcome.objectives;
+            rate_verdicts(fault);
+        }
+    rank_harms_above_times(all);
+    combine_verdicts(all);
+}
+
+void fault_comparison_close(struct fault_comparison *all)
+{
+    for (size_t i = 0; i < countof(all->faults); i++)
+        close_compared_scenarios(&all->faults[i].report);
+    for (int side = 0; side < 2; side++)
+        standard_faults_close(&all->tests[side]);
+    text_close(&all->edits);
+    differences_close(&all->unexercised);
+    text_close(&all->lost_reserve);
+}
