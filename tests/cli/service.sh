@@ -92,7 +92,7 @@ check_harms "  a few are not" "" loop --set 'chaos[0].every=120s'
 check_strict_run "  a bound on the longest does not allow them" 1 loop --set 'expect={"partition.longest_outage_ms": "<= 15s"}'
 
 write_etcd_scenario lossy 60s '{"propose": {"every": "100ms", "ask": "any"}, "timeout": "1s"}' \
-    '"timeline": [{"at": "10s", "do": "crash", "node": "follower"}]'
+    '"timeline": [{"at": "10s", "do": "drop", "kinds": ["propose"], "probability": 0.5}]'
 check_harms "a third of the requests failing is a harm" requests-failed lossy
 holds "  with their share" metric_satisfies client.failed_share '. > 0.25 and . < 0.35'
 check_strict_run "  a bound on that share allows it" 0 lossy --set 'expect={"client.failed_share": "<= 40%"}'
