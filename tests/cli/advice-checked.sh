@@ -24,7 +24,7 @@ claim "many short client outages under one leader are traced to the network" \
     '.harms[0].name == "client-outage" and .necessary != [] and (fixes[0].does | startswith("Fix the network"))'
 explain_json etcd-3.6 '"nodes": 3' '{"at": "8s", "do": "crash", "node": "leader"}' --set "$any_server"
 claim "no timeout is advised for a client that keeps asking a dead server" \
-    '.harms[0].name == "client-outage" and (fixes | all(.does | contains("timeout") | not))'
+    '.harms == [] and (fixes | all(.does | contains("timeout") | not))'
 
 explain_json paper '"nodes": 5, "overrides": {"n4": {"election_timeout": ["90ms", "95ms"]}}' \
     '{"at": "1ms", "do": "set-timeout", "node": "n2", "to": "250ms"}, {"at": "3s", "do": "crash", "node": "n4"}' \

@@ -59,7 +59,7 @@ for action in pause isolate disk-stall; do
     done
 done
 expect "they meet an objective on waits" 0 "$program" run "$folder/case.json" --strict --objective 'client.wait_ms<=1s'
-expect "they miss an objective on requests" 1 "$program" run "$folder/case.json" --objective 'request.latency_ms.p99<=1s'
+expect "they miss an objective on requests" 1 "$program" sweep "$folder/case.json" --runs 20 --objective 'request.latency_ms.p99<=1s'
 check "a client of only that node waits, without a harm" '.wait > 59000 and .harms == []' \
     etcd-3.6 "$grpc"', "endpoints": "n1"' "$(fault isolate n1)"
 check "the same holds if the node never returns" '.wait > 79000 and .harms == []' \
@@ -69,6 +69,7 @@ check "a leader that no follower can forward to is a harm" '.harms == ["requests
     '{"at": "20s", "for": "60s", "do": "drop", "kinds": ["propose"], "to": "leader"}'
 check "a faulty node does not excuse the failures of the others" '.harms | index("client-outage")' etcd-3.6 "$grpc" \
     "$(fault pause n1), $(fault apply-stall all)"
+check "nor their refusals" '.harms == ["requests-failed"]' logcabin "$rotates" '{"at": "15s", "do": "crash", "node": "follower"}'
 
 # ---- mistakes ----
 refused "retries need a delay" 'requires "retry_after"' run "$folder/case.json" --set 'clients[0].retries=2'

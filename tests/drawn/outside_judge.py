@@ -29,7 +29,7 @@ SESSION = {"kraft-3.9": 9.0, "kraft-4.0": 10.125, "kraft-4.3": 10.125}  # Kafka 
 SYMPTOMS = {"client-outage": {"wait", "many waits"}, "clients-unserved": {"wait"},
             "requests-failed": {"failures"}, "backlog": {"backlog"}}
 LONG_HARMS = {"no-leader", "partitions-down", "clients-unserved", "long-outage", "client-outage"}
-CLIENT_RECORD = re.compile(r'^.*?"record":"(?:called|answered|produced|acked|produce_given_up|consumed)".*', re.MULTILINE)
+CLIENT_RECORD = re.compile(r'^.*?"record":"(?:action_begin|called|answered|produced|acked|produce_given_up|consumed)".*', re.MULTILINE)
 
 Json = dict[str, Any]
 
@@ -119,9 +119,13 @@ class RequestHistory:
     replies: list[tuple[float, float, bool]] = field(default_factory=list)  # Each is (time, latency, success).
     waits: list[tuple[float, float]] = field(default_factory=list)  # Each is (start, end).
     since: float | None = None  # The current wait began at this time.
+    skips_idle: bool = False  # The pause between the last failure and a request that succeeds is left out.
+    idle: tuple[float, float] | None = None
 
     def record_request(self, now: float, number: int) -> None:
         """Marks the request as pending, and begins a wait unless one is under way."""
+        if self.skips_idle and self.since is not None and not self.pending:
+            self.idle = (self.replies[-1][0], now)
         self.pending[number] = now
         self.since = now if self.since is None else self.since
 
@@ -129,6 +133,10 @@ class RequestHistory:
         """Stores the reply and its latency. A success ends the current wait; for a partition, so does a failure that
         leaves nothing pending. A partition with pending records then begins a new wait."""
         self.replies.append((now, now - self.pending.pop(number), success))
+        if success and self.idle:
+            self.end_wait(self.idle[0])
+            self.since = self.idle[1]
+        self.idle = None
         if success or (self.is_partition and not self.pending):
             self.end_wait(now)
             self.since = now if self.is_partition and self.pending else None
@@ -161,8 +169,9 @@ def consumer_histories(scenario: Json, records: list[Json], limit: float) -> dic
     return histories
 
 
-def read_histories(scenario: Json, trace: str) -> dict[str, RequestHistory]:
-    """Reads the trace and returns the requests, replies and waits of each client and partition."""
+def read_histories(scenario: Json, trace: str, lenient: bool = False) -> dict[str, RequestHistory]:
+    """Reads the trace and returns the requests, replies and waits of each client and partition.
+    With `lenient`, leaves out what may be no harm: a Raft client's idle time, and its calls to a node that a fault has hit."""
     failover = max(election_and_failover_limits(scenario)[1], 1)
     histories: dict[str, RequestHistory] = {}
     partitions: list[list[RequestHistory]] = []  # Each entry holds a partition's history and its producer's.
@@ -175,15 +184,21 @@ def read_histories(scenario: Json, trace: str) -> dict[str, RequestHistory]:
         every = parse_seconds(sends["every"])
         limit = failover + every + min(parse_seconds(sends.get("timeout") or client["timeout"]), 30
                                        if "produce" in client else 10)
-        histories |= {f"{kind}s of client {number}": RequestHistory(limit) for kind in ("command", "read", "record")}
+        histories |= {f"{kind}s of client {number}": RequestHistory(limit, skips_idle=lenient and kind != "record")
+                      for kind in ("command", "read", "record")}
         count = scenario["topics"][number - 1]["partitions"] if "produce" in client else 0
         for _ in range(count):
             partition = histories[f"partition {len(partitions)}"] = RequestHistory(limit, True, every * count)
             partitions.append([partition, histories[f"records of client {number}"]])
     calls: dict[int, RequestHistory] = {}
+    hit: set[str] = set()
     for record in records:
         now, kind = record["at_ns"] / 1e9, record["record"]
-        if kind == "called":
+        if kind == "action_begin":
+            hit.add(record["node"])
+        elif kind == "called" and lenient and record["to"] in hit - {scenario["clients"][record["client"] - 1].get("at")}:
+            calls[record["call"]] = RequestHistory(0, pending={record["call"]: now})  # Nobody judges this history.
+        elif kind == "called":
             calls[record["call"]] = histories[f"{record['kind']}s of client {record['client']}"]
             calls[record["call"]].record_request(now, record["call"])
         elif kind == "answered":
@@ -287,9 +302,11 @@ def check_seed(program: str, folder: Path, seed: int, counts: Counter[str], prob
         return ran.stdout
 
     scenario = random_scenario(seed)
-    result, histories = json.loads(run(scenario, "json")), read_histories(scenario, run(scenario, "trace"))
+    result, trace = json.loads(run(scenario, "json")), run(scenario, "trace")
+    histories = read_histories(scenario, trace, lenient=True)
     harms = {harm["name"]: harm["text"] for harm in result["harms"]}
-    clear, borderline = find_all_symptoms(scenario, histories, CLEAR), find_all_symptoms(scenario, histories, BORDERLINE)
+    clear = find_all_symptoms(scenario, histories, CLEAR)
+    borderline = find_all_symptoms(scenario, read_histories(scenario, trace), BORDERLINE)
     kind, duration = "Kafka" if "topics" in scenario else "Raft", parse_seconds(scenario["duration"])
     counts.update([result["light"], *(harms.keys() & SYMPTOMS)] + [f"{kind} green"] * (result["light"] == "green") +
                   [f"{kind} outage"] * bool(clear) + [f"{kind} client harm"] * bool(harms.keys() & SYMPTOMS))

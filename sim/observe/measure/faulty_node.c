@@ -49,7 +49,9 @@ bool call_went_to_faulty_node(const struct cluster_state *cluster, const struct 
         ++*old_faults;
     const struct deed *fault =
         find_fault(cluster, id, timespan(from_ns, cluster->now_ns), *old_faults);
-    if (!fault)
+    /* A failover during the call explains more than a fault that had ended before it. */
+    if (!fault ||
+        (fault_end_ns(fault) <= sent_ns && health_of(cluster)->serving_since_ns > sent_ns))
         return false;
     /* Without a healthy quorum, the fault is the leader's or the whole cluster's. */
     uint64_t at_ns = max_u64(fault->began_ns, min_u64(sent_ns, fault_end_ns(fault) - 1));

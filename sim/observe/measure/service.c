@@ -620,8 +620,10 @@ static void on_call_answered(struct service *service, const struct call *call, b
     }
     on_client_failure(service, id, sent_ns);
     bool same_burst = call->sequence == client->next_failure && client->failing_credit;
-    client->next_failure = call->sequence + 1;
-    if (call_went_to_faulty_node(cluster, call, &client->old_faults))
+    bool excused = call_went_to_faulty_node(cluster, call, &client->old_faults);
+    if (same_burst || !excused)
+        client->next_failure = call->sequence + 1;
+    if (excused)
         return;
     track_failure_bursts(client, sent_ns, same_burst);
     /* A healthy node has failed under a working leader, so the choice of node was not the cause. */

@@ -132,18 +132,23 @@ def longest_producer_wait(records):
 def longest_client_wait(records):
     """Returns the longest time that a client waited for a commit, in nanoseconds.
 
-    Assumes that the scenario has one client, so every log entry except a new leader's no-op is a command from it."""
+    Assumes that the scenario has one client, so every log entry except a new leader's no-op is a command from it.
+    Also assumes that a working leader commits a command before the next is sent. The pause before that one is no wait."""
     since, longest, committed = None, None, 0
+    serving, idle, asked = None, None, 0
     empty: set = set()
     for r in records:
-        if r["record"] == "proposed" and since is None:
-            since = r["at_ns"]
+        if r["record"] == "proposed":
+            idle = None if since is None or serving is None else max(asked, serving)
+            asked = r["at_ns"]
+            since = asked if since is None else since
         elif r["record"] == "became_leader":
+            serving = None
             empty = {i for i in empty if i < r["index"]} | {r["index"]}
         elif r["record"] == "committed" and r["index"] > committed:
             if since is not None and set(range(committed + 1, r["index"] + 1)) - empty:
-                longest, since = max(longest or 0, r["at_ns"] - since), None
-            committed = r["index"]
+                longest, since = max(longest or 0, (idle or r["at_ns"]) - since, r["at_ns"] - asked), None
+            committed, serving = r["index"], serving or r["at_ns"]
     return longest
 
 

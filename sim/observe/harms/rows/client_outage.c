@@ -105,10 +105,12 @@ static void check_outage(struct search *search, const struct outage *outage)
     uint32_t kind = outage->subject == OUTAGE_OF_WRITES ? FLOW_PARTITION_GAPS : outage->who.kind;
     const struct harm_sign sign = {.subject = encode_client_or_partition(outage->who),
                                    .limit_ns = limit_for(search->view, outage)};
-    if (sign.limit_ns)
-        record_wait_if_too_long(
-            search, &search->series[outage->who.number][kind],
-            (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(outage)}, sign);
+    if (!sign.limit_ns)
+        return;
+    search->longest_ns = max_u64(search->longest_ns, outage_length_ns(outage));
+    record_wait_if_too_long(
+        search, &search->series[outage->who.number][kind],
+        (struct interval){outage->from_ns, outage->from_ns + unexcused_ns(outage)}, sign);
 }
 
 /* Checks whether each consumer group's waits for its coordinator are too long or too frequent, and
