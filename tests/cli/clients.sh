@@ -70,6 +70,8 @@ check "a leader that no follower can forward to is a harm" '.harms == ["requests
 check "a faulty node does not excuse the failures of the others" '.harms | index("client-outage")' etcd-3.6 "$grpc" \
     "$(fault pause n1), $(fault apply-stall all)"
 check "nor their refusals" '.harms == ["requests-failed"]' logcabin "$rotates" '{"at": "15s", "do": "crash", "node": "follower"}'
+check "nor frequent failovers" '.harms | index("client-outage")' etcd-3.6 "$grpc" "" \
+    --set 'chaos=[{"every": "5s", "from": "15s", "do": "pause", "node": "leader", "for": "3s"}]'
 
 # ---- mistakes ----
 refused "retries need a delay" 'requires "retry_after"' run "$folder/case.json" --set 'clients[0].retries=2'

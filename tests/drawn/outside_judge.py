@@ -171,7 +171,7 @@ def consumer_histories(scenario: Json, records: list[Json], limit: float) -> dic
 
 def read_histories(scenario: Json, trace: str, lenient: bool = False) -> dict[str, RequestHistory]:
     """Reads the trace and returns the requests, replies and waits of each client and partition.
-    With `lenient`, leaves out what may be no harm: a Raft client's idle time, and its calls to a node that a fault has hit."""
+    With `lenient`, leaves out what may be no harm: a Raft client's idle time, and its failed calls to a faulty node."""
     failover = max(election_and_failover_limits(scenario)[1], 1)
     histories: dict[str, RequestHistory] = {}
     partitions: list[list[RequestHistory]] = []  # Each entry holds a partition's history and its producer's.
@@ -192,11 +192,16 @@ def read_histories(scenario: Json, trace: str, lenient: bool = False) -> dict[st
             partitions.append([partition, histories[f"records of client {number}"]])
     calls: dict[int, RequestHistory] = {}
     hit: set[str] = set()
+    faults = scenario["timeline"] + scenario.get("chaos", [])
+    excusable = {each["call"] for each in records if lenient and each["record"] == "called"}
+    excusable -= {each["call"] for each in records if each.get("outcome") == "ok"}
     for record in records:
         now, kind = record["at_ns"] / 1e9, record["record"]
         if kind == "action_begin":
-            hit.add(record["node"])
-        elif kind == "called" and lenient and record["to"] in hit - {scenario["clients"][record["client"] - 1].get("at")}:
+            # The trace does not name the nodes of a cut.
+            hit |= {f"n{i}" for i in range(1, 6)} if faults[record["item"]]["do"] == "cut" else {record["node"]}
+        elif (kind == "called" and record["call"] in excusable and
+              record["to"] in hit - {scenario["clients"][record["client"] - 1].get("at")}):
             calls[record["call"]] = RequestHistory(0, pending={record["call"]: now})  # Nobody judges this history.
         elif kind == "called":
             calls[record["call"]] = histories[f"{record['kind']}s of client {record['client']}"]

@@ -143,7 +143,7 @@ def longest_client_wait(records):
             asked = r["at_ns"]
             since = asked if since is None else since
         elif r["record"] == "became_leader":
-            serving = None
+            serving = idle = None
             empty = {i for i in empty if i < r["index"]} | {r["index"]}
         elif r["record"] == "committed" and r["index"] > committed:
             if since is not None and set(range(committed + 1, r["index"] + 1)) - empty:

@@ -79,10 +79,13 @@ static void record_wait_if_too_long(struct search *search, struct outage_series 
     keep_longest_outage(search, outage);
 }
 
+/* A wait that was mostly the cluster's counts in full, because finding the new leader is part of
+ * every failover. */
 static uint64_t unexcused_ns(const struct outage *outage)
 {
-    return outage_length_ns(outage) -
-           (outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0);
+    uint64_t length_ns = outage_length_ns(outage);
+    uint64_t excused_ns = outage->subject == OUTAGE_OF_CLIENT ? outage->wait->excused_ns : 0;
+    return excused_ns > length_ns / 2 ? length_ns - excused_ns : length_ns;
 }
 
 /* Returns the limit for an outage of a client or of a partition's writes, or 0 to ignore it. Writes
