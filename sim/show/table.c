@@ -354,7 +354,7 @@ void table_legend(const struct results_table *table, struct doc *doc)
         text_add(begin_sentence(text), "Ranges are 95 %% confidence intervals.");
     if (marks.lower_bound)
         text_add(begin_sentence(text),
-                 "\">=\" marks a lower bound, because some runs ended before they recovered.");
+                 "\">=\" marks a lower bound, because some runs did not recover by themselves.");
     if (marks.has[QUANTITY_CHURN][STATISTIC_TYPICAL])
         text_add(begin_sentence(text), "Churn is the number of %s per run%s.",
                  marks.of_partitions == table->count ? "partition leader changes" : "terms",
@@ -414,6 +414,11 @@ static void write_row(const struct results_table *table, const struct table_row 
             else
                 write_statistic_headers(quantity, statistic, csv);
     csv_write_text(csv, row ? text_of(&row->details) : "details");
+    for (size_t i = 0; i < TABLE_EXTRAS_MAX && table->extras[i]; i++)
+        if (row)
+            csv_write_number(csv, row->extras[i].known ? row->extras[i].number : (double)NAN);
+        else
+            csv_write_text(csv, table->extras[i]);
     csv_end_row(csv);
 }
 

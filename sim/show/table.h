@@ -6,7 +6,7 @@
 #include "sim/show/light.h"
 #include "sim/show/results.h"
 
-enum { TABLE_KEYS_MAX = 4 };
+enum { TABLE_KEYS_MAX = 4, TABLE_EXTRAS_MAX = 4 };
 
 /* A statistic with its interval; times are in ms. */
 struct table_statistic {
@@ -54,13 +54,15 @@ struct table_row {
     bool of_producers;  /* the waits are of producers only */
     bool of_partitions; /* failovers and churn refer to partition leaders */
     struct table_statistic figures[QUANTITIES][TABLE_STATISTICS]; /* p50, p99 or mean */
+    struct value extras[TABLE_EXTRAS_MAX];
 };
 
 struct results_table {
     const char *keys[TABLE_KEYS_MAX];   /* "scenario", or the names of the parameters */
     struct text titles[TABLE_KEYS_MAX]; /* if not empty, displayed instead of the key's name */
     uint32_t key_count;
-    const char *change_title; /* title of the `change` column, such as "baseline" */
+    const char *change_title;             /* title of the `change` column, such as "baseline" */
+    const char *extras[TABLE_EXTRAS_MAX]; /* the names of further numbers, which only CSV has */
     struct table_row *rows;
     size_t count, room;
 };

@@ -20,8 +20,8 @@ expect "three voters in place of five do not pass at any tolerance" 6 compare_et
 tells "  because a reserve is lost" "fewer simultaneous failures"
 expect "pre-vote passes although it adds a long round trip" 0 compare_etcd_settings no-pre-vote three --rtt 80ms --format json
 holds "  which is shown as its cost" assert_comparison_json "any(row['result'] == 'cost' for row in rows.values())"
-write_etcd_settings tenfold 3 'election-timeout: 10000'
-expect "  but it does not outweigh a tenfold timeout" 1 compare_etcd_settings no-pre-vote tenfold --only crash,rejoin
+write_etcd_settings doubled 3 'election-timeout: 2000'
+expect "  but it does not outweigh a doubled timeout" 1 compare_etcd_settings no-pre-vote doubled --only crash,rejoin
 expect "a change that repairs an objective passes" 0 compare_etcd_settings five-slow five --only crash,pause --objective 'client.wait_ms<=2.5s'
 tells "  for that reason" "is now met"
 expect "turning pre-vote off fails" 1 compare_etcd_settings three no-pre-vote --runs 25
@@ -42,3 +42,7 @@ expect "  but does not stop other changes" 0 compare_kafka_settings isr1 isr1 --
 tells "  though they are told" "B still fails under 1 fault"
 sed 's/3@c:9093/&,5@d:9093,6@e:9093/' usual.properties >five-controllers.properties
 expect "five controllers pass, although they split more votes" 0 compare_kafka_settings usual five-controllers --only controller-crash
+expect "min ISR 1 is not judged without the row that shows it" 6 compare_kafka_settings usual isr1 --runs 1 --skip second-failure
+write_kafka_settings lag5 3 2 3 replica.lag.time.max.ms=5000
+write_kafka_settings lag10 3 2 3 replica.lag.time.max.ms=10000
+expect "a doubled stall fails, although no leader is lost" 1 compare_kafka_settings lag5 lag10 --only follower-hung-disk

@@ -3,7 +3,7 @@
 # Runs some standard faults, and prints JSON. Arguments: preset, faults, flags.
 rows() { "$program" test --preset "$1" --only "$2" --runs 2 --format json "${@:3}"; }
 # Succeeds if a jq condition holds for a row of the last output. Arguments: fault, condition.
-row() { jq -e --arg fault "$1" ".rows[] | select(.keys.fault == \$fault) | $2" out; }
+row() { jq -en --arg fault "$1" "input.rows[] | select(.keys.fault == \$fault) | $2" out; }
 
 # ---- outages that last until the repair ----
 
@@ -25,6 +25,11 @@ for metric in client.wait_ms failover_ms failover.outage_ms; do
 done
 expect "a fault whose length is meant has a failover time" 0 \
     "$program" run hung.json --set 'timeline[0].until_repaired=false' --objective 'failover_ms<=1h'
+for objective in 'request.latency_ms<=70s' 'client.failed_share<=1%'; do
+    expect "records that only the repair saved miss $objective" 1 rows kraft hung-disk --objective "$objective"
+done
+expect "a client whose only node lost power meets no limit" 1 rows etcd zone:a --zones 3 --client one --objective 'client.wait_ms<=1h'
+expect "shorter timeouts do not make the usual stalls a failure" 0 rows consul slow-disk --raft-multiplier 1
 expect "an election that outlasts the fault is not survived" 1 rows etcd pause --election-timeout 50000 --runs 6
 
 # ---- clients and churn ----
@@ -52,6 +57,11 @@ holds "  but its data is not called kept" row power '.data_lost == null'
 write_kafka_settings isr1 3 1 3
 expect "min ISR 1 fails when a second broker does" 1 rows kraft second-failure --settings isr1.properties
 holds "  by losing data" row second-failure .data_lost
+write_kafka_settings slow-isr1 3 1 3 replica.lag.time.max.ms=45000 broker.session.timeout.ms=45000
+expect "  whatever its timeouts" 1 rows kraft second-failure --settings slow-isr1.properties
+write_kafka_settings unclean 3 2 3 unclean.leader.election.enable=true
+expect "so do unclean elections" 1 rows kraft second-failure --settings unclean.properties
+expect "a change of the consumer suits rows without one" 0 rows kraft second-failure --set 'clients[1].consume.until=100s'
 write_kafka_settings lag 3 2 3 replica.lag.time.max.ms=120000
 expect "a long replica lag fails on a follower's hung disk" 1 rows kraft follower-hung-disk --settings lag.properties
 holds "  which exercises it" jq -e '.not_judged == []' out

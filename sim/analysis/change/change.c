@@ -34,7 +34,7 @@ static void compare_all_metrics(struct change_verdict *verdict, const struct cri
         if (chosen->row && chosen->row->needs_acks)
             allowed.least_ms =
                 fmax(allowed.least_ms, criteria_sampling_error_ms(criteria, runs, sides));
-        if (criteria->ignores_times || (criteria->ignores_start_times && allowed.of_cold_start))
+        if (criteria->ignores_start_times && allowed.of_cold_start)
             allowed.least_ms = INFINITY;
         compare_sides(c, runs, chosen->metric, sides, allowed);
         changes[i] = (struct criterion_change){c->verdict, c->gain, c->loss, .named = !chosen->row};

@@ -46,7 +46,6 @@ struct criteria {
     uint32_t count;
     uint32_t primary_metrics; /* later entries of runs->metrics are only for secondary criteria */
     bool ignores_start_times; /* only the time after a fault is judged */
-    bool ignores_times;       /* only harms and rates are judged */
 };
 
 /* The causes of outages that a comparison leads with, for the Raft leader and for partitions.

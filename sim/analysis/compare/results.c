@@ -27,7 +27,7 @@ static struct text *begin_row(struct side_by_side *table, const char *what)
 static void append_time_to_list(struct result_time time, struct text *text)
 {
     const char *least = time.known && time.at_least ? ">=" : "";
-    time.at_least = false;
+    time.at_least = time.until_repaired = false;
     text_add(text, "%s%s%s", text->count ? ", " : "", least, result_time_text(time).text);
 }
 

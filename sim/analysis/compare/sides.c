@@ -204,12 +204,6 @@ static struct leading_causes leading_causes_in(const struct compare_report *repo
     return leading;
 }
 
-static bool loses_leaders(const struct side *side)
-{
-    struct leading_causes leading = leading_causes_of(side);
-    return leading.raft || leading.partitions;
-}
-
 static bool any_side_needs_seeds(const struct compare_report *report,
                                  const struct comparison_request *request)
 {
@@ -231,9 +225,6 @@ void run_compared_scenarios(struct compare_report *report, const struct comparis
     for (uint32_t i = 0; i < request->metrics.count; i++)
         criteria_add_named(&report->criteria, runs, request->metrics.items[i]);
     sweep_checks_execute(runs, request->jobs, checks);
-    /* The standard faults compare failovers. Where there is none, waits are ordinary latencies. */
-    report->criteria.ignores_times =
-        report->is_part && !loses_leaders(&runs->sides[0]) && !loses_leaders(&runs->sides[1]);
     if (!report->criteria.count)
         criteria_add_defaults(&report->criteria, runs, leading_causes_in(report));
     if (request->for_csv)

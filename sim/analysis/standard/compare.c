@@ -7,6 +7,7 @@
 #include "sim/analysis/standard/parts.h"
 #include "sim/analysis/standard/run.h"
 #include "sim/base/interrupt.h"
+#include "sim/observe/judge/stall.h"
 #include "sim/scenario/edits.h"
 
 /* ---- the two tests ---- */
@@ -158,20 +159,25 @@ static bool differs_only_in_size(const struct fault_comparison *all)
     return !all->edits.count && all->clusters[0]->combined == all->clusters[1]->combined;
 }
 
-/* Returns true if B is only slower under this fault, and by too little to have a harm under A's
- * limit. */
+static bool has_longer_timeouts(const struct scenario *one, const struct scenario *other)
+{
+    return longest_timeout_ns(one) > longest_timeout_ns(other) ||
+           shortest_election_ns(one) > shortest_election_ns(other) ||
+           one->elector_options.timeout_ns > other->elector_options.timeout_ns ||
+           one->elector_options.lag_ns > other->elector_options.lag_ns;
+}
+
+/* Returns true if B is only slower under this fault, and not because of longer timeouts. */
 static bool is_only_slower(const struct fault_comparison *all, const struct compared_fault *fault)
 {
     const struct change_verdict *change = &fault->report.variants[1].change;
-    const struct result_cause *failover = results_main_failover(&fault->b->outcome.results);
-    double limit_ms = value_ms(scenario_ordinary_failover_max_ns(&fault->a->scenario)).number;
     bool has_other_reason = change->reason && !(change->reason == REASON_COPIES &&
                                                 change->harms.acks.rating == RATING_BETTER);
     return fault->gate != VERDICT_PASS && standard_row_gate(fault->b) == VERDICT_PASS &&
            !has_other_reason && !change->undecided &&
            (fault->b->verdict == STANDARD_SURVIVED || differs_only_in_size(all) ||
             !harms_added(&change->harms)) &&
-           (!failover || failover->times.p50.at_least || failover->times.p50.ms <= limit_ms);
+           !has_longer_timeouts(&fault->b->scenario, &fault->a->scenario);
 }
 
 /* Harms and objectives rank above times, across the rows as within one comparison (change.h). So a
@@ -211,16 +217,33 @@ static void add_fault_tolerance_warning(const struct cluster_spec *a, const stru
     }
 }
 
+/* A higher min ISR that leaves a spare replica only protects data, like a further replica. */
+static void accept_higher_min_isr(struct fault_comparison *all)
+{
+    const struct cluster_spec *a = all->clusters[0], *b = all->clusters[1];
+    struct differences *found = &all->unexercised;
+    size_t kept = 0;
+    if (b->min_isr <= a->min_isr || b->min_isr >= b->replicas)
+        return;
+    for (size_t i = 0; i < found->count; i++)
+        if (ends_with(found->items[i].path, ".min_insync_replicas"))
+            difference_close(&found->items[i]);
+        else
+            found->items[kept++] = found->items[i];
+    found->count = kept;
+}
+
 static void find_untested_changes(struct fault_comparison *all)
 {
     struct untested_search search = {0};
     if (all->gate >= VERDICT_UNDECIDED) {
         for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
             if (fault->report.runs)
-                untested_search_add(&search, fault->report.runs);
+                untested_search_add(&search, &fault->b->fault, fault->report.runs);
         add_fault_tolerance_warning(all->clusters[0], all->clusters[1], &all->lost_reserve);
     }
     all->unexercised = untested_search_end(&search);
+    accept_higher_min_isr(all);
     add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1], SHAPE_RISKS_ONLY);
 }
 
@@ -248,6 +271,8 @@ static void combine_verdicts(struct fault_comparison *all)
 {
     for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         fault->gate = objectives_verdict(&fault->b->outcome.objectives, fault->gate);
+        if (standard_row_gate(fault->b) == VERDICT_SAFETY)
+            fault->gate = VERDICT_SAFETY;
         all->rating = rating_worst(all->rating, counted_rating(fault));
         if (!all->leading || has_more_serious_result(fault, all->leading))
             all->leading = fault;

@@ -19,7 +19,7 @@ static const char *result_label(const struct compared_fault *fault)
     if (fault->gate == VERDICT_UNDECIDED)
         return fault->rating == RATING_MIXED ? "mixed" : "unsure";
     if (!fault->report.runs)
-        return "not tested";
+        return fault->b->outcome.harms ? "weakness" : "not tested";
     if (fault->outweighed)
         return "cost";
     if (fault->rating != RATING_SAME)
@@ -61,7 +61,7 @@ static size_t count_faults_with_result(const struct fault_comparison *all, const
 
 static enum light overall_traffic_light(const struct fault_comparison *all)
 {
-    bool caveat = false;
+    bool caveat = standard_faults_traffic_light(all->b) != LIGHT_GREEN;
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
         caveat |= traffic_light_of_fault(fault) != LIGHT_GREEN;
     return light_of(all->gate == VERDICT_PASS, caveat);
@@ -130,11 +130,12 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
     else if (all->gate != VERDICT_PASS)
         describe_untested_changes(all, text);
     else if (count_faults_with_result(all, "cost"))
-        text_add(text, "PASSED: B has no new harm in %zu faults, but its size makes some slower.",
-                 tested);
+        text_add(text, "PASSED: B has no new harm in %s, but its size makes it slower.",
+                 short_counted(tested, "fault").text);
     else
-        text_add(text, "%s: B is not significantly worse in any of %zu faults.",
-                 clusters_are_identical(all) ? "THE SAME" : "PASSED", tested);
+        text_add(text, "%s: B is not significantly worse in %s.",
+                 clusters_are_identical(all) ? "THE SAME" : "PASSED",
+                 short_counted(tested, "fault").text);
     uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
     if (failed && all->gate == VERDICT_PASS)
         text_add(text, " B still fails under %s.", short_counted(failed, "fault").text);

@@ -115,6 +115,18 @@ static bool is_larger_cluster_much_faster(const struct fault_outcome *outcome,
            is_over_twice_as_long(own->waits.p50, other->waits.p50);
 }
 
+/* Returns true if the only harms are outages beyond their limits, and clients wait about as long on
+ * `reference`. Limits follow the timeouts, so shorter ones can turn the same stalls into a harm. */
+static bool has_usual_outages(const struct fault_outcome *outcome,
+                              const struct fault_outcome *reference)
+{
+    const uint32_t by_limit = HARM_BIT(long_outage) | HARM_BIT(client_outage) | HARM_BIT(backlog);
+    const struct result_times *own = &outcome->results.waits, *usual = &reference->results.waits;
+    return !(harms_of_cluster(outcome) & ~by_limit) && !outcome->verdicts[VERDICT_LIVENESS].runs &&
+           !waited_for_repair(outcome) && !is_over_twice_as_long(own->p50, usual->p50) &&
+           !is_over_twice_as_long(own->longest, usual->longest);
+}
+
 /* Returns how many seeds to run on a reference cluster. The rarer a harm was on the user's cluster,
  * the more seeds the reference cluster needs to show the same harm. */
 static uint64_t reference_seed_count(const struct fault_outcome *outcome)
@@ -155,7 +167,8 @@ static enum standard_verdict judge_harms(const struct standard *standard,
         return STANDARD_FAILED;
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct fault_outcome other = run_on_cluster(standard, row, &redundant);
-    bool is_weakness = is_weakness_of_system(&row->outcome, &other);
+    bool is_weakness =
+        is_weakness_of_system(&row->outcome, &other) || has_usual_outages(&row->outcome, &other);
     if (is_weakness && cluster_lacks_redundancy(standard->cluster)) {
         const struct cluster_spec larger = cluster_with_sizes_of(standard->cluster, &redundant);
         other = run_on_cluster(standard, row, &larger);

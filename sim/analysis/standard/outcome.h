@@ -41,7 +41,7 @@ static inline uint32_t harms_of_cluster(const struct fault_outcome *outcome)
 /* Returns true if a leader or a client was still missing or waiting when the fault was repaired. */
 static inline bool waited_for_repair(const struct fault_outcome *outcome)
 {
-    return outcome->recoveries.count > 0;
+    return outcome->recoveries.count > 0 || outcome->results.waits.longest.until_repaired;
 }
 
 #endif

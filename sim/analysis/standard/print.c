@@ -64,9 +64,10 @@ void standard_faults_headline(const struct standard *standard, struct text *text
              cluster->preset->name);
     add_cluster_size(cluster, text);
     if (failed)
-        text_add(text, " failed under %u of %u faults", failed, tested);
+        text_add(text, " failed under %u of %s", failed, short_counted(tested, "fault").text);
     else if (undecided || weak)
-        text_add(text, " survived %u of %u faults", tested - undecided - weak, tested);
+        text_add(text, " survived %u of %s", tested - undecided - weak,
+                 short_counted(tested, "fault").text);
     else
         text_add(text, " survived %s%s", left_out ? "" : "all ",
                  short_counted(tested, "fault").text);
@@ -119,7 +120,7 @@ static void print_reasons(const struct standard *standard, enum standard_verdict
             print_reason(row, count_same_cause(row, row + 1, end), doc);
     if (verdict == STANDARD_WEAKNESS && count_faults_with_verdict(standard, verdict))
         text_add(doc_paragraph(doc, "", LABEL_COLUMNS),
-                 "A default cluster has the same harm. To fail on it, add --strict.");
+                 "A default cluster does as badly. To fail on it, add --strict.");
 }
 
 static void print_objectives(const struct standard *standard, struct doc *doc)

@@ -38,6 +38,7 @@ static bool rerun_seed_and_describe(struct standard_row *row, enum harm_id id)
                  rest ? rest + strlen(": ") : text_of(&words));
     text_close(&words);
     bool repaired =
+        !(run->account.open & run->account.harms) &&
         outage_next_until_repaired(run->measures, OUTAGES_OF_SERVICE, &(struct outage){0});
     run_free(run);
     return repaired;
@@ -144,6 +145,9 @@ static void describe_replica_flaws(const struct cluster_spec *cluster, struct te
         text_add(begin_sentence(text),
                  "With min ISR 1%s, a leader may acknowledge records that no follower has.",
                  cluster->origins[SPEC_MIN_ISR].line ? "" : ", Kafka's default");
+    if (cJSON_IsTrue(json_member(cluster->topic, "unclean_leader_election")))
+        text_add(begin_sentence(text),
+                 "An unclean election may choose a leader that lacks records.");
     if (cluster->offsets_replicas <= cluster->min_isr &&
         cluster->origins[SPEC_OFFSETS_REPLICAS].kind != SPEC_ASSUMED)
         text_add(begin_sentence(text),

@@ -10,8 +10,6 @@
 #include "sim/scenario/settings.h"
 #include "sim/show/objectives.h"
 
-#define NO_OBJECTIVES OBJECTIVES_KEY "=null"
-
 /* ---- a scenario for each fault ---- */
 
 /* Refuses a --set of a key that would make the printed cluster description or the verdicts
@@ -52,8 +50,7 @@ static bool check_setting_allowed(const char *item, struct error *error)
 }
 
 /* Stores the command line's overrides, such as --set and --objective, in standard->changes. Skips
- * --strict and the settings file, because the generated scenarios already include both. One more
- * item follows the list, for the rows that take no objectives. */
+ * --strict and the settings file, because the generated scenarios already include both. */
 static bool collect_setting_overrides(struct standard *standard, struct error *error)
 {
     const struct settings *all = standard->request.settings;
@@ -71,7 +68,6 @@ static bool collect_setting_overrides(struct standard *standard, struct error *e
             return false;
         settings_add_flags(&(struct settings){1, &item}, &standard->change_flags);
     }
-    standard->change_items[standard->changes.count] = NO_OBJECTIVES;
     return true;
 }
 
@@ -98,13 +94,26 @@ static const char *why_outcome_is_unknown(const struct standard_row *row)
     return NULL;
 }
 
+/* Gives the row the overrides that apply to it. */
+static void choose_overrides(const struct standard *standard, struct standard_row *row)
+{
+    row->change_items = allocate(standard->changes.count + 1U, sizeof *row->change_items);
+    row->changes.items = row->change_items;
+    for (uint32_t i = 0; i < standard->changes.count; i++) {
+        const char *item = standard->changes.items[i];
+        bool is_objective = setting_is_objective(item) || starts_with(item, OBJECTIVES_KEY);
+        if (!(is_objective && row->fault.exceeds_redundancy) &&
+            !(starts_with(item, "clients[1]") && row->fault.lacks_consumer))
+            row->change_items[row->changes.count++] = item;
+    }
+}
+
 static bool open_row(const struct standard *standard, struct standard_row *row, struct error *error)
 {
     const struct cluster_fault *fault = &row->fault;
     row->cause = fault->why_not;
     if (!row->cause) {
-        row->changes = standard->changes;
-        row->changes.count += fault->exceeds_redundancy && row->changes.count;
+        choose_overrides(standard, row);
         if (!write_fault_scenario(&row->text, standard->cluster, fault, SCENARIO_TO_TEST, error) ||
             !variant_read(&row->scenario, fault->name, text_of(&row->text), &row->changes, error))
             return false;
@@ -126,7 +135,10 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
     size_t count = list_standard_faults(cluster, faults);
     must(!faults[0].why_not); /* the first row's scenario stands for the cluster */
     *standard = (struct standard){cluster, *request, allocate(count, sizeof *standard->rows),
-                                  .table = {.keys = {"fault"}, .key_count = 1}};
+                                  .table = {.keys = {"fault"},
+                                            .key_count = 1,
+                                            .extras = {"new_terms", "failed_share.max",
+                                                       "until_repaired", "recovery.max_ms"}}};
     standard->end = standard->rows + count;
     bool ok = collect_setting_overrides(standard, error);
     for (size_t i = 0; ok && i < count; i++) {
@@ -179,8 +191,10 @@ void add_explain_pipeline(const struct standard *standard, const struct standard
     text_add(text, " explain - --seed %" PRIu64, seed);
     /* Drop the objectives that `raftsim new` suggests, because they could hide the harm. */
     if (!standard->cluster->objectives)
-        text_add(text, " --set " NO_OBJECTIVES);
-    text_add(text, "%s", text_of(&standard->change_flags));
+        text_add(text, " --set " OBJECTIVES_KEY "=null");
+    for (uint32_t i = 0; i < row->changes.count; i++)
+        if (!starts_with(row->changes.items[i], SETTING_OBJECTIVE))
+            settings_add_flags(&(struct settings){1, &row->changes.items[i]}, text);
 }
 
 static void add_results_table_row(struct results_table *table, const struct standard_row *row)
@@ -190,6 +204,13 @@ static void add_results_table_row(struct results_table *table, const struct stan
     if (!line->cause) /* without a failover, convergence would only show the cold start */
         memset(line->figures[QUANTITY_CONVERGENCE], 0, sizeof line->figures[QUANTITY_CONVERGENCE]);
     line->light = light_of(row->verdict > STANDARD_UNDECIDED, row->verdict != STANDARD_SURVIVED);
+    const struct result_time failed = row->outcome.failed_shares.longest,
+                             recovery = row->outcome.recoveries.longest;
+    const struct value extras[] = {row->outcome.new_terms,
+                                   {failed.known, failed.ms},
+                                   {is_tested(row), waited_for_repair(&row->outcome)},
+                                   {recovery.known, recovery.ms}};
+    memcpy(line->extras, extras, sizeof extras);
     text_add(&line->keys[0], "%s", row->fault.name);
     text_add(&line->verdict, "%s", standard_verdict_name(row->verdict));
     text_add(&line->details, "%s", text_of(&row->reason));
@@ -228,6 +249,7 @@ void standard_faults_close(struct standard *standard)
 {
     for (struct standard_row *row = standard->rows; row != standard->end; row++) {
         scenario_close(&row->scenario);
+        free(row->change_items);
         text_close(&row->text);
         text_close(&row->reason);
         text_close(&row->command);

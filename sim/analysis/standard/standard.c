@@ -21,11 +21,16 @@ uint32_t count_tested_faults(const struct standard *standard)
            count_faults_with_verdict(standard, STANDARD_NOT_TESTED);
 }
 
+static bool is_outcome_unknown(const struct standard_row *row)
+{
+    return !is_tested(row) && !row->skipped && !row->fault.why_not;
+}
+
 enum light standard_faults_traffic_light(const struct standard *standard)
 {
     bool cautioned = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        cautioned |= objectives_find_caution(&row->outcome.objectives) ||
+        cautioned |= is_outcome_unknown(row) || objectives_find_caution(&row->outcome.objectives) ||
                      objectives_are_too_close(&row->outcome.objectives);
     return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
 }

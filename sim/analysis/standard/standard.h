@@ -19,8 +19,9 @@ enum standard_verdict {
 
 struct standard_row {
     struct cluster_fault fault;
-    struct text text;         /* the generated scenario; empty if the fault does not apply */
-    struct settings changes;  /* the overrides that apply to it */
+    struct text text;        /* the generated scenario; empty if the fault does not apply */
+    struct settings changes; /* the overrides that apply to it */
+    const char **change_items;
     struct scenario scenario; /* the text with these overrides */
     struct fault_outcome outcome;
     uint64_t work_ns;

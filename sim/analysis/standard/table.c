@@ -124,10 +124,11 @@ void fault_table_legend(const struct standard *standard, struct doc *doc)
     text_add(text, "Elections are medians of ");
     if (least < most)
         text_add(text, "%s to ", short_count(least).text);
-    text_add(
-        text,
-        "%s, and churn is the new %s per run. Wait and failed requests are those of the worst run.",
-        short_counted(most, "run").text, standard->cluster->brokers ? "leader epochs" : "terms");
+    text_add(text,
+             "%s, and churn is the new %s per run. Wait and failed (of all requests) are the worst "
+             "run's.",
+             short_counted(most, "run").text,
+             standard->cluster->brokers ? "leader epochs" : "terms");
     if (any_exceeds)
         text_add(text, " *After the repair; only lost data and the recovery are judged.");
 }

@@ -5,9 +5,12 @@
 #include "sim/analysis/standard/parts.h"
 #include "sim/base/interrupt.h"
 
-void untested_search_add(struct untested_search *search, struct runs *runs)
+void untested_search_add(struct untested_search *search, const struct cluster_fault *fault,
+                         struct runs *runs)
 {
-    if (search->done)
+    /* Beyond the redundancy, times are not judged, so a setting shows only in the harms. */
+    if (search->done || (fault->exceeds_redundancy &&
+                         fault_outcome_of(runs, 0).harms == fault_outcome_of(runs, 1).harms))
         return;
     /* Each list leaves out what earlier faults exercised, so the lists only shrink. */
     runs->exercised = &search->exercised;
@@ -39,7 +42,7 @@ static void probe_row(struct untested_search *search, const struct scenario *usu
     runs_add_side(runs, &row->scenario);
     runs->yardstick = NULL;
     runs_execute(runs, jobs, "seeds with default settings");
-    untested_search_add(search, runs);
+    untested_search_add(search, &row->fault, runs);
     runs_close(runs);
     free(runs);
 }

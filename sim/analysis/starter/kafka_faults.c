@@ -65,7 +65,7 @@ enum topic_position { ORDERS_POSITION, OFFSETS_POSITION };
 /* The first partition of a topic that the first broker leads. */
 struct led_by_b1 {
     uint32_t partition;
-    uint32_t follower; /* 0 if it has none */
+    uint16_t replicas[RAFT_NODES_MAX];
 };
 
 static struct led_by_b1 find_partition_led_by_b1(const struct cluster_spec *given,
@@ -80,14 +80,15 @@ static struct led_by_b1 find_partition_led_by_b1(const struct cluster_spec *give
         cluster.nodes[id].zone = cluster.zone_count ? 1 + (id - 1) % cluster.zone_count : 0;
     }
     struct placer placer;
-    uint16_t replicas[RAFT_NODES_MAX] = {0};
+    struct led_by_b1 found = {0};
     uint32_t placed = 0;
     placer_open(&placer, &cluster, &cluster.brokers, topic);
-    for (; replicas[0] != 1; placed++)
-        placer_next(&placer, (uint32_t)min_u64(max_u64(factor, 1), given->brokers), replicas);
+    for (; found.replicas[0] != 1; placed++)
+        placer_next(&placer, (uint32_t)min_u64(max_u64(factor, 1), given->brokers), found.replicas);
     placer_close(&placer);
     free(cluster.nodes);
-    return (struct led_by_b1){placed - 1, replicas[1]};
+    found.partition = placed - 1;
+    return found;
 }
 
 /* Returns the name of a group whose offsets are stored in this partition. */
@@ -276,7 +277,7 @@ static void begin_follower_fault(struct fault_plan *plan, const char *action)
     text_add(&plan->keys, "\n  ],\n  \"timeline\": [\n");
     plan_begin_standard_entry(plan);
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"b%u\"", action,
-             find_partition_led_by_b1(plan->given, ORDERS_POSITION).follower);
+             find_partition_led_by_b1(plan->given, ORDERS_POSITION).replicas[1]);
 }
 
 static void plan_follower_hung_disk(struct fault_plan *plan)
@@ -286,22 +287,24 @@ static void plan_follower_hung_disk(struct fault_plan *plan)
     finish_fault_plan(plan, FAULT_STOPS);
 }
 
-/* Plans the failure that min ISR guards against: the leader is left as the only replica in sync,
- * and then loses what it has not flushed. With two replicas, no follower is left to fetch. */
+/* Plans the failure that min ISR and clean elections guard against. The leader is left as the only
+ * replica in sync, and then loses power, while the first follower returns with a stale log. The
+ * followers are shut down, so that they leave the ISR whatever the timeouts are. */
 static void plan_second_failure(struct fault_plan *plan)
 {
-    text_add(&plan->description, "a follower crashes; meanwhile the leader stops serving its other "
-                                 "followers, and then loses power");
-    begin_follower_fault(plan, "crash");
+    const struct led_by_b1 orders = find_partition_led_by_b1(plan->given, ORDERS_POSITION);
+    text_add(&plan->description,
+             "a partition's followers go down in turn, and then its leader loses power");
+    begin_follower_fault(plan, "stop");
     plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    for (uint64_t i = 2; i < plan->given->replicas; i++) {
+        text_add(&plan->keys, ",\n    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"b%u\"",
+                 duration_write(plan->warm_ns + STANDARD_FAULT_NS / 3).text, orders.replicas[i]);
+        plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    }
     text_add(&plan->keys,
-             ",\n    {\"at\": \"%s\", \"do\": \"drop\", \"kinds\": \"fetch\", \"to\": " BROKER
-             ", \"optional\": true",
-             duration_write(plan->warm_ns + FAULT_LAST_NS).text);
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
-    text_add(&plan->keys,
-             ",\n    {\"at\": \"%s\", \"do\": \"crash\", \"node\": " BROKER ", \"power\": true",
-             duration_write(plan->warm_ns + STANDARD_FAULT_NS).text);
+             ",\n    {\"at\": \"%s\", \"do\": \"crash\", \"node\": \"b1\", \"power\": true",
+             duration_write(plan->warm_ns + STANDARD_FAULT_NS - FAULT_LAST_NS).text);
     plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
     plan_end_timeline(plan, 2 * STANDARD_FAULT_NS);
 }
@@ -412,7 +415,7 @@ const struct fault_definition kafka_faults[] = {
     {"one-way", "broker cut off one way", plan_one_way_cut, .why_not = skip_reason_if_single_node},
     {"hung-disk", "broker's disk hangs", plan_hung_disk, .quiet = true},
     {"follower-hung-disk", "follower's disk hangs", plan_follower_hung_disk,
-     skip_reason_if_single_replica, .quiet = true},
+     skip_reason_if_single_replica, .lacks_consumer = true, .quiet = true},
     {"controller-crash", "controller crashes", plan_controller_crash, .stops = STOPS_VOTER},
     {"controller-partition", "controller is cut off", plan_controller_isolation,
      skip_reason_if_single_node, .stops = STOPS_VOTER},
@@ -425,7 +428,7 @@ const struct fault_definition kafka_faults[] = {
     {"rolling-restart", "rolling restart", plan_rolling_restart, .stops = STOPS_VOTER,
      .quiet = true},
     {"second-failure", "a second broker fails", plan_second_failure, skip_reason_if_single_replica,
-     .exceeds_redundancy = true, .quiet = true},
+     .lacks_consumer = true, .exceeds_redundancy = true, .quiet = true},
     {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
      .exceeds_redundancy = true, .quiet = true},
     {0},

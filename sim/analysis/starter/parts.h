@@ -65,8 +65,8 @@ struct fault_definition {
      * title "zone ZONE TITLE". */
     bool per_zone;
     enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_ZONE, STOPS_ALL } stops;
-    bool exceeds_redundancy; /* as in struct cluster_fault */
-    bool quiet;              /* no failover time is to be measured, so fewer seeds suffice */
+    bool exceeds_redundancy, lacks_consumer; /* as in struct cluster_fault */
+    bool quiet; /* no failover time is to be measured, so fewer seeds suffice */
 };
 extern const struct fault_definition raft_faults[], kafka_faults[];
 extern const struct fault_definition raft_brief_crash, kafka_brief_crash;

@@ -19,8 +19,10 @@ static uint64_t count_stopped_voters(const struct cluster_spec *given,
 struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
                                                 const struct fault_definition *fault, uint64_t zone)
 {
-    struct cluster_fault row = {
-        .fault = fault, .zone = zone, .exceeds_redundancy = fault->exceeds_redundancy};
+    struct cluster_fault row = {.fault = fault,
+                                .zone = zone,
+                                .exceeds_redundancy = fault->exceeds_redundancy,
+                                .lacks_consumer = fault->lacks_consumer};
     row.seeds = fault->quiet ? QUIET_SEEDS : given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
     row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
     const char *title = fault->title ? fault->title : "";

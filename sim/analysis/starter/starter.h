@@ -117,6 +117,7 @@ struct cluster_fault {
     bool loses_quorum; /* it takes out at least half of this cluster's voters */
     /* No cluster can stay available under it. Only lost data and the recovery are judged. */
     bool exceeds_redundancy;
+    bool lacks_consumer; /* unlike Kafka's other faults, it has no second client */
 };
 
 /* Returns one standard fault as it applies to this cluster. `zone` matters only for a fault that is

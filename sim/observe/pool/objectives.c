@@ -172,6 +172,7 @@ void objectives_add_result(struct objective_tally *tally, const struct columns *
 {
     const struct scenario *scenario = tally->scenario;
     tally->runs++;
+    tally->open_states |= run->open;
     tally->lasting_harms |= run->open & run->harms;
     if (!scenario->objectives.count)
         return;

@@ -263,6 +263,17 @@ static uint32_t states_ended_by_repair(const struct run *run)
     return ended;
 }
 
+/* A client that only asks a faulty node has no harm, but its wait has not ended either. */
+static bool is_any_client_left_waiting(const struct run *run)
+{
+    for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF(CLIENT), &one);)
+        if (one.ending == ENDED_NEVER && is_client_commands_or_reads(one.who) &&
+            client_flow_at(measures_service(run->measures), one.who)->excused_ns &&
+            !client_has_stopped_sending(run->cluster, one.who))
+            return true;
+    return false;
+}
+
 void account_detect_harms(struct run *run)
 {
     struct account *account = &run->account;
@@ -272,6 +283,8 @@ void account_detect_harms(struct run *run)
         run->end == RUN_DURATION || run->end == RUN_UNTIL || run->end == RUN_NOTHING_LEFT;
     account->harms = 0;
     account->open = states_ended_by_repair(run);
+    if (run->cluster->calls && is_any_client_left_waiting(run))
+        account->open |= HARM_BIT(clients_unserved);
 #pragma GCC unroll 32
     for (enum harm_id id = 0; id < HARM_COUNT; id++) {
         bool is_state = harm_at(id)->kind == HARM_STATE;

@@ -97,6 +97,7 @@ void objectives_add_run(struct objective_tally *tally, const struct run *run)
 {
     const struct episode *outages;
     tally->runs++;
+    tally->open_states |= run->account.open;
     tally->lasting_harms |= run->account.open & run->account.harms;
     tally->leader_failed |= measures_episodes(run->measures, &outages) > 1;
     tally->partitions_failed |=
@@ -322,6 +323,27 @@ static bool is_too_close(const struct objective_answer *result, const struct obj
     return hit_rate_may_be(&all, allowed, normal_deviations(tail_at_look(TAIL_95, tally->look)));
 }
 
+/* Shares and the latencies of requests are no lower bounds in themselves, but a later repair would
+ * have taken them past any limit. */
+static void miss_if_repair_decided(struct objective_answer *result, const struct metric *metric,
+                                   const struct objective_tally *tally)
+{
+    bool decided =
+        (harms_have(tally->open_states, HARM_clients_unserved) &&
+         metric_list_contains("request.* client.slowest_ms client.failed_share command.latency_ms "
+                              "read.latency_ms produce.latency_ms",
+                              metric->name)) ||
+        (harms_have(tally->open_states, HARM_no_leader) &&
+         metric_list_contains("availability leaderless_share", metric->name));
+    if (!decided || result->beyond || !unended_means_until_repaired(tally) ||
+        is_lower_bound(result->limit) != (metric->worse == WORSE_LOWER))
+        return;
+    result->state = OBJECTIVE_MISSED;
+    result->beyond = true;
+    result->value = (struct value){0};
+    snprintf(result->value_text, sizeof result->value_text, UNTIL_REPAIRED_TEXT);
+}
+
 /* Decides whether the runs meet one limit of an objective, or why that cannot be decided. */
 static void judge_objective_limit(struct objective_answer *result,
                                   const struct objective_tally *tally,
@@ -362,6 +384,7 @@ static void judge_objective_limit(struct objective_answer *result,
     } else {
         compare_samples_with_limit(result, pool, ref.metric, statistic,
                                    unended_means_until_repaired(tally));
+        miss_if_repair_decided(result, ref.metric, tally);
         result->sample_unit = statistic ? sample_unit_of(&ref) : NULL;
     }
     uint64_t needed = objective_runs_needed(result->objective);

@@ -56,6 +56,7 @@ struct objective_tally {
     uint64_t *unfired;
     /* The Raft leader, and a partition's leader, had an outage in some run. */
     bool leader_failed, partitions_failed;
+    uint32_t open_states;   /* account.open of all runs */
     uint32_t lasting_harms; /* the harms that some run still had at its end */
 };
 
