@@ -20,9 +20,10 @@ run_fault() { write_fault_scenario "$@" && "$program" run "$folder/row.json" --s
 
 for roles in broker broker,controller; do
     write_properties $roles 3 2 3
-    for fault in crash power pause partition controller-crash slow-disk loss zone:b rolling-restart; do
+    for fault in crash power pause partition controller-crash loss zone:b rolling-restart; do
         expect "a sound cluster with roles $roles survives $fault" 0 run_fault $fault --zones 3
     done
+    expect "  a controller's slow disk delays records only on a broker" "$([ $roles = broker ] && echo 0 || echo 1)" run_fault slow-disk
     for fault in one-way hung-disk; do
         expect "  but not $fault" 1 run_fault $fault
     done

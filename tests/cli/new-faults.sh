@@ -45,7 +45,7 @@ generate_scenario --settings "$folder/etcd.yaml" --nodes 7
 holds "  unless a flag does" scenario_satisfies '.cluster.nodes == 7'
 # Prints the duration, clients and timeline of the pause scenario. Arguments: two settings files.
 pause_scenario_for() { generate_scenario --fault pause --settings "$folder/$1" --also-for "$folder/$2" && scenario_satisfies '[.duration, .clients, .timeline]'; }
-holds "--also-for gives two clusters the same fault" test "$(pause_scenario_for etcd.yaml slow.yaml)" = "$(pause_scenario_for slow.yaml slow.yaml)"
+holds "two clusters get the same fault and client" test "$(pause_scenario_for etcd.yaml slow.yaml)" = "$(pause_scenario_for slow.yaml slow.yaml)"
 
 generate_scenario --settings "$folder/etcd.yaml"
 holds "a starter does not name the file that its values were copied from" test "$(grep -c etcd.yaml "$folder/new.json")" = 0

@@ -10,11 +10,11 @@ row() { jq -en --arg fault "$1" "input.rows[] | select(.keys.fault == \$fault) |
 for metric in client.wait_ms failover_ms failover.total_ms convergence_ms outage.longest_ms; do
     expect "Nomad's hung leader meets no limit on $metric" 1 rows nomad hung-disk --objective "$metric<=1h"
 done
-holds "  and has no failover time" row hung-disk '.until_repaired and .failover.p50_until_repaired and .length_ms == 60000'
+holds "  and has no failover time" row hung-disk '.until_repaired and .failover.p50_until_repaired and .length_ms == 70000'
 expect "without an objective, it is a weakness" 0 "$program" test --preset nomad --only hung-disk,crash --runs 2
 holds "  whose cells say so" said "^leader's disk hangs .* until repaired .* until repaired"
 holds "  in 80 columns" fits
-tells "  beside the fault's length and the client" "A fault lasts 60 s" "--client-timeout"
+tells "  beside the fault's length and the client" "A fault lasts 70 s" "--client-timeout"
 "$program" new --preset nomad --nodes 3 --fault hung-disk |
     jq '.strict = false' >hung.json
 expect "one run of that row misses the limit too" 1 "$program" run hung.json --objective 'failover_ms<=1h'
@@ -25,12 +25,12 @@ for metric in client.wait_ms failover_ms failover.outage_ms; do
 done
 expect "a fault whose length is meant has a failover time" 0 \
     "$program" run hung.json --set 'timeline[0].until_repaired=false' --objective 'failover_ms<=1h'
-for objective in 'request.latency_ms<=70s' 'client.failed_share<=1%'; do
+for objective in 'request.latency_ms<=1h' 'client.failed_share<=1%'; do
     expect "records that only the repair saved miss $objective" 1 rows kraft hung-disk --objective "$objective"
 done
 expect "a client whose only node lost power meets no limit" 1 rows etcd zone:a --zones 3 --client one --objective 'client.wait_ms<=1h'
 expect "shorter timeouts do not make the usual stalls a failure" 0 rows consul slow-disk --raft-multiplier 1
-expect "an election that outlasts the fault is not survived" 1 rows etcd pause --election-timeout 50000 --runs 6
+expect "an election that outlasts the fault is not survived" 1 rows etcd pause --election-timeout 50000 --runs 12
 
 # ---- clients and churn ----
 
@@ -61,6 +61,8 @@ write_kafka_settings slow-isr1 3 1 3 replica.lag.time.max.ms=45000 broker.sessio
 expect "  whatever its timeouts" 1 rows kraft second-failure --settings slow-isr1.properties
 write_kafka_settings unclean 3 2 3 unclean.leader.election.enable=true
 expect "so do unclean elections" 1 rows kraft second-failure --settings unclean.properties
+sed 's/=broker/=broker,controller/; s/node.id=4/node.id=1/; s/insync.replicas=1/insync.replicas=2/' isr1.properties >combined.properties
+expect "min ISR 2 keeps the data, also on combined nodes of Kafka 3.9" 0 rows kraft-3.9 second-failure --settings combined.properties --runs 20
 expect "a change of the consumer suits rows without one" 0 rows kraft second-failure --set 'clients[1].consume.until=100s'
 write_kafka_settings lag 3 2 3 replica.lag.time.max.ms=120000
 expect "a long replica lag fails on a follower's hung disk" 1 rows kraft follower-hung-disk --settings lag.properties

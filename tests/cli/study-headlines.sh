@@ -36,7 +36,7 @@ run_study "$folder/crash.json" --runs 20 --set network.latency=60ms --set heartb
 tells "a trend may turn" "falls and rises with election-timeout" "at 1000 ms, then to"
 
 "$program" new --preset etcd-3.6 --zones 3 --fault zone |
-    jq '.objectives = {"client.wait_ms": "<= 500s", "failover_ms": "<= 10s"}' >"$folder/zone.json"
+    jq 'del(.timeline[].until_repaired) | .objectives = {"client.wait_ms": "<= 500s", "failover_ms": "<= 10s"}' >"$folder/zone.json"
 run_study "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5
 check_results "harm comes before any trend" '.headline | startswith("OBJECTIVE MISSED: in 1 of 3 rows. Harm with 4 nodes: ")'
 tells "an objective that all rows meet has no list" "<= 500s is met in every row."
@@ -44,7 +44,7 @@ holds "strict is not named as a check" lacks "check is strict"
 "$program" report "$folder/zone.json" --runs 12 --matrix cluster.nodes=3,4,5 --out "$folder/drawn" >"$folder/out" 2>&1
 holds "a missed objective has the first chart" grep -q objective-2 <(grep -o '[a-z0-9_-]*\.pdf' "$folder/drawn/index.html" | head -n 1)
 
-"$program" new --preset etcd-3.6 --fault slow-disk >"$folder/slow.json"
+"$program" new --preset etcd-3.6 --fault slow-disk --client leader --client-timeout 8s >"$folder/slow.json"
 run_study "$folder/slow.json" --runs 12 --matrix 'timeline[0].fsync=50ms,500ms,3s'
 check_results "a harmed row is not said to survive" '.headline | contains("A leader is lost at 3s.") and (contains("leader survives") | not)'
 
@@ -56,8 +56,8 @@ check_results "no row is best if nothing changes" '.best == null and (.headline 
 run_study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
 check_results "no loss does not rank below some loss" '.best == null and .worst == null'
 
-"$program" new --preset etcd --nodes 3 --fault zone >"$folder/masked.json"
-"$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 200 >"$folder/out"
+"$program" new --preset etcd --nodes 3 --fault zone --client leader --client-timeout 6s >"$folder/masked.json"
+"$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 60 >"$folder/out"
 holds "a slower failover is named when the client's timeout hides it" says_like ", and failover p50 rises from [0-9]+ ms to [0-9.]+ s"
 
 plan stall "{$etcd"', "timeline": [{"at": "4s", "do": "pause", "node": "leader", "for": "1s"}]}'

@@ -76,9 +76,10 @@ def printed_and_measured(scenario, run):
             if not cause["not_ended"]:
                 yield cause["cause"], cause["longest_ms"], metric_statistic(metrics, f"{scope}[{cause['cause']}].{length}", "max")
     causes = [cause for kind in kinds for cause in kind[0]["failover"]["causes"]]
-    ended = causes and not any(row["ended"] == "never" for row in run["outages"] if row["subject"] in ("leader", "partition"))
+    ended = causes and not any(row["ended"] == "never" or "until_repaired" in row
+                               for row in run["outages"] if row["subject"] in ("leader", "partition"))
     yield "failover", max(cause["longest_ms"] for cause in causes) if ended else None, metrics["failover_ms"]
-    if not any(kind[0]["convergence"]["not_converged"] for kind in kinds):
+    if metrics["fault.until_repaired_ms"] is None and not any(kind[0]["convergence"]["not_converged"] for kind in kinds):
         times = [leaders["convergence"]["longest_ms"] for leaders, _, scope, _ in kinds
                  if metric_statistic(metrics, f"{scope}.convergence_ms", "count")]
         yield "convergence", max(times, default=None), metrics["convergence_ms"]
@@ -106,7 +107,11 @@ def check_shortened_run(test_name, scenario, whole):
     run = run_raftsim("run", scenario)
     if not run or run["verdict"] == "safety" or [e["at_ms"] for e in run["episodes"]] != [e["at_ms"] for e in whole["episodes"]]:
         return
-    counts["cut off"] += (last := whole["episodes"][-1])["at_ms"] + last["total_ms"] > run["simulated_ms"]
+    last = whole["episodes"][-1]
+    converged_ms = last["at_ms"] + max(last["total_ms"], last["elected_ms"] + last["announce_ms"])
+    if any(action["at_ms"] <= converged_ms for action in whole["actions"][len(run["actions"]):]):
+        return  # No fault begins in the extra time, so only the whole run's election had this one.
+    counts["cut off"] += last["at_ms"] + last["total_ms"] > run["simulated_ms"]
     yield test_name, [f"{name}: {ms}, but {result_times(whole)[name]} in the whole run"
                       for name, ms in result_times(run).items() if not nearly_equal(ms, result_times(whole)[name])]
     yield from check_run(scenario, run)

@@ -198,7 +198,6 @@ static void plan_brief_crash(struct fault_plan *plan)
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": " BROKER ", \"for\": \"%s\"}\n  ],\n",
              duration_write(for_ns).text);
     suggest_limits_for_crash(plan);
-    plan->seeds = SEEDS_OF_BRIEF_CRASH;
     plan->end_ns = begin_ns + for_ns + at.rejoin_ns;
     /* Run longer if brokers are also controllers, because the crash may then break the controller
      * quorum. The crashed broker's session can expire only once the quorum is back, so the broker
@@ -292,21 +291,23 @@ static void plan_follower_hung_disk(struct fault_plan *plan)
  * followers are shut down, so that they leave the ISR whatever the timeouts are. */
 static void plan_second_failure(struct fault_plan *plan)
 {
+    /* The leader needs up to 60 s to flush what it acknowledged together with a follower. */
+    const uint64_t second_ns = 20 * NS_PER_S, power_ns = 85 * NS_PER_S, down_ns = 90 * NS_PER_S;
     const struct led_by_b1 orders = find_partition_led_by_b1(plan->given, ORDERS_POSITION);
     text_add(&plan->description,
              "a partition's followers go down in turn, and then its leader loses power");
     begin_follower_fault(plan, "stop");
-    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    plan_end_timeline_entry(plan, down_ns, FAULT_STOPS);
     for (uint64_t i = 2; i < plan->given->replicas; i++) {
         text_add(&plan->keys, ",\n    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"b%u\"",
-                 duration_write(plan->warm_ns + STANDARD_FAULT_NS / 3).text, orders.replicas[i]);
-        plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+                 duration_write(plan->warm_ns + second_ns).text, orders.replicas[i]);
+        plan_end_timeline_entry(plan, down_ns, FAULT_STOPS);
     }
     text_add(&plan->keys,
              ",\n    {\"at\": \"%s\", \"do\": \"crash\", \"node\": \"b1\", \"power\": true",
-             duration_write(plan->warm_ns + STANDARD_FAULT_NS - FAULT_LAST_NS).text);
+             duration_write(plan->warm_ns + power_ns).text);
     plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
-    plan_end_timeline(plan, 2 * STANDARD_FAULT_NS);
+    plan_end_timeline(plan, power_ns + STANDARD_FAULT_NS);
 }
 
 /* ---- faults of the active controller ---- */

@@ -15,9 +15,9 @@
 #define AFTER_REPAIR_NS (15 * NS_PER_S)
 #define STEP_NS (30 * NS_PER_S) /* between the steps of maintenance */
 
-/* The seeds of a scenario's sweep. A brief crash is cheap enough for the 368 samples that a 95 %
- * confidence interval for a p99 needs. */
-enum { SEEDS_OF_BRIEF_CRASH = 400, SEEDS_OF_FAULT = 100 };
+/* The seeds of a scenario's sweep. A 95 % confidence interval for the p99 of failovers needs 368.
+ */
+enum { SEEDS_WITH_FAILOVER = 400, SEEDS_WITHOUT_FAILOVER = 100 };
 
 /* The times that follow from a cluster's settings. They give the suggested objectives and the
  * schedule of a brief crash. */

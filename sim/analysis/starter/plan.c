@@ -158,7 +158,9 @@ void plan_end_full_restart(struct fault_plan *plan)
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,
                                       const struct cluster_fault *row)
 {
-    struct fault_plan plan = {given, row, timing_of_cluster(given), .seeds = SEEDS_OF_FAULT};
+    struct fault_plan plan = {given, row, timing_of_cluster(given),
+                              .seeds =
+                                  row->fault->quiet ? SEEDS_WITHOUT_FAILOVER : SEEDS_WITH_FAILOVER};
     plan.warm_ns = max_u64(WARM_UP_NS, plan.timing.elected_ns);
     if (given->changes.count)
         plan_long_run(&plan);

@@ -33,7 +33,6 @@ static void plan_brief_crash(struct fault_plan *plan)
              duration_write(for_ns).text);
     plan->limits = (struct suggested_limits){plan->timing.failover_ns, plan->timing.failover_ns};
     plan->end_ns = round_up_to_plain_time(plan->timing.elected_ns + 2 * for_ns);
-    plan->seeds = SEEDS_OF_BRIEF_CRASH;
 }
 
 const struct fault_definition raft_brief_crash = {"crash", .plan = plan_brief_crash};
@@ -185,7 +184,8 @@ static void plan_follower_hung_disk(struct fault_plan *plan)
 static void plan_rolling_restart(struct fault_plan *plan)
 {
     begin_fault_plan(plan);
-    plan_end_rolling_restart(plan, plan->given->nodes, plan->row->loses_quorum);
+    /* Leave time for five nodes, so that the scenario suits a study of the usual sizes. */
+    plan_end_rolling_restart(plan, max_u64(plan->given->nodes, 5), plan->row->loses_quorum);
     suggest_limits(plan, 1);
 }
 

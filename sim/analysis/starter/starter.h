@@ -101,8 +101,10 @@ uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 
 /* ---- the standard faults (rows.c) ---- */
 
-/* Every system gets the same faults, whatever its settings. */
-#define STANDARD_FAULT_NS (60 * NS_PER_S)
+/* Every system gets the same faults, whatever its settings. A fault outlasts two request timeouts
+ * of Kafka's clients and the deadline of Vault's, so that its end does not cut these waits short.
+ */
+#define STANDARD_FAULT_NS (70 * NS_PER_S)
 #define STANDARD_RESTART_NS (3 * NS_PER_S) /* from the signal to the next start */
 #define STANDARD_SLOW_SYNC_MS "200"
 
