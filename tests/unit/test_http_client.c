@@ -155,6 +155,23 @@ TEST(a_lingering_client_reports_replies_after_its_timeout)
     expect_peer_closed(second);
 }
 
+TEST(writes_from_before_the_latest_linger_command_end_at_their_timeout)
+{
+    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, false, true);
+    send_text(mock.commands, "write 1 1 1\nlinger on\nwrite 2 1 1\nlinger on\nwrite 3 1 1\n");
+    int connections[3];
+    for (size_t i = 0; i < countof(connections); i++)
+        connections[i] = accept_request(&mock, "<A>");
+    expect_client_line(&mock, "unknown 1\n");
+    expect_client_line(&mock, "unknown 2\n");
+    poll(NULL, 0, 100);
+    send_text(connections[2], OK);
+    expect_client_line(&mock, "ok 3\n");
+    stop_client_and_mock_server(&mock);
+    for (size_t i = 0; i < countof(connections); i++)
+        expect_peer_closed(connections[i]);
+}
+
 TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
     struct mock mock = start_client_and_mock_server(FOR_EVER_NS, true, true);

@@ -20,6 +20,15 @@ static uint32_t latest_leader(const struct live *live)
     return leader;
 }
 
+/* Returns false while the leader's server keeps writes from its log, because it is still setting
+ * itself up or is shutting down. As in the simulation, clients then wait but Raft is not stalled.
+ */
+static bool appends_writes(const struct live *live, uint32_t leader)
+{
+    return leader && !live->mirrors[leader].in_leader_setup &&
+           node_takes_clients(&live->world->nodes[leader]);
+}
+
 /* Has the client's process send a write to node `id`. Remembers the write with the latest leader's
  * term and estimated index, to infer a commit from its answer. Returns false if it could not be
  * sent. */
@@ -34,7 +43,7 @@ static bool write_to_server(struct live *live, uint32_t id, uint32_t client, uin
      * it can then prolong an apparent stall, but not begin one. */
     bool joins = view->last > view->commit && node_runs(cluster, id) &&
                  link_up(cluster, id, leader) && link_up(cluster, leader, id);
-    view->last += (id == leader || joins) && command && !live->mirrors[leader].in_leader_setup;
+    view->last += (id == leader || joins) && command && appends_writes(live, leader);
     live->writes =
         make_room(live->writes, &live->write_room, live->write_count + 1, sizeof *live->writes);
     live->writes[live->write_count++] = (struct write){.command = command,
@@ -89,17 +98,16 @@ void clients_abandon_requests_to(struct live *live, uint32_t id)
     }
 }
 
-/* Tells the clients whether to keep waiting for replies after their timeouts. With a leader they
- * keep waiting, because even a late reply proves that the leader commits. Without a leader they
- * disconnect at the timeout, because their open requests could delay the next leader. */
+/* Tells the clients whether to keep waiting for replies after their timeouts. A request sent under
+ * the current leader lingers, because even a late reply proves that this leader commits. All others
+ * end at their timeout: a new Vault leader waits for the requests that it forwarded earlier. */
 static void update_client_lingering(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
-    bool linger = live->has_leader && !server_reports_steps(live->plan.server);
-    const char *order = linger ? "linger on\n" : "linger off\n";
-    if (linger == live->clients_linger)
+    const char *order = live->effective_term ? "linger on\n" : "linger off\n";
+    if (live->effective_term == live->linger_term || server_reports_steps(live->plan.server))
         return;
-    live->clients_linger = linger;
+    live->linger_term = live->effective_term;
     for (uint32_t i = 0; i < cluster->scenario->client_count; i++)
         if (cluster->scenario->clients[i].kind == CLIENT_PROPOSES)
             lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
@@ -125,7 +133,7 @@ void clients_observe_leader(void *self, const struct cluster_state *cluster,
 {
     struct live *live = self;
     if (record->kind == RECORD_EFFECTIVE)
-        live->has_leader = record->node != RAFT_NONE;
+        live->effective_term = record->node ? live->mirrors[record->node].view.term : 0;
     else
         live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
 }

@@ -101,11 +101,11 @@ struct live {
      * are by the monotonic clock. zero_ns is 0 during the warm-up. */
     uint64_t opened_ns, zero_ns;
     uint64_t outage_ns; /* when the current outage began; 0 if a leader works or none ever has */
+    uint64_t effective_term; /* the term of the leader that runs and reaches a quorum, or 0 */
+    uint64_t linger_term;    /* the effective_term that the clients were last told about */
     struct node_process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
     struct held_syncs disks[LAB_HOSTS_MAX + 1];
-    bool has_leader;      /* a leader runs and reaches a quorum */
-    bool clients_linger;  /* clients wait for replies beyond their timeouts */
     struct write *writes; /* indexed by the write's id - 1 */
     size_t write_count, write_room;
 };

@@ -21,8 +21,8 @@
 enum { HEAD_MAX = 4096, COMMAND_MAX = 256, IDLE_MAX = 8, WAIT_MAX_MS = 1000 };
 
 #define PROBE_TIMEOUT_NS (2 * NS_PER_S)
-/* After the command "linger on", a write waits this long past its timeout for a response. Only the
- * first LINGERING_MAX connections wait this long. */
+/* A write that begins after the command "linger on" waits this long past its timeout for a
+ * response. Only the first LINGERING_MAX connections wait this long. */
 #define LINGER_NS (10 * NS_PER_S)
 enum { LINGERING_MAX = HTTP_WRITES_MAX / 4 };
 
@@ -36,6 +36,7 @@ struct connection {
     int socket;
     uint32_t node;
     uint64_t id, until_ns; /* the id and the deadline of the current write */
+    bool lingers;          /* the write may outlast its deadline */
     struct text request, head;
     char path[64];      /* the path of an operator's request; empty for a write */
     size_t sent;        /* bytes of the request sent so far */
@@ -45,7 +46,7 @@ struct connection {
 struct pool {
     const struct http_client *client;
     int input, output;
-    bool lingers;
+    bool lingers;              /* new writes linger */
     char command[COMMAND_MAX]; /* the input line read so far */
     size_t command_size;       /* COMMAND_MAX if the line is too long */
     struct connection connections[HTTP_WRITES_MAX];
@@ -181,6 +182,7 @@ static void begin_write(struct pool *pool, const struct http_write *write, uint6
         return;
     }
     connection->id = id;
+    connection->lingers = pool->lingers;
     connection->until_ns = wall_ns() + pool->client->timeout_ns;
     snprintf(connection->path, sizeof connection->path, "%s",
              write == &pool->client->write ? "" : write->path);
@@ -310,6 +312,14 @@ static bool run_post_command(struct pool *pool, char *line)
     return true;
 }
 
+/* Sets whether new writes linger. The writes in flight stop lingering in either case. */
+static void restart_lingering(struct pool *pool, bool lingers)
+{
+    pool->lingers = lingers;
+    for (size_t i = 0; i < countof(pool->connections); i++)
+        pool->connections[i].lingers = false;
+}
+
 /* Executes one command from raftsim: "write ID NODE BYTES", "linger on|off" or "post NODE PATH
  * BODY". */
 static void handle_command_line(struct pool *pool, char *line)
@@ -320,7 +330,7 @@ static void handle_command_line(struct pool *pool, char *line)
         parse_space_and_number(&at, &bytes) && !*at)
         begin_write(pool, &pool->client->write, id, node, bytes);
     else if (starts_with(line, "linger "))
-        pool->lingers = strcmp(line, "linger on") == 0;
+        restart_lingering(pool, strcmp(line, "linger on") == 0);
     else if (!run_post_command(pool, line))
         dprintf(pool->output, "ignored a line that is not \"write ID NODE BYTES\"\n");
 }
@@ -353,7 +363,7 @@ static int expire_writes(struct pool *pool)
         struct connection *connection = &pool->connections[i];
         if (connection->phase == CLOSED || connection->phase == IDLE)
             continue;
-        bool lingers = pool->lingers && connection->phase == WAITING && i < LINGERING_MAX;
+        bool lingers = connection->lingers && connection->phase == WAITING && i < LINGERING_MAX;
         uint64_t until_ns = connection->until_ns + (lingers ? LINGER_NS : 0);
         if (until_ns <= now_ns)
             abandon_request(pool, connection, "unknown");

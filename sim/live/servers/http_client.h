@@ -3,8 +3,8 @@
  * prints the outcome, such as "ok ID" (system.h lists all outcomes). Many writes can be in flight,
  * and connections are reused.
  *
- * The command "linger on" makes the client wait up to 10 s past a write's timeout for its response.
- * The command "linger off" ends that mode. */
+ * After the command "linger on", new writes wait up to 10 s past their timeout for a response.
+ * "linger off" ends that mode. Both commands give earlier writes their normal timeout back. */
 #ifndef SIM_LIVE_SERVERS_HTTP_CLIENT_H
 #define SIM_LIVE_SERVERS_HTTP_CLIENT_H
 
