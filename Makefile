@@ -86,6 +86,9 @@ servers: ## get etcd, Nomad, Vault and Kafka, into build/servers
 	@scripts/real/servers $(SERVERS)
 reality: $(BUILD)/raftsim ## real servers against the simulation: [CASES="etcd-3.6-kill"]
 	@scripts/real/reality $< $(SERVERS) $(CASES)
+real-clients: $(BUILD)/raftsim ## real client libraries under faults: [CASES="nomad/pause"]
+	@scripts/real/servers $(SERVERS) etcd-3.6 nomad writer
+	@scripts/real/clients $< --measure $(SERVERS) $(CASES)
 live-shipped: $(BUILD)/raftsim ## run all shipped scenarios on a real etcd: [ETCD=PROGRAM]
 	@scripts/real/live-shipped $< $(or $(ETCD),$(SERVERS)/etcd-3.6/etcd)
 situations: $(BUILD)/raftsim ## real servers in 20 random situations: [SEED=1]
