@@ -66,7 +66,8 @@ void clients_propose(void *self, uint32_t id, uint32_t client, uint64_t command)
         bool sent = write_to_server(live, id, client, command);
         if (!sent)
             call_answered(world, command, CALL_REFUSED);
-        else if (node->running && !live->mirrors[latest_leader(live)].in_leader_setup)
+        else if (node_takes_clients(&world->nodes[id]) &&
+                 !live->mirrors[latest_leader(live)].in_leader_setup)
             world_emit(world, (struct record){.kind = RECORD_PROPOSED,
                                               .node = id,
                                               .term = node->term,
