@@ -16,6 +16,8 @@
 #define FOR_EVER_NS (1000 * NS_PER_S)
 #define OK "HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}"
 
+enum write_style { PLAIN, BASE64, RETRIED };
+
 struct mock {
     int listener, commands; /* the mock server's socket; the client's input and output */
     pid_t client;
@@ -85,7 +87,8 @@ static void expect_peer_closed(int connection)
 
 /* Starts the client and a mock server. The server's port is always bound, but refuses connections
  * unless `listens` is true. */
-static struct mock start_client_and_mock_server(uint64_t timeout_ns, bool base64, bool listens)
+static struct mock start_client_and_mock_server(uint64_t timeout_ns, enum write_style style,
+                                                bool listens)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7f000001)};
     socklen_t size = sizeof address;
@@ -95,7 +98,8 @@ static struct mock start_client_and_mock_server(uint64_t timeout_ns, bool base64
     ck_assert(!listens || listen(listener, 16) == 0);
     ck_assert(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
     struct http_client client = {
-        .write = {"POST", "/put", NULL, "<", ">", base64, false, ntohs(address.sin_port)},
+        .write = {"POST", "/put", NULL, "<", ">", style == BASE64, false, ntohs(address.sin_port),
+                  style == RETRIED},
         .address = loopback_address,
         .timeout_ns = timeout_ns,
         .node_count = 3,
@@ -123,7 +127,7 @@ static void stop_client_and_mock_server(const struct mock *mock)
 
 TEST(writes_run_concurrently_and_are_answered_in_any_order)
 {
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     send_text(mock.commands, "write 1 1 3\nwri");
     int first = accept_request(&mock, "Content-Length: 5\r\n\r\n<AAA>");
     send_text(mock.commands, "te 2 1 0\n");
@@ -140,7 +144,7 @@ TEST(writes_run_concurrently_and_are_answered_in_any_order)
 
 TEST(a_lingering_client_reports_replies_after_its_timeout)
 {
-    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, false, true);
+    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, PLAIN, true);
     send_text(mock.commands, "linger on\nwrite 1 1 1\n");
     int first = accept_request(&mock, "<A>");
     send_text(mock.commands, "write 2 1 1\n");
@@ -157,7 +161,7 @@ TEST(a_lingering_client_reports_replies_after_its_timeout)
 
 TEST(writes_from_before_the_latest_linger_command_end_at_their_timeout)
 {
-    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, false, true);
+    struct mock mock = start_client_and_mock_server(300 * NS_PER_MS, PLAIN, true);
     send_text(mock.commands, "write 1 1 1\nlinger on\nwrite 2 1 1\nlinger on\nwrite 3 1 1\n");
     int connections[3];
     for (size_t i = 0; i < countof(connections); i++)
@@ -174,7 +178,7 @@ TEST(writes_from_before_the_latest_linger_command_end_at_their_timeout)
 
 TEST(a_connection_is_kept_for_the_next_write_to_its_node)
 {
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, true, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, BASE64, true);
     send_text(mock.commands, "write 1 1 1\n");
     int connection = accept_request(&mock, "<AA==>");
     send_text(connection, "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy");
@@ -190,6 +194,17 @@ TEST(a_connection_is_kept_for_the_next_write_to_its_node)
     expect_peer_closed(other);
 }
 
+TEST(an_error_status_is_a_refusal_if_the_library_retries_it)
+{
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, RETRIED, true);
+    send_text(mock.commands, "write 1 1 1\n");
+    int connection = accept_request(&mock, "<A>");
+    send_text(connection, "HTTP/1.1 503 Service Unavailable\r\n\r\n");
+    expect_client_line(&mock, "refused 1\n");
+    stop_client_and_mock_server(&mock);
+    expect_peer_closed(connection);
+}
+
 TEST(a_connection_that_cannot_be_reused_is_closed)
 {
     static const struct {
@@ -200,7 +215,7 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
         {OK "more than was announced", "ok 7\n"},
         {"SSH-2.0\r\n\r\n", "unknown 7\n"},
     };
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     for (size_t i = 0; i < countof(rows); i++) {
         send_text(mock.commands, "write 7 1 0\n");
         int connection = accept_request(&mock, "<A>");
@@ -213,7 +228,7 @@ TEST(a_connection_that_cannot_be_reused_is_closed)
 
 TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 {
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     send_text(mock.commands, "write 1 1 0\n");
     close(accept_request(&mock, "<A>"));
     expect_client_line(&mock, "unknown 1\n");
@@ -229,7 +244,7 @@ TEST(a_write_that_was_sent_but_not_answered_has_an_unknown_outcome)
 
 TEST(a_write_is_given_up_after_the_timeout)
 {
-    struct mock mock = start_client_and_mock_server(20 * NS_PER_MS, false, true);
+    struct mock mock = start_client_and_mock_server(20 * NS_PER_MS, PLAIN, true);
     send_text(mock.commands, "write 1 1 0\n");
     expect_client_line(&mock, "unknown 1\n");
     stop_client_and_mock_server(&mock);
@@ -237,7 +252,7 @@ TEST(a_write_is_given_up_after_the_timeout)
 
 TEST(a_large_value_arrives_whole)
 {
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     send_text(mock.commands, "write 1 1 1048576\n");
     int connection = accept(mock.listener, NULL, NULL);
     struct text head = read_until(connection, "\r\n\r\n");
@@ -255,12 +270,12 @@ TEST(a_large_value_arrives_whole)
 
 TEST(a_write_that_was_never_sent_is_refused)
 {
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, false);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, false);
     send_text(mock.commands, "write 1 1 0\n");
     expect_client_line(&mock, "refused 1\n");
     stop_client_and_mock_server(&mock);
 
-    mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     send_text(mock.commands, "write 2 4 0\nwrite 3 1 1048577\n");
     expect_client_line(&mock, "refused 2\n");
     expect_client_line(&mock, "refused 3\n");
@@ -281,7 +296,7 @@ TEST(an_invalid_input_line_is_ignored_with_a_warning)
     char endless[300] = "write 1 1 ";
     memset(endless + strlen(endless), '0', sizeof endless - strlen(endless) - 1);
     const char *lines[] = {"", "read 1 1 0", "write 1 1", "write 1 -1 0", "write 1 1 0 0", endless};
-    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, false, true);
+    struct mock mock = start_client_and_mock_server(FOR_EVER_NS, PLAIN, true);
     for (size_t i = 0; i < countof(lines); i++) {
         send_text(mock.commands, lines[i]);
         send_text(mock.commands, "\n");

@@ -237,7 +237,7 @@ static void print_denial(const struct pool *pool, const struct connection *conne
 }
 
 /* Adds `count` received bytes to the response's headers. Once the headers are complete, prints the
- * request's outcome: "ok" for status 200 or 204, otherwise "unknown". The connection is reused only
+ * request's outcome: "ok" for status 200 or 204, otherwise a failure. The connection is reused only
  * if the body's length is known. */
 static void read_response_head(const struct pool *pool, struct connection *connection, size_t count)
 {
@@ -254,7 +254,8 @@ static void read_response_head(const struct pool *pool, struct connection *conne
     const char *length = empty ? "0" : find_header(head, "Content-Length:"),
                *connection_header = find_header(head, "Connection:");
     bool keep = length && !(connection_header && !strncasecmp(connection_header, "close", 5));
-    print_outcome(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : "unknown",
+    const char *failure = pool->client->write.retries_errors ? "refused" : "unknown";
+    print_outcome(pool, empty || starts_with(head, "HTTP/1.1 200 ") ? "ok" : failure,
                   connection->id);
     if (*connection->path && !starts_with(head, "HTTP/1.1 2"))
         print_denial(pool, connection, head, end + 4);

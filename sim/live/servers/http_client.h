@@ -21,6 +21,7 @@ struct http_write {
     bool base64;                /* encode the value in base64 */
     bool numbered; /* the path ends in a number that differs between concurrent writes */
     uint16_t port;
+    bool retries_errors; /* report other statuses as "refused", so that the write may be retried */
 };
 
 struct http_client {

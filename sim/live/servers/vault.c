@@ -142,14 +142,15 @@ static bool start_client(struct deployment *deployment, uint32_t number, struct 
     if (number > deployment->scenario->client_count)
         text_add(&headers, "X-Vault-No-Request-Forwarding: true\r\n");
     /* `numbered` gives concurrent writes different keys, because Vault locks a key while writing it
-     * (sdk/physical/cache.go). */
+     * (sdk/physical/cache.go). Vault's library retries after a server error. */
     struct http_write write = {.method = "PUT",
                                .path = "/v1/cubbyhole/raftsim-",
                                .numbered = true,
                                .headers = text_of(&headers),
                                .before = "{\"value\":\"",
                                .after = "\"}",
-                               .port = VAULT_API_PORT};
+                               .port = VAULT_API_PORT,
+                               .retries_errors = true};
     bool started = http_client_start(deployment, number, &write, error);
     text_close(&headers);
     return started;
