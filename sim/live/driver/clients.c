@@ -99,16 +99,29 @@ void clients_abandon_requests_to(struct live *live, uint32_t id)
     }
 }
 
+/* Returns the term of the leader that new requests reach, or 0 if there is none. A new Vault leader
+ * forwards requests to its predecessor until it has set itself up. */
+static uint64_t term_of_new_requests(const struct live *live)
+{
+    const struct mirror *leader = &live->mirrors[live->effective];
+    if (!live->effective)
+        return 0;
+    bool sets_up = leader->committed_term != leader->view.term || leader->in_leader_setup;
+    bool forwards = sets_up && live->world->nodes[live->effective].state.host.awaits_proxied;
+    return forwards ? 0 : leader->view.term;
+}
+
 /* Tells the clients whether to keep waiting for replies after their timeouts. A request sent under
  * the current leader lingers, because even a late reply proves that this leader commits. All others
  * end at their timeout: a new Vault leader waits for the requests that it forwarded earlier. */
 static void update_client_lingering(struct live *live)
 {
     const struct cluster_state *cluster = &live->world->state;
-    const char *order = live->effective_term ? "linger on\n" : "linger off\n";
-    if (live->effective_term == live->linger_term || server_reports_steps(live->plan.server))
+    uint64_t term = server_reports_steps(live->plan.server) ? 0 : term_of_new_requests(live);
+    const char *order = term ? "linger on\n" : "linger off\n";
+    if (term == live->linger_term)
         return;
-    live->linger_term = live->effective_term;
+    live->linger_term = term;
     for (uint32_t i = 0; i < cluster->scenario->client_count; i++)
         if (cluster->scenario->clients[i].kind == CLIENT_PROPOSES)
             lab_send(live->lab, cluster->node_count + i + 1, order, strlen(order));
@@ -134,7 +147,7 @@ void clients_observe_leader(void *self, const struct cluster_state *cluster,
 {
     struct live *live = self;
     if (record->kind == RECORD_EFFECTIVE)
-        live->effective_term = record->node ? live->mirrors[record->node].view.term : 0;
+        live->effective = record->node;
     else
         live->outage_ns = record->node ? 0 : cluster->now_ns - record->value;
 }

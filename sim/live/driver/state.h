@@ -101,8 +101,9 @@ struct live {
      * are by the monotonic clock. zero_ns is 0 during the warm-up. */
     uint64_t opened_ns, zero_ns;
     uint64_t outage_ns; /* when the current outage began; 0 if a leader works or none ever has */
-    uint64_t effective_term; /* the term of the leader that runs and reaches a quorum, or 0 */
-    uint64_t linger_term;    /* the effective_term that the clients were last told about */
+    uint64_t
+        linger_term;    /* requests of this leader's term may outlast their timeouts; 0 for none */
+    uint32_t effective; /* the leader that runs and reaches a quorum, or 0 */
     struct node_process processes[LAB_HOSTS_MAX + 1];
     struct mirror mirrors[LAB_HOSTS_MAX + 1];
     struct held_syncs disks[LAB_HOSTS_MAX + 1];
