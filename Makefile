@@ -61,7 +61,7 @@ repeated := $(patsubst %,tests/cli/%.sh,advice baseline compare deployed diagnos
                 advice-brief advice-checked advice-holds brief-batches explain-brief objectives-judged \
                 fair-gates gate-reach needless-causes needless-gate study-headlines \
                 compare-preset compare-preset-verdicts standard-faults standard-faults-all \
-                report sentences shrink suite sweep tables terminal tune)
+                real-clients report sentences shrink suite sweep tables terminal tune)
 # A warning stops the checks, but not a user whose compiler is newer than ours.
 export WERROR ?= $(if $(filter check ci ci-extra release-check quick build/quick pages wasm-test asan \
                      $(stages) $(beyond) asan-cli,$(goals)),1)

@@ -107,7 +107,7 @@ static bool accepts_node(const struct check *check, uint32_t id)
            refuse_unless(check, check->builtin || (!node->first_term && !node->first_count),
                          "cluster.nodes.term", "give a server an initial term or log") &&
            refuse_unless(check, check->builtin || has_role, "cluster.voters",
-                         "run a server that does not vote") &&
+                         "run a server that does not vote, or change this system's members") &&
            server_supports_options(check, &options, NULL);
 }
 
