@@ -155,8 +155,8 @@
       "your elector proposed a command on the Raft leader")                                        \
     X(ELECTOR_CHANGE, "elector_change", 0, "leader", "partition", "", NONE,                        \
       "your elector's command changes a partition")                                                \
-    X(NO_NODE_RUNS, "no_node_runs", 0, "", "client", "command", NONE,                              \
-      "a client without a timeout found every node down or paused")
+    X(NOT_RECEIVED, "not_received", 0, "", "client", "command", NONE,                              \
+      "a client without a timeout sent a command to a node that was down or paused")
 
 enum record_kind {
 #define X(id, name, hashed, peer, index, value, detail, help) RECORD_##id,

@@ -35,7 +35,8 @@ void default_limits_add(struct default_limits *limits, const struct scenario *sc
     uint64_t limit_ns = scenario_ordinary_failover_max_ns(scenario);
     limits->least_ns = limits->most_ns ? min_u64(limits->least_ns, limit_ns) : limit_ns;
     limits->most_ns = max_u64(limits->most_ns, limit_ns);
-    limits->lacks_waits |= !results->waits.count || preset_why_waits_unknown(scenario->preset);
+    limits->lacks_waits |= !results->waits.count || results->waits.unended ||
+                           preset_why_waits_unknown(scenario->preset);
     limits->wait_ms = fmax(limits->wait_ms, results->waits.longest.ms);
     limits->failover_ms = fmax(limits->failover_ms, results_longest_failover(results).ms);
 }

@@ -72,6 +72,13 @@ check "a faulty node does not excuse the failures of the others" '.harms | index
 check "nor their refusals" '.harms == ["requests-failed"]' logcabin "$rotates" '{"at": "15s", "do": "crash", "node": "follower"}'
 check "nor frequent failovers" '.harms | index("client-outage")' etcd-3.6 "$grpc" "" \
     --set 'chaos=[{"every": "5s", "from": "15s", "do": "pause", "node": "leader", "for": "3s"}]'
+check "nor a slow leader" '.harms != []' etcd-3.6 "$grpc"', "endpoints": "n1"' \
+    "$(fault disk-slow n3 60s '"fsync": "700ms"'), $(fault disk-slow n1 60s '"fsync": "3ms"')"
+check "a client that follows the leader is harmed while it waits for the old one" '.harms != []' \
+    etcd-3.6 '"propose": {"every": "100ms"}, "timeout": "40s"' "$(fault pause leader)"
+check "so is one that does not redial a healthy node" '.harms | index("clients-unserved")' \
+    etcd-3.6 "$rotates"', "reconnect": "1h"' "$(fault crash all 1s)" --set duration=400s
+check "a command to the crashed leader begins a wait" '.wait > 800' etcd-3.6 '"propose": {"every": "10s", "from": "10ms"}' "$(fault crash leader)"
 
 # ---- mistakes ----
 refused "retries need a delay" 'requires "retry_after"' run "$folder/case.json" --set 'clients[0].retries=2'
@@ -84,3 +91,6 @@ refused "--client needs a preset" 'needs --preset' test "$folder/case.json" --cl
 # ---- the standard faults ----
 expect "the table takes the client's flags" 0 "$program" test --preset etcd --runs 1 --client leader --client-timeout 2s
 tells "and names the client" "etcd's clientv3, following the leader (--client), with a deadline of 2 s"
+expect "a deadline that no request can meet is no weakness of the system" 1 "$program" test --preset etcd --runs 1 --only crash --client-timeout 1ms
+expect "a client with one endpoint passes" 0 "$program" test --preset etcd --runs 1 --zones 3 --only zone:a --client one
+tells "  with a warning" "the client got no service"

@@ -47,7 +47,7 @@ tells "the result line names a violation" "Result: not safe"
 "$program" run scenarios/lossy-30-percent-tcp.json >"$folder/out"
 tells "a long outage comes before a short wait at the end" "expected harm: there was no working leader for 46.5 s"
 "$program" new --preset etcd-3.6 --nodes 3 --fault zone |
-    jq 'del(.objectives) | .timeline = [{at: "40s", do: "crash", node: "majority", for: "15s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
+    jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "20s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
 for command in run sweep; do
     "$program" $command "$folder/zone.json" --set seed=11 --set sweep.seeds=11..11 >"$folder/out"
     tells "$command names the limit that makes a harm expected" "limit is client.outage_ms <= 26s"

@@ -26,5 +26,5 @@ at_full_speed || exit 0
 holds "the laws of the table hold for every preset" python3 -B "$OLDPWD/tests/drawn/table_laws.py" "$program" . 1
 expect "etcd passes strictly" 0 "$program" test --preset etcd --strict
 for preset in $("$program" list presets | awk '/^  [a-z]/ { print $1 }'); do
-    expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs 2
+    expect "a default cluster of $preset passes" 0 "$program" test --preset "$preset" --runs 5
 done

@@ -68,7 +68,7 @@ build_library bug "$late"
 expect "a known failure fails the test" 3 test_random_scenarios 60 --backend "$folder/libbug.so"
 expect "  unless its rule is accepted" 0 test_random_scenarios 60 --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match
 holds "  and then it is listed" says_like "ACCEPTED match-never-back was violated in [0-9]+ runs"
-seed=$(tr -d "\\\\" <"$folder/out" | tr -s ' \n' ' ' | grep -oE 'ACCEPTED match-never-back[^-]*--schedule [0-9]+' | grep -oE '[0-9]+$')
+seed=$(tr -d "\\\\" <"$folder/out" | tr -s ' \n' ' ' | grep -oE 'ACCEPTED match-never-back(-?[^-])*--schedule [0-9]+' | grep -oE '[0-9]+$')
 in_temp_folder "$program" test --schedule "$seed" --backend "$folder/libbug.so" --accept match-never-back --accept next-above-match >/dev/null
 expect "  a run goes on past it" 0 "$program" run "$folder/swarm-$seed.json" --backend "$folder/libbug.so"
 tells "  and is not called safe" "safe except for accepted rules" "ACCEPTED match-never-back was violated at"

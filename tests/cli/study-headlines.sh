@@ -56,7 +56,7 @@ check_results "no row is best if nothing changes" '.best == null and (.headline 
 run_study "$folder/loss.json" --runs 12 --matrix 'timeline[0].probability=0%,1%'
 check_results "no loss does not rank below some loss" '.best == null and .worst == null'
 
-"$program" new --preset etcd --nodes 3 --fault zone --client leader --client-timeout 6s >"$folder/masked.json"
+"$program" new --preset etcd --nodes 3 --fault zone --client leader --client-timeout 7s >"$folder/masked.json"
 "$program" compare "$folder/masked.json" --matrix election-timeout=500,5000 --runs 60 >"$folder/out"
 holds "a slower failover is named when the client's timeout hides it" says_like ", and failover p50 rises from [0-9]+ ms to [0-9.]+ s"
 

@@ -123,10 +123,10 @@ import json
 rows = json.load(open('$folder/out'))['study']['rows']
 assert [row['keys']['scenario'][-10:] for row in rows] == ['crash.json', '-vote.json', 'crash.json'] and not rows[0]['change']"
 "$program" compare "$crash" --runs 30 --matrix election-timeout=1000,2000 --metric produce.lost >"$folder/out"
-tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.01 s and 2.51 s"
+tells "a metric without values does not hide a slower failover" "no value for --metric" "Client wait: p50 is between 1.24 s and 2.6 s"
 tells "  and does not clear the rows" "cannot tell whether 2 of 2 rows are worse than A"
 "$program" new --zones 3 --fault zone |
-    jq 'del(.objectives) | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
+    jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/sizes.json"
 "$program" compare "$folder/sizes.json" --runs 20 --matrix cluster.nodes=3,4,5 >"$folder/out"
 tells "a row with a harm does not tie with a clean one" "Best: 3 nodes"
 holds "  so no harm is blamed on the clean one" lacks -E "3 nodes or|harm occurs there too"
@@ -143,7 +143,7 @@ holds "a row that is worse is not put down to chance" lacks -E "no clear change|
 "$program" compare "$crash" --runs 2 --matrix cluster.nodes=3,5 --both 'accept=["read-never-stale"]' >"$folder/out"
 tells "accepted rules are noted" "accepted rules do not fail a run: read-never-stale"
 "$program" new --preset etcd-3.6 --fault zone |
-    jq 'del(.objectives) | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
+    jq 'del(.objectives) | .clients = [{propose: {every: "100ms"}, timeout: "8s"}] | .expect["client.outage_ms"] = "<= 26s"' >"$folder/zone.json"
 "$program" report "$folder/zone.json" --runs 60 --matrix election-timeout=1000,1500,5000 --out "$folder/zone" >/dev/null 2>"$folder/out"
 tells "a longer timeout raises the limit for the same client outage" "left clients without service"
 tells "  which does not make it the best" "Best: 1000 ms"

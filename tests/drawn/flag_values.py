@@ -69,6 +69,8 @@ class Case:
             "--elector FILE": [USER_CODE["--elector"]], "--events N": [1, 1000],
             "--fault NAME": ["crash", "partition", "loss", "slow-disk", "zone", "rolling-restart", "power", "pause",
                              "one-way", "hung-disk"],
+            "--client KIND": ["rotate", "one", "leader"], "--client-timeout TIME": ["1ms", "2s"],
+            "--only NAMES": ["crash", "pause,full-restart"], "--skip NAMES": ["*-disk"],
             "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
             "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"],
@@ -171,7 +173,7 @@ class Case:
             return ["--settings", "../shared/etcd.yaml"]
         if command in ("new", "test") and tested_flags & {"--brokers", "--replicas"}:
             return ["--preset", "kraft"]
-        if command == "test" and tested_flags & {"--preset", "--nodes", "--zones", "--rtt", "--metrics"}:
+        if command == "test" and tested_flags & {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip"}:
             return ["--preset", "etcd"]
         if command in ("new", "schema", "bench") or "--swarm" in tested_flags or (
                 command == "test" and "--schedule" in tested_flags):

@@ -410,8 +410,10 @@ class ScenarioBuilder:
             buffer = self.chance.choice([None, None, "80KiB", "2MiB"])
             given |= {"produce": self.random_workload("produce", timeout=timeout, give_up=give_up, buffer=buffer),
                       "timeout": None}
+            given |= dict.fromkeys(["endpoints", "reconnect", "retry_after", "retries", "hold"])
         else:
             given |= {kind: self.random_workload(kind) for kind in kinds}
+            given |= {"retry_after": f"{self.chance.randint(1, 500)}ms"} if self.flip_coin(0.3) else {"retry_after": None, "retries": None}
         self.reads |= "read" in kinds
         return self.random_object("client", given | ({} if "read" in kinds else {"keys": None}))
 

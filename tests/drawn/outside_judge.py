@@ -171,7 +171,7 @@ def consumer_histories(scenario: Json, records: list[Json], limit: float) -> dic
 
 def read_histories(scenario: Json, trace: str, lenient: bool = False) -> dict[str, RequestHistory]:
     """Reads the trace and returns the requests, replies and waits of each client and partition.
-    With `lenient`, leaves out what may be no harm: a Raft client's idle time, and its failed calls to a faulty node."""
+    With `lenient`, leaves out what may be no harm: a Raft client's idle time, and a rotating one's failed calls to a faulty node."""
     failover = max(election_and_failover_limits(scenario)[1], 1)
     histories: dict[str, RequestHistory] = {}
     partitions: list[list[RequestHistory]] = []  # Each entry holds a partition's history and its producer's.
@@ -193,7 +193,8 @@ def read_histories(scenario: Json, trace: str, lenient: bool = False) -> dict[st
     calls: dict[int, RequestHistory] = {}
     hit: set[str] = set()
     faults = scenario["timeline"] + scenario.get("chaos", [])
-    excusable = {each["call"] for each in records if lenient and each["record"] == "called"}
+    excusable = {each["call"] for each in records if lenient and each["record"] == "called" and
+                 scenario["clients"][each["client"] - 1]["read" if each["kind"] == "read" else "propose"].get("ask") == "any"}
     excusable -= {each["call"] for each in records if each.get("outcome") == "ok"}
     for record in records:
         now, kind = record["at_ns"] / 1e9, record["record"]

@@ -281,7 +281,7 @@ double criteria_sampling_error_ms(const struct criteria *criteria, const struct 
     uint64_t after_ns = clients_interval_ns(runs->sides[sides[1]].plan);
     if (after_ns >= before_ns || before_ns == NS_MAX)
         return 0;
-    return fmin(3 * value_ms(before_ns - after_ns).number,
+    return fmin(2 * value_ms(before_ns - after_ns).number,
                 longest_failover_ms(criteria, runs, sides[0]));
 }
 

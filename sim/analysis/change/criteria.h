@@ -70,8 +70,8 @@ struct tolerance criteria_tolerance(const struct criteria *criteria,
                                     const struct chosen_criterion *chosen, const struct runs *runs,
                                     double share);
 /* Returns how much longer client waits may be in the changed scenario just because its clients send
- * more often. A client can miss up to one request interval at each end of an outage, and one more
- * while it is idle after a refusal, so frequent requests see more of the same failover. */
+ * more often. A client can miss up to one request interval at each end of an outage, so frequent
+ * requests see more of the same failover. */
 double criteria_sampling_error_ms(const struct criteria *criteria, const struct runs *runs,
                                   const uint32_t sides[2]);
 /* Returns true if a metric can be compared between two scenarios. A metric that sums over

@@ -189,6 +189,14 @@ void standard_faults_print_findings(const struct standard *standard, struct doc 
         print_assumed_properties(standard->cluster, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
+    uint32_t stranded = 0;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        stranded += strands_client(row);
+    if (stranded)
+        text_add(begin_labelled_paragraph(doc, "Client"),
+                 "Under %s, the cluster worked, but the client got no service because it stayed "
+                 "with the faulty node.",
+                 short_counted(stranded, "fault").text);
     print_objectives(standard, doc);
 }
 

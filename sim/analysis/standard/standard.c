@@ -30,7 +30,8 @@ enum light standard_faults_traffic_light(const struct standard *standard)
 {
     bool cautioned = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        cautioned |= is_outcome_unknown(row) || objectives_find_caution(&row->outcome.objectives) ||
+        cautioned |= strands_client(row) || is_outcome_unknown(row) ||
+                     objectives_find_caution(&row->outcome.objectives) ||
                      objectives_are_too_close(&row->outcome.objectives);
     return light_of(standard_faults_gate(standard) == VERDICT_PASS, cautioned);
 }

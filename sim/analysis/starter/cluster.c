@@ -18,8 +18,6 @@ struct cluster_spec reference_cluster_for(const struct cluster_spec *given)
         .nodes = max_u64(given->nodes, 3),
         .zones = {.shortest_ns = SPEC_DEFAULT_RTT_NS, .longest_ns = SPEC_DEFAULT_RTT_NS},
         .setup.options = preset_options(given->preset),
-        .client = given->client,
-        .client_timeout_ns = given->client_timeout_ns,
         .flags = "",
     };
     if (given->zones.count)

@@ -83,8 +83,8 @@ void append_spec_origin(struct text *text, const struct spec_origin *origin);
 
 /* Returns a cluster of the same system with default settings and the default network. It has enough
  * voters, brokers and replicas to survive the loss of one node or zone. Every fault that applies to
- * `given` applies to the result too. The result keeps the client; its `objectives` and `flags` are
- * empty. */
+ * `given` applies to the result too. The result has the usual client; its `objectives` and `flags`
+ * are empty. */
 struct cluster_spec reference_cluster_for(const struct cluster_spec *given);
 /* Returns true if the cluster has fewer than three voters, brokers or replicas, or too few
  * voters to survive the loss of one of three or more zones. */

@@ -155,24 +155,14 @@ static bool proxies_in_vain(const struct world *world, const struct node *node, 
             !node->state.held && link_up(&world->state, node->lead, node->state.id));
 }
 
-static bool any_node_runs(const struct world *world)
-{
-    for (uint32_t id = 1; id <= world->state.node_count; id++)
-        if (node_runs(&world->state, id))
-            return true;
-    return false;
-}
-
 static void arrive(struct world *world, struct event *event)
 {
     struct node *node = &world->nodes[event->node];
     uint32_t number = (uint32_t)(event->number >> CLIENT_SHIFT);
     uint64_t command = event->number & ((UINT64_C(1) << CLIENT_SHIFT) - 1);
-    /* A client without a timeout finds a running node by itself, and waits if there is none. */
-    if (!node_runs(&world->state, event->node) && number && !world->state.calls &&
-        !any_node_runs(world))
+    if (!node_runs(&world->state, event->node) && number && !world->state.calls)
         world_emit(world,
-                   (struct record){.kind = RECORD_NO_NODE_RUNS, .index = number, .value = command});
+                   (struct record){.kind = RECORD_NOT_RECEIVED, .index = number, .value = command});
     if (node->starting) {
         node_keep(node, event);
         return;

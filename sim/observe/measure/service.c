@@ -690,8 +690,9 @@ void service_observe(void *state, const struct cluster_state *cluster, const str
             on_committed(service, record);
         else
             on_proposed(service, (uint32_t)record->index, record->value);
-    } else if (record->kind == RECORD_NO_NODE_RUNS) {
-        on_client_request(service, (struct flow_id){(uint32_t)record->index, FLOW_COMMANDS});
+    } else if (record->kind == RECORD_NOT_RECEIVED) {
+        if (!health_of(cluster)->serving) /* or else this client would find the leader by itself */
+            on_client_request(service, (struct flow_id){(uint32_t)record->index, FLOW_COMMANDS});
     } else if (record->kind == RECORD_CALLED) {
         if (record->index) /* client 0 is a command from the timeline */
             on_called(service, (struct flow_id){(uint32_t)record->index, record->detail},

@@ -175,7 +175,7 @@ struct service {
 
 #define SERVICE_RECORDS                                                                            \
     RECORD_PRODUCED, RECORD_ACKED, RECORD_PRODUCE_GIVEN_UP, RECORD_CALLED, RECORD_ANSWERED,        \
-        RECORD_PROPOSED, RECORD_NO_NODE_RUNS, RECORD_COMMITTED
+        RECORD_PROPOSED, RECORD_NOT_RECEIVED, RECORD_COMMITTED
 
 void service_reset_statistics(void *service, const struct cluster_state *cluster);
 void service_observe(void *service, const struct cluster_state *cluster,

@@ -128,7 +128,8 @@ enum item_effect judge_item_effect(const struct action_outcomes *all,
     enum no_effect_kind kind = no_effect_info(first->no_effect)->kind;
     bool excused =
         kind == BECAUSE_DONE ||
-        (entry->chaos && kind != BECAUSE_ALWAYS && !awaited_unused_messages(cluster, first)) ||
+        (entry->chaos && kind != BECAUSE_ALWAYS &&
+         (!awaited_unused_messages(cluster, first) || has_tested_something(all, cluster))) ||
         (action_does(entry->action, EFFECTS_CHOOSING_LEADER) && has_tested_something(all, cluster));
     return excused ? ITEM_NEEDS_NOTE : ITEM_NOT_TESTED;
 }

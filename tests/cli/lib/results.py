@@ -12,7 +12,7 @@ import sys
 
 READ = {"started", "crashed", "term", "campaign", "became_leader", "follows", "committed",
         "transferring", "action_begin", "action_end", "proposed", "applied", "partition_changed",
-        "partition_led", "partition_left", "produced", "acked", "end"}
+        "partition_led", "partition_left", "produced", "acked", "not_received", "end"}
 Election = collections.namedtuple("Election", "cause failover converged changed first_term")
 
 
@@ -136,14 +136,20 @@ def longest_client_wait(records):
     Also assumes that a working leader commits a command before the next is sent. The pause before that one is no wait."""
     since, longest, committed = None, None, 0
     serving, idle, asked = None, None, 0
+    leader, leader_down = None, True
     empty: set = set()
     for r in records:
         if r["record"] == "proposed":
             idle = None if since is None or serving is None else max(asked, serving)
             asked = r["at_ns"]
             since = asked if since is None else since
+        elif r["record"] == "not_received" and since is None and leader_down:
+            since = asked = r["at_ns"]
+        elif r["record"] == "crashed":
+            leader_down |= r["node"] == leader
         elif r["record"] == "became_leader":
             serving = idle = None
+            leader, leader_down = r["node"], False
             empty = {i for i in empty if i < r["index"]} | {r["index"]}
         elif r["record"] == "committed" and r["index"] > committed:
             if since is not None and set(range(committed + 1, r["index"] + 1)) - empty:
