@@ -1,4 +1,6 @@
 /* Draws bar charts with one bar per fault: the clients' longest wait, and each objective. */
+#include <math.h>
+
 #include "sim/analysis/compare/limit_charts.h"
 #include "sim/analysis/standard/parts.h"
 #include "sim/show/objectives.h"
@@ -94,20 +96,26 @@ static enum drawn draw_wait_chart(const struct canvas *canvas)
     struct diagram diagram =
         new_fault_diagram(standard, (struct axis){.label = "wait", .time = true});
     text_add(&diagram.title, "Longest wait of a client");
+    double widest_ms = 1;
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (has_lane(row) && !row->outcome.results.waits.unended)
+            widest_ms = fmax(widest_ms, row->outcome.results.waits.longest.ms);
     for (uint32_t i = 0; i < standard->table.count; i++) {
         const struct standard_row *row = &standard->rows[i];
         if (!has_lane(row))
             continue;
         struct result_time wait = row->outcome.results.waits.longest;
         enum light light = standard->table.rows[i].light;
-        add_bar(&diagram, standard, row,
-                (struct bar){
-                    {.known = wait.known && !wait.at_least, .number = wait.at_least ? 0 : wait.ms},
-                    result_time_text(wait).text,
-                    light,
-                    meanings[light]});
+        add_bar(
+            &diagram, standard, row,
+            (struct bar){{.known = wait.known, .number = wait.at_least ? 1.2 * widest_ms : wait.ms},
+                         result_time_text(wait).text,
+                         light,
+                         meanings[light]});
     }
-    return draw_chart(canvas, &diagram, WAITS_NAME, "Each bar is the longest wait in any run.");
+    return draw_chart(
+        canvas, &diagram, WAITS_NAME,
+        "Each bar is the longest wait in any run. One that did not end by itself is not to scale.");
 }
 
 static enum drawn draw_objective_chart(const struct canvas *canvas, uint32_t position)

@@ -4,9 +4,8 @@
 #include "sim/analysis/starter/parts.h"
 #include "sim/base/suggest.h"
 
-/* Kafka's runs cost more, and its failovers vary less. A comparison needs at least 10 seeds to call
- * a harm significant. */
-enum { RAFT_SEEDS = 40, KAFKA_SEEDS = 25, QUIET_SEEDS = 12 };
+/* A comparison needs 20 seeds for the interval of a time, and 10 to call a harm significant. */
+enum { FAILOVER_SEEDS = 25, QUIET_SEEDS = 12 };
 
 static uint64_t count_stopped_voters(const struct cluster_spec *given,
                                      const struct cluster_fault *row)
@@ -23,7 +22,7 @@ struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given
                                 .zone = zone,
                                 .exceeds_redundancy = fault->exceeds_redundancy,
                                 .lacks_consumer = fault->lacks_consumer};
-    row.seeds = fault->quiet ? QUIET_SEEDS : given->brokers ? KAFKA_SEEDS : RAFT_SEEDS;
+    row.seeds = fault->quiet ? QUIET_SEEDS : FAILOVER_SEEDS;
     row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
     const char *title = fault->title ? fault->title : "";
     if (fault->per_zone && given->zones.count) {
