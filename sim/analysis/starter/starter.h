@@ -20,6 +20,8 @@ enum spec_property {
     SPEC_MIN_ISR,
     SPEC_OFFSETS_REPLICAS,
     SPEC_ZONES,
+    SPEC_STORAGE,
+    SPEC_TOGETHER,
     SPEC_RTT,
     SPEC_DISK,
     SPEC_TIMERS,
@@ -38,6 +40,14 @@ struct spec_origin {
 
 #define SPEC_DEFAULT_RTT_NS (2 * NS_PER_MS)
 
+/* The declared topics that have the same replicas and min ISR. */
+struct spec_topic {
+    char name[64]; /* of the first of them, unescaped */
+    uint64_t count, replicas, min_isr;
+    struct spec_origin origin;
+};
+enum { SPEC_TOPICS_MAX = 12 };
+
 /* Describes the cluster for which scenarios are generated. The struct owns no memory, so it can
  * be copied. */
 struct cluster_spec {
@@ -45,6 +55,13 @@ struct cluster_spec {
     uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
     bool combined;           /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
+    struct spec_topic topics[SPEC_TOPICS_MAX];
+    uint32_t topic_count;
+    /* SPEC_STORAGE: a replaced pod starts with an empty disk. */
+    bool voters_lose_disks, brokers_lose_disks;
+    /* SPEC_TOGETHER: how many share a host, or may be evicted at once. 0 counts as 1. */
+    uint64_t voters_together, brokers_together;
+    const char *contradiction; /* a sentence on how the files contradict themselves, or NULL */
     struct zones zones;
     const char *rtt, *fsync;   /* histogram buckets from --metrics, or NULL */
     struct system_setup setup; /* the preset's options, with the user's settings */
