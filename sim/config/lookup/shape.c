@@ -151,7 +151,8 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
      * servers are no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
     if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
-        !stated_values_differ(old, new) || (grows && pair->comparison == SHAPE_RISKS_ONLY))
+        !stated_values_differ(old, new) ||
+        pair->comparison == (grows ? SHAPE_RISKS_ONLY : SHAPE_OTHER_DIFFERENCES))
         return;
     struct text *text = count_and_separate_difference(pair);
     text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
@@ -214,9 +215,10 @@ static void report_setting_difference(struct shape_pair *pair, const char *key)
 {
     const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
     const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
+    bool is_safe = (b && b->is_accepted) || keeps_or_raises_replica_count(a, b) ||
+                   raises_min_isr_safely(pair, a, b);
     if (!settings_differ(pair, a, b) ||
-        (pair->comparison == SHAPE_RISKS_ONLY &&
-         (keeps_or_raises_replica_count(a, b) || raises_min_isr_safely(pair, a, b))))
+        pair->comparison == (is_safe ? SHAPE_RISKS_ONLY : SHAPE_OTHER_DIFFERENCES))
         return;
     struct text *text = count_and_separate_difference(pair);
     text_add(text, "%s", key);
@@ -242,4 +244,13 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
         if (!find_unsimulated(a, b->unsimulated[i].key))
             report_setting_difference(&pair, b->unsimulated[i].key);
     return pair.count;
+}
+
+bool shape_accept_change(struct cluster_shape *shape, const char *name, struct error *error)
+{
+    const struct unsimulated_setting *setting = find_unsimulated(shape, name);
+    if (!setting)
+        return refuse(error, "unknown setting");
+    shape->unsimulated[setting - shape->unsimulated].is_accepted = true;
+    return true;
 }

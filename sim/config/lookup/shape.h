@@ -45,6 +45,7 @@ enum { UNSIMULATED_MAX = 64 };
 struct unsimulated_setting {
     char key[80], value[80]; /* long ones are shortened */
     uint32_t line;
+    bool is_accepted;
     uint32_t count;        /* how often the file sets the key */
     uint64_t hash;         /* the sum of the hashes of those values */
     bool is_replica_count; /* the key gives a number of replicas */
@@ -83,11 +84,15 @@ enum shape_comparison {
     /* Leaves out safe changes: a new "at least N" servers with N above both the old count and 2, a
      * higher replica count in a setting that is not simulated, and min.isr raised to 2 while no
      * such replica count is below three. */
-    SHAPE_RISKS_ONLY
+    SHAPE_RISKS_ONLY,
+    SHAPE_OTHER_DIFFERENCES /* the differences that are no risks */
 };
 /* Appends the differences between two files that the simulation does not reflect, as in
  * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text);
+/* Makes a change to the dangerous setting `name` count as an other difference. Call it on the
+ * changed shape, or on both. Fails if the name is unknown. */
+bool shape_accept_change(struct cluster_shape *shape, const char *name, struct error *error);
 
 #endif
