@@ -52,45 +52,105 @@ static void add_junit_properties(const struct standard_row *row, struct junit *j
     }
 }
 
-static void add_junit_case(const struct standard *standard, const struct standard_row *row,
-                           struct junit *junit)
+/* Completes the case with its class and file, and adds it. */
+static void add_case(const struct standard *standard, struct junit_case one, struct junit *junit)
 {
-    struct doc doc = {.columns = COLUMNS_USUAL};
+    const struct cluster_spec *cluster = standard->cluster;
     struct text class = {0};
-    const char *file = standard->cluster->file;
-    if (is_tested(row))
-        standard_faults_print_details(row, &doc);
-    char *detail = doc_take(&doc);
-    text_add(&class, "faults.%s", standard->cluster->preset->name);
-    junit_add_case(junit,
-                   &(struct junit_case){.class = text_of(&class),
-                                        .name = row->fault.name,
-                                        .file = file ? file : standard->cluster->preset->name,
-                                        .line = 1,
-                                        .work_ns = row->work_ns,
-                                        .outcome = junit_outcome_of(row),
-                                        .message = text_of(&row->reason),
-                                        .type = row->cause,
-                                        .detail = detail});
-    free(detail);
+    text_add(&class, "faults.%s", cluster->preset->name);
+    one.class = text_of(&class);
+    one.file = cluster->file ? cluster->file : cluster->preset->name;
+    one.line = 1;
+    junit_add_case(junit, &one);
     text_close(&class);
 }
 
-/* Writes the results of the standard faults as a JUnit report, with one test case per fault. */
+static void add_row(const struct standard *standard, const struct standard_row *row,
+                    struct junit_case one, struct junit *junit)
+{
+    struct doc doc = {.columns = COLUMNS_USUAL};
+    if (is_tested(row))
+        standard_faults_print_details(row, &doc);
+    char *detail = doc_take(&doc);
+    one.name = row->fault.name;
+    one.work_ns = row->work_ns;
+    one.detail = detail;
+    add_junit_properties(row, junit);
+    add_case(standard, one, junit);
+    free(detail);
+}
+
+/* Adds an undecided case for what prevents a pass outside the rows. */
+static void add_undecided_settings(const struct standard *standard, const char *reason,
+                                   struct junit *junit)
+{
+    add_case(standard,
+             (struct junit_case){.name = "settings",
+                                 .outcome = JUNIT_ERROR,
+                                 .message = reason,
+                                 .type = "undecided",
+                                 .detail = reason},
+             junit);
+}
+
+static struct junit begin_junit(const struct standard *standard, struct doc *screen)
+{
+    struct junit junit = {0};
+    for (uint32_t i = 0; i < standard->changes.count; i++)
+        junit_add_property(&junit, "set", standard->changes.items[i]);
+    char *lines = doc_take(screen);
+    text_add(&junit.output, "%s", lines);
+    free(lines);
+    return junit;
+}
+
 void standard_faults_write_junit(const struct standard *standard, struct junit_times times,
                                  FILE *out)
 {
-    struct junit junit = {0};
     struct doc screen = {.columns = COLUMNS_USUAL};
-    for (uint32_t i = 0; i < standard->changes.count; i++)
-        junit_add_property(&junit, "set", standard->changes.items[i]);
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++) {
-        add_junit_properties(row, &junit);
-        add_junit_case(standard, row, &junit);
-    }
     standard_faults_print(standard, false, &screen);
-    char *lines = doc_take(&screen);
-    text_add(&junit.output, "%s", lines);
-    free(lines);
+    struct junit junit = begin_junit(standard, &screen);
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        add_row(standard, row,
+                (struct junit_case){.outcome = junit_outcome_of(row),
+                                    .message = text_of(&row->reason),
+                                    .type = row->cause},
+                &junit);
+    if (standard->doubt.forbids_pass)
+        add_undecided_settings(standard, text_of(&standard->doubt.reason), &junit);
+    junit_write(&junit, times, out);
+}
+
+static enum junit_outcome junit_outcome_of_change(const struct compared_fault *fault)
+{
+    if (!fault->b->outcome.complete)
+        return junit_outcome_of(fault->b);
+    if (fault->gate == VERDICT_PASS)
+        return JUNIT_PASSED;
+    return fault->gate == VERDICT_UNDECIDED ? JUNIT_ERROR : JUNIT_FAILURE;
+}
+
+void fault_comparison_write_junit(const struct fault_comparison *all, struct junit_times times,
+                                  FILE *out)
+{
+    struct doc screen = {.columns = COLUMNS_USUAL};
+    struct text message = {0};
+    fault_comparison_print(all, &screen);
+    struct junit junit = begin_junit(all->b, &screen);
+    for (const struct compared_fault *fault = all->faults; fault < all->end; fault++) {
+        if (fault->gate == VERDICT_PASS)
+            text_add(&message, "%s", text_of(&fault->b->reason));
+        else
+            describe_fault_result(fault, &message);
+        add_row(all->b, fault->b,
+                (struct junit_case){.outcome = junit_outcome_of_change(fault),
+                                    .message = text_of(&message),
+                                    .type = fault_result_label(fault)},
+                &junit);
+        text_clear(&message);
+    }
+    if (all->unjudged.count)
+        add_undecided_settings(all->b, text_of(&all->unjudged), &junit);
+    text_close(&message);
     junit_write(&junit, times, out);
 }

@@ -21,16 +21,33 @@ static struct standard_row *find_tested_row(const struct standard *standard, con
 }
 
 /* Describes the settings that differ between the clusters, apart from their sizes. */
-static void describe_changed_settings(struct fault_comparison *all)
+static void describe_changed_settings(const struct cluster_spec *const clusters[2],
+                                      const struct cluster_fault *fault,
+                                      const struct settings *changes, struct text *lines)
 {
-    const struct cluster_spec before = cluster_with_settings_of(all->clusters[1], all->clusters[0]);
-    const struct standard_row *row = all->b->rows;
-    struct scenario scenario;
-    if (read_fault_scenario(&scenario, &before, &row->fault, &row->changes))
-        describe_scenario_changes(&scenario, &row->scenario, &(struct settings){0}, &all->edits);
+    const struct cluster_spec before = cluster_with_settings_of(clusters[1], clusters[0]);
+    struct scenario a = {0}, b = {0};
+    if (read_fault_scenario(&a, &before, fault, changes) &&
+        read_fault_scenario(&b, clusters[1], fault, changes))
+        describe_scenario_changes(&a, &b, &(struct settings){0}, lines);
     else
-        text_add(&all->edits, "settings that do not suit the new size\n");
-    scenario_close(&scenario);
+        text_add(lines, "settings that do not suit the new size\n");
+    scenario_close(&a);
+    scenario_close(&b);
+}
+
+static uint64_t count_topics(const struct standard_row *row)
+{
+    return row->fault.topic ? row->fault.topic->count : 1;
+}
+
+static bool are_simulated_alike(const struct standard *a, const struct standard *b)
+{
+    bool alike = a->end - a->rows == b->end - b->rows;
+    for (ptrdiff_t i = 0; alike && i < a->end - a->rows; i++)
+        alike = a->rows[i].scenario.digest == b->rows[i].scenario.digest &&
+                count_topics(&a->rows[i]) == count_topics(&b->rows[i]);
+    return alike;
 }
 
 bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
@@ -40,13 +57,13 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
         if (!standard_faults_open(&all->tests[side], all->clusters[side], &all->request, error))
             return false;
     all->b = &all->tests[1];
-    all->a =
-        all->tests->rows->scenario.digest == all->b->rows->scenario.digest ? all->b : all->tests;
+    all->a = are_simulated_alike(all->tests, all->b) ? all->b : all->tests;
     for (struct standard_row *row = all->b->rows; row < all->b->end; row++)
         *all->end++ = (struct compared_fault){
             is_tested(row) ? find_tested_row(all->a, row->fault.name) : NULL, row,
             .gate = VERDICT_PASS};
-    describe_changed_settings(all);
+    describe_changed_settings(all->clusters, &all->b->rows->fault, &all->b->rows->changes,
+                              &all->edits);
     return standard_faults_check_selection(all->b, error);
 }
 
@@ -154,6 +171,47 @@ static void rate_verdicts(struct compared_fault *fault)
     }
 }
 
+/* How many topics do and do not survive a variant of a fault. Other variants count as one. */
+struct exposure {
+    uint64_t sound, exposed;
+};
+
+static bool is_exposed(const struct standard_row *row)
+{
+    return row->verdict == STANDARD_FAILED || row->fault.why_not;
+}
+
+static struct exposure exposure_to(const struct standard *standard,
+                                   const struct cluster_fault *fault)
+{
+    struct exposure found = {0};
+    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
+        if (row->fault.fault == fault->fault)
+            *(is_exposed(row) ? &found.exposed : &found.sound) += count_topics(row);
+    return found;
+}
+
+/* A deployment brings its own rows, so B can fail one that A lacks, or with more topics. That is
+ * worse, unless A failed the ordinary fault anyway, as a single broker does with any topic. */
+static void rate_variant(const struct fault_comparison *all, struct compared_fault *fault)
+{
+    const struct cluster_fault *variant = &fault->b->fault;
+    const struct exposure before = exposure_to(all->a, variant),
+                          after = exposure_to(all->b, variant);
+    const struct standard_row *ordinary = all->a->rows;
+    while (strcmp(ordinary->fault.name, variant->variant_of) != 0)
+        ordinary++;
+    if (fault->a && count_topics(fault->b) <= count_topics(fault->a))
+        return;
+    bool is_worse = fault->b->verdict == STANDARD_FAILED && after.exposed > before.exposed &&
+                    (!is_exposed(ordinary) || after.sound < before.sound);
+    if (is_worse || (!fault->a && fault->b->verdict == STANDARD_UNDECIDED)) {
+        fault->by_verdict = true;
+        fault->rating = is_worse ? RATING_WORSE : RATING_UNSURE;
+        fault->gate = is_worse ? VERDICT_EXPECTATION : VERDICT_UNDECIDED;
+    }
+}
+
 static bool differs_only_in_size(const struct fault_comparison *all)
 {
     return !all->edits.count && all->clusters[0]->combined == all->clusters[1]->combined;
@@ -245,6 +303,34 @@ static void find_untested_changes(struct fault_comparison *all)
     all->unexercised = untested_search_end(&search);
     accept_higher_min_isr(all);
     add_unsimulated_settings(&all->unexercised, all->shapes[0], all->shapes[1], SHAPE_RISKS_ONLY);
+    shape_add_differences(all->shapes[0], all->shapes[1], SHAPE_OTHER_DIFFERENCES, &all->others);
+}
+
+/* A flag applies to both sides, so it would hide a change to the same setting in the files. */
+static void describe_hidden_changes(const struct fault_comparison *all, struct text *text)
+{
+    struct text filed = {0}, name = {0};
+    describe_changed_settings(all->as_filed, &all->b->rows->fault, NULL, &filed);
+    for (const char *line = text_of(&filed); *line; line = strchr(line, '\n') + 1) {
+        text_clear(&name);
+        text_bytes(&name, line, strcspn(line, ":\n"));
+        if (!strstr(text_of(&all->edits), text_of(&name)))
+            text_add(begin_sentence(text), "A flag overrides the change to %s.", text_of(&name));
+    }
+    text_close(&filed);
+    text_close(&name);
+}
+
+static void describe_unjudged(struct fault_comparison *all)
+{
+    struct text *text = &all->unjudged;
+    if (all->unexercised.count)
+        describe_settings_no_fault_tests(&all->unexercised, text);
+    if (all->lost_reserve.count)
+        text_add(begin_sentence(text), "%s", text_of(&all->lost_reserve));
+    if (all->b->doubt.forbids_pass)
+        text_add(begin_sentence(text), "%s", text_of(&all->b->doubt.reason));
+    describe_hidden_changes(all, text);
 }
 
 /* Returns the rating that a fault contributes to the whole. */
@@ -280,9 +366,10 @@ static void combine_verdicts(struct fault_comparison *all)
     must(all->leading != NULL);
     all->gate = all->leading->gate;
     find_untested_changes(all);
+    describe_unjudged(all);
     all->crashed = standard_faults_crashed(all->b);
     all->complete = !interrupt_signal() && !all->crashed;
-    if (all->unexercised.count || all->lost_reserve.count || !all->complete) {
+    if (all->unjudged.count || !all->complete) {
         all->rating = rating_worst(all->rating, RATING_UNSURE);
         all->gate = all->gate == VERDICT_PASS ? VERDICT_UNDECIDED : all->gate;
     }
@@ -307,14 +394,20 @@ void fault_comparison_run(struct fault_comparison *all)
                 run_fault_scenario(&fault->b->scenario, seeds_for_row(all->b, fault->b));
         }
     }
+    for (struct standard_row *row = all->a->rows; row < all->a->end; row++)
+        if (row->fault.topic && is_tested(row) && !row->outcome.runs)
+            row->outcome = run_fault_scenario(&row->scenario, seeds_for_row(all->a, row));
     standard_faults_judge(all->b);
     if (all->a != all->b)
         standard_faults_judge(all->a);
-    for (struct compared_fault *fault = all->faults; fault < all->end; fault++)
+    for (struct compared_fault *fault = all->faults; fault < all->end; fault++) {
         if (fault->report.runs) {
             fault->report.variants[1].objectives = fault->b->outcome.objectives;
             rate_verdicts(fault);
         }
+        if (fault->b->fault.variant_of)
+            rate_variant(all, fault);
+    }
     rank_harms_above_times(all);
     combine_verdicts(all);
 }
@@ -328,4 +421,6 @@ void fault_comparison_close(struct fault_comparison *all)
     text_close(&all->edits);
     differences_close(&all->unexercised);
     text_close(&all->lost_reserve);
+    text_close(&all->unjudged);
+    text_close(&all->others);
 }

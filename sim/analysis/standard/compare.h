@@ -18,6 +18,8 @@ struct compared_fault {
 struct fault_comparison {
     /* The caller sets this first group of fields. */
     const struct cluster_spec *clusters[2];
+    /* The same without the flags that override the files' timers. */
+    const struct cluster_spec *as_filed[2];
     /* The cluster size and replicas that each file describes. */
     const struct cluster_shape *shapes[2];
     struct standard_request request;
@@ -30,6 +32,8 @@ struct fault_comparison {
     struct differences unexercised; /* changes that no fault tested */
     /* A warning if the new cluster tolerates fewer failures than the old one, else empty. */
     struct text lost_reserve;
+    struct text unjudged; /* sentences on all that prevents a pass outside the rows */
+    struct text others;   /* changed settings that are neither simulated nor dangerous */
     /* The fault with the most serious result, which the report names first, or NULL. */
     const struct compared_fault *leading;
     enum rating rating;
@@ -45,7 +49,16 @@ void fault_comparison_close(struct fault_comparison *all);
 
 /* ---- compare_print.c ---- */
 
-/* Prints text or Markdown. */
+const char *fault_result_label(const struct compared_fault *fault);
+enum light fault_comparison_light(const struct fault_comparison *all);
+/* These append "VERDICT: the reason", for one fault and for all. */
+void describe_fault_result(const struct compared_fault *fault, struct text *text);
+void fault_comparison_headline(const struct fault_comparison *all, struct text *text);
+/* Prints what changed, and what was assumed or not tested. */
+void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc);
+/* Prints B's table as `test` does. Below each row that differs comes A's. */
+void fault_comparison_print_table(const struct fault_comparison *all, struct doc *doc);
+/* Prints the whole report as text or Markdown. */
 void fault_comparison_print(const struct fault_comparison *all, struct doc *doc);
 /* Returns the comparison as JSON. The caller owns the result. */
 struct cJSON *fault_comparison_to_json(const struct fault_comparison *all);

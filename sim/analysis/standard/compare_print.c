@@ -1,5 +1,6 @@
 /* Prints the comparison of all standard faults as text, Markdown and JSON. */
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "sim/analysis/standard/compare.h"
@@ -10,7 +11,7 @@
 
 /* ---- one fault ---- */
 
-static const char *result_label(const struct compared_fault *fault)
+const char *fault_result_label(const struct compared_fault *fault)
 {
     if (fault->gate == VERDICT_SAFETY)
         return "unsafe";
@@ -55,11 +56,11 @@ static size_t count_faults_with_result(const struct fault_comparison *all, const
 {
     size_t count = 0;
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
-        count += strcmp(result_label(fault), result) == 0;
+        count += strcmp(fault_result_label(fault), result) == 0;
     return count;
 }
 
-static enum light overall_traffic_light(const struct fault_comparison *all)
+enum light fault_comparison_light(const struct fault_comparison *all)
 {
     bool caveat = standard_faults_traffic_light(all->b) != LIGHT_GREEN;
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
@@ -67,21 +68,13 @@ static enum light overall_traffic_light(const struct fault_comparison *all)
     return light_of(all->gate == VERDICT_PASS, caveat);
 }
 
-/* Appends "NOT JUDGED: ..." if there are changes that no standard fault tests: changed settings
- * that no run tested or that are not simulated, or a cluster that tolerates fewer simultaneous
- * failures. */
 static void describe_untested_changes(const struct fault_comparison *all, struct text *text)
 {
-    if (!all->unexercised.count && !all->lost_reserve.count)
-        return;
-    text_add(text, "NOT JUDGED: ");
-    describe_settings_no_fault_tests(&all->unexercised, text);
-    if (all->lost_reserve.count)
-        text_add(text, "%s%s", all->unexercised.count ? " " : "", text_of(&all->lost_reserve));
+    if (all->unjudged.count)
+        text_add(text, "NOT JUDGED: %s", text_of(&all->unjudged));
 }
 
-/* Appends "VERDICT: the reason". */
-static void describe_fault_result(const struct compared_fault *fault, struct text *text)
+void describe_fault_result(const struct compared_fault *fault, struct text *text)
 {
     const char *reason = text_of(&fault->b->reason);
     if (fault->gate == VERDICT_SAFETY)
@@ -110,17 +103,7 @@ static void add_fault_headline(const struct compared_fault *fault, struct text *
     text_close(&own);
 }
 
-static bool clusters_are_identical(const struct fault_comparison *all)
-{
-    struct text list = {0};
-    uint32_t differences =
-        shape_add_differences(all->shapes[0], all->shapes[1], SHAPE_ANY_DIFFERENCE, &list);
-    text_close(&list);
-    return !differences && all->a == all->b;
-}
-
-/* Appends the verdict over all faults, with which the report begins. */
-static void add_headline(const struct fault_comparison *all, struct text *text)
+void fault_comparison_headline(const struct fault_comparison *all, struct text *text)
 {
     size_t tested = (size_t)(all->end - all->faults) - count_faults_with_result(all, "not tested");
     if (!all->complete)
@@ -134,14 +117,37 @@ static void add_headline(const struct fault_comparison *all, struct text *text)
                  short_counted(tested, "fault").text);
     else
         text_add(text, "%s: B is not significantly worse in %s.",
-                 clusters_are_identical(all) ? "THE SAME" : "PASSED",
+                 all->a == all->b && !all->others.count ? "THE SAME" : "PASSED",
                  short_counted(tested, "fault").text);
     uint32_t failed = count_faults_with_verdict(all->b, STANDARD_FAILED);
     if (failed && all->gate == VERDICT_PASS)
         text_add(text, " B still fails under %s.", short_counted(failed, "fault").text);
+    if (all->b->doubt.reason.count && all->gate == VERDICT_PASS)
+        text_add(text, " Warning: the cluster's size is assumed.");
 }
 
 /* ---- the two clusters ---- */
+
+static void describe_topics(const struct cluster_spec *cluster, struct text *text)
+{
+    for (const struct spec_topic *topic = cluster->topics;
+         topic < cluster->topics + cluster->topic_count; topic++)
+        text_add(text, "%s%" PRIu64 " with RF %" PRIu64 " and min ISR %" PRIu64,
+                 text->count ? ", " : "", topic->count, topic->replicas, topic->min_isr);
+    if (!cluster->topic_count)
+        text_add(text, "none");
+}
+
+static void list_topic_difference(const struct fault_comparison *all, struct text *lines)
+{
+    struct text a = {0}, b = {0};
+    describe_topics(all->clusters[0], &a);
+    describe_topics(all->clusters[1], &b);
+    if (strcmp(text_of(&a), text_of(&b)) != 0)
+        text_add(lines, "topics: %s → %s\n", text_of(&a), text_of(&b));
+    text_close(&a);
+    text_close(&b);
+}
 
 /* Adds a line for each simulated property or setting in which the two clusters differ, in the form
  * "NAME: OLD → NEW". */
@@ -157,6 +163,7 @@ static void list_cluster_differences(const struct fault_comparison *all, struct 
     if (all->clusters[0]->combined != all->clusters[1]->combined)
         text_add(lines, "controllers: %s\n",
                  all->clusters[1]->combined ? "dedicated → combined" : "combined → dedicated");
+    list_topic_difference(all, lines);
     text_add(lines, "%s", text_of(&all->edits));
 }
 
@@ -175,8 +182,18 @@ static void print_changes(const struct fault_comparison *all, struct doc *doc)
         pr_comment_add_list(doc, "Changed from A to B", &lines);
     text = doc_paragraph(doc, "Changed", 12);
     for (const char *line = text_of(&lines); *line; line = strchr(line, '\n') + 1)
-        text_add(text, "%s%.*s", text->count ? "; " : "", (int)strcspn(line, "\n"), line);
+        text_add(text, "%s%.*s",
+                 text->count               ? "; "
+                 : doc->format == DOC_HTML ? "Changed: "
+                                           : "",
+                 (int)strcspn(line, "\n"), line);
     text_close(&lines);
+    if (all->others.count)
+        text_add(begin_labelled_paragraph(doc, "Also"), "changed, but not simulated: %s",
+                 text_of(&all->others));
+    if (all->b->change_flags.count)
+        text_add(begin_labelled_paragraph(doc, "Both use"), "%s",
+                 text_of(&all->b->change_flags) + 1);
 }
 
 static void print_assumed_settings(const struct fault_comparison *all, struct doc *doc)
@@ -192,8 +209,7 @@ static void print_assumed_settings(const struct fault_comparison *all, struct do
 
 /* ---- text and Markdown ---- */
 
-/* Prints B's table as `test` does. Below each row that differs comes A's. */
-static void print_table(const struct fault_comparison *all, struct doc *doc)
+void fault_comparison_print_table(const struct fault_comparison *all, struct doc *doc)
 {
     doc_print(doc, "\n");
     const struct fault_table table = fault_table_begin(all->b, all->a, doc);
@@ -206,7 +222,7 @@ static void print_table(const struct fault_comparison *all, struct doc *doc)
             (fault->rating == RATING_SAME && fault->a->verdict == fault->b->verdict))
             continue;
         text_add(doc_row(doc, doc->format == DOC_TEXT ? "  " : "↳ "), "%s; A had",
-                 result_label(fault));
+                 fault_result_label(fault));
         doc_paint(doc, light_paint(traffic_light_of_fault(fault)));
         fault_table_add_cells(table, all->a, fault->a);
     }
@@ -241,17 +257,8 @@ static void print_details(const struct fault_comparison *all, struct doc *doc)
     }
 }
 
-void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
+void fault_comparison_print_findings(const struct fault_comparison *all, struct doc *doc)
 {
-    struct text headline = {0};
-    add_headline(all, &headline);
-    if (doc->format == DOC_MARKDOWN) {
-        pr_comment_add_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
-    } else {
-        text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
-        doc_paint(doc, light_paint(overall_traffic_light(all)));
-    }
-    text_close(&headline);
     if (all->leading)
         describe_untested_changes(all, doc_paragraph(doc, "", 0));
     const struct compared_fault *first = all->faults;
@@ -260,10 +267,26 @@ void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
     if (first < all->end)
         compare_warnings(&first->report, doc_paragraph(doc, "", 0));
     standard_faults_print_preset(all->b, doc);
+    if (!all->b->doubt.forbids_pass)
+        standard_faults_print_doubt(all->b, doc);
     print_changes(all, doc);
     print_assumed_settings(all, doc);
     standard_faults_print_untested(all->b, doc);
-    print_table(all, doc);
+}
+
+void fault_comparison_print(const struct fault_comparison *all, struct doc *doc)
+{
+    struct text headline = {0};
+    fault_comparison_headline(all, &headline);
+    if (doc->format == DOC_MARKDOWN) {
+        pr_comment_add_headline(doc, all->clusters[0]->preset->name, text_of(&headline));
+    } else {
+        text_add(doc_paragraph(doc, "", 0), "%s", text_of(&headline));
+        doc_paint(doc, light_paint(fault_comparison_light(all)));
+    }
+    text_close(&headline);
+    fault_comparison_print_findings(all, doc);
+    fault_comparison_print_table(all, doc);
     if (all->leading && all->gate != VERDICT_PASS)
         add_explain_command(all, all->leading, doc_command(doc, "To see why:", 12));
     if (doc->format == DOC_MARKDOWN) {
@@ -282,7 +305,7 @@ static cJSON *fault_to_json(const struct fault_comparison *all, const struct com
     cJSON *object = cJSON_CreateObject();
     cJSON_AddStringToObject(object, "fault", fault->b->fault.name);
     cJSON_AddStringToObject(object, "title", fault->b->fault.title);
-    cJSON_AddStringToObject(object, "result", result_label(fault));
+    cJSON_AddStringToObject(object, "result", fault_result_label(fault));
     tree_add_text(object, "why_not",
                   !is_tested(fault->b) ? fault->b->cause
                   : fault->a           ? NULL
@@ -305,11 +328,11 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
 {
     struct text text = {0};
     cJSON *object = cJSON_CreateObject();
-    add_headline(all, &text);
+    fault_comparison_headline(all, &text);
     cJSON_AddStringToObject(object, "schema", "raftsim-compare-faults/1");
     add_preset_json(object, all->b);
     cJSON_AddStringToObject(object, "verdict", rating_name(all->rating));
-    cJSON_AddStringToObject(object, "light", light_name(overall_traffic_light(all)));
+    cJSON_AddStringToObject(object, "light", light_name(fault_comparison_light(all)));
     cJSON_AddStringToObject(object, "headline", text_of(&text));
     cJSON_AddBoolToObject(object, "complete", all->complete);
     text_clear(&text);
@@ -322,6 +345,8 @@ cJSON *fault_comparison_to_json(const struct fault_comparison *all)
     text_close(&text);
     add_untested_settings_json(object, &all->unexercised, NULL);
     tree_add_text(object, "lost_reserve", all->lost_reserve.data);
+    tree_add_text(object, "not_judged", all->unjudged.data);
+    tree_add_text(object, "other_changes", all->others.data);
     cJSON *faults = cJSON_AddArrayToObject(object, "faults");
     for (const struct compared_fault *fault = all->faults; fault < all->end; fault++)
         cJSON_AddItemToArray(faults, fault_to_json(all, fault));

@@ -1,8 +1,9 @@
-/* Writes the files of `test --preset`: a web page, a summary for CI, and a JUnit report. */
+/* Writes the files of `test --preset` and `compare --preset`: a web page, a summary for CI, and a
+ * JUnit report. */
 #ifndef SIM_ANALYSIS_STANDARD_FILES_H
 #define SIM_ANALYSIS_STANDARD_FILES_H
 
-#include "sim/analysis/standard/standard.h"
+#include "sim/analysis/standard/compare.h"
 #include "sim/show/gnuplot/draw.h"
 #include "sim/show/junit.h"
 
@@ -14,5 +15,10 @@ bool standard_faults_write_page(struct standard *standard, struct out_folder *fo
 void standard_faults_write_markdown(const struct standard *standard, FILE *out);
 void standard_faults_write_junit(const struct standard *standard, struct junit_times times,
                                  FILE *out);
+
+/* These write the same files for B, with the comparison's verdicts. */
+bool fault_comparison_write_page(const struct fault_comparison *all, struct out_folder *folder);
+void fault_comparison_write_junit(const struct fault_comparison *all, struct junit_times times,
+                                  FILE *out);
 
 #endif

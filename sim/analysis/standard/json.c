@@ -71,6 +71,10 @@ cJSON *standard_row_to_json(const struct standard *standard, const struct standa
     cJSON *object =
         table_row_to_json(&standard->table, &standard->table.rows[row - standard->rows]);
     tree_add_text(object, "title", row->fault.title);
+    if (row->fault.topic) {
+        tree_add_text(object, "first_topic", row->fault.topic->name);
+        tree_add_count(object, "topics", row->fault.topic->count);
+    }
     cJSON_AddBoolToObject(object, "skipped", row->skipped);
     if (is_tested(row)) {
         add_fault_json(object, row);
@@ -85,6 +89,7 @@ void add_preset_json(cJSON *object, const struct standard *standard)
     preset_evidence_add_json(object, standard->cluster->preset);
     notes_add_json(object, scenario_for_notes(standard));
     add_cluster_properties_json(cJSON_AddArrayToObject(object, "cluster"), standard->cluster);
+    tree_add_text(object, "cluster_doubt", standard->doubt.reason.data);
 }
 
 cJSON *standard_faults_results_json(const struct standard *standard)

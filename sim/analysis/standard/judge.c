@@ -147,7 +147,7 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
                                         reference_seed_count(&row->outcome), standard->request.jobs,
                                         .fixed = true};
     const struct cluster_fault fault =
-        describe_fault_for_cluster(cluster, row->fault.fault, row->fault.zone);
+        describe_fault_for_cluster(cluster, row->fault.fault, row->fault.instance);
     struct fault_outcome outcome = {.complete = true};
     struct scenario scenario;
     if (read_fault_scenario(&scenario, cluster, &fault, NULL))
@@ -163,7 +163,8 @@ static struct fault_outcome run_on_cluster(const struct standard *standard,
 static enum standard_verdict judge_harms(const struct standard *standard,
                                          const struct standard_row *row)
 {
-    if (standard->strict || !harms_of_cluster(&row->outcome))
+    bool by_deployment = row->fault.variant_of && row->fault.loses_quorum;
+    if (standard->strict || by_deployment || !harms_of_cluster(&row->outcome))
         return STANDARD_FAILED;
     const struct cluster_spec redundant = reference_cluster_for(standard->cluster);
     struct fault_outcome other = run_on_cluster(standard, row, &redundant);

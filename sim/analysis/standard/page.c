@@ -14,6 +14,8 @@
 struct faults_page {
     struct standard *standard;
     const char *final_folder; /* where the files go when they leave the staging folder */
+    const struct fault_comparison *comparison; /* NULL unless `standard` is its side B */
+    const char *command;
 };
 
 void standard_faults_declare_files(struct out_folder *folder)
@@ -84,15 +86,33 @@ static bool write_scenarios_and_animations(const struct faults_page *page, const
     return ok;
 }
 
-static void add_verdict_banner_and_findings(const struct standard *standard, struct doc *doc)
+/* Shows a headline of the form "VERDICT: reason", and closes it. */
+static void add_banner(struct text *headline, enum light light, struct doc *doc)
+{
+    char *rest = strstr(headline->data, ": ");
+    must(rest != NULL);
+    rest[1] = '\0';
+    web_verdict(doc, light, text_of(headline), rest + 2);
+    text_close(headline);
+}
+
+static void add_verdict_and_table(const struct faults_page *page, struct doc *doc)
 {
     struct text headline = {0};
-    standard_faults_headline(standard, &headline);
-    char *rest = strchr(headline.data, ' ');
-    *rest++ = '\0';
-    web_verdict(doc, standard_faults_traffic_light(standard), text_of(&headline), rest);
-    text_close(&headline);
-    standard_faults_print_findings(standard, doc);
+    if (page->comparison) {
+        fault_comparison_headline(page->comparison, &headline);
+        add_banner(&headline, fault_comparison_light(page->comparison), doc);
+        fault_comparison_print_findings(page->comparison, doc);
+        doc_print(doc, "<div class=\"results\">\n");
+        fault_comparison_print_table(page->comparison, doc);
+    } else {
+        standard_faults_headline(page->standard, &headline);
+        add_banner(&headline, standard_faults_traffic_light(page->standard), doc);
+        standard_faults_print_findings(page->standard, doc);
+        doc_print(doc, "<div class=\"results\">\n");
+        standard_faults_print_table(page->standard, doc);
+    }
+    doc_print(doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
 }
 
 static void add_details_section(const struct standard *standard, struct doc *doc)
@@ -120,31 +140,39 @@ static enum drawn write_report_folder(const void *of, const char *folder, const 
     struct text path = {0};
     if (!write_scenarios_and_animations(page, folder, error))
         return DRAWN_FAILED;
-    add_verdict_banner_and_findings(standard, &doc);
-    doc_print(&doc, "<div class=\"results\">\n");
-    standard_faults_print_table(standard, &doc);
-    doc_print(&doc, "</div>\n<p>Click a verdict to play a run of that fault.</p>\n");
+    add_verdict_and_table(page, &doc);
     web_table_links(&doc);
     enum drawn drawn = draw_fault_charts(standard, folder, &doc, error);
     web_section(&doc, "cluster", "The cluster");
     standard_faults_print_cluster(standard, &doc);
     add_details_section(standard, &doc);
     text_add(&path, "%s/index.html", folder);
-    const struct web_page head = {text_of(&path), "test", name, "raftsim " RAFTSIM_VERSION};
-    bool ok =
-        web_write(&head, &doc, error) &&
-        web_write_table(folder, &standard->table, standard_faults_results_json(standard), error);
+    const struct web_page head = {text_of(&path), page->command, name, "raftsim " RAFTSIM_VERSION};
+    bool ok = web_write(&head, &doc, error) &&
+              web_write_table(folder, &standard->table,
+                              page->comparison ? fault_comparison_to_json(page->comparison)
+                                               : standard_faults_results_json(standard),
+                              error);
     text_close(&path);
     return ok ? drawn : DRAWN_FAILED;
 }
 
-bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
+static bool write_page(struct faults_page page, struct out_folder *folder)
 {
-    const struct faults_page page = {standard, folder->path};
     struct text title = {0};
-    text_add(&title, "Standard faults: %s", standard->cluster->preset->name);
-    bool written = draw_wanted(
-        &(struct drawing_wanted){"test", folder, text_of(&title), &page, write_report_folder});
+    text_add(&title, "Standard faults: %s", page.standard->cluster->preset->name);
+    bool written = draw_wanted(&(struct drawing_wanted){page.command, folder, text_of(&title),
+                                                        &page, write_report_folder});
     text_close(&title);
     return written;
+}
+
+bool standard_faults_write_page(struct standard *standard, struct out_folder *folder)
+{
+    return write_page((struct faults_page){standard, folder->path, NULL, "test"}, folder);
+}
+
+bool fault_comparison_write_page(const struct fault_comparison *all, struct out_folder *folder)
+{
+    return write_page((struct faults_page){all->b, folder->path, all, "compare"}, folder);
 }

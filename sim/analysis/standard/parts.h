@@ -18,6 +18,11 @@ void add_explain_pipeline(const struct standard *standard, const struct standard
 /* Judges all rows by their outcomes, and fills in the table. */
 void standard_faults_judge(struct standard *standard);
 
+/* ---- doubt.c ---- */
+
+/* A contradiction forbids a pass. An assumed size does so only if `strict`. */
+struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict);
+
 /* ---- judge.c ---- */
 
 /* Decides objectives that a row has too few samples for, or that the preset cannot support. */
@@ -43,6 +48,11 @@ struct differences untested_search_end(struct untested_search *search);
 /* Returns the settings of this cluster that differ from the defaults, but change no tested row. */
 struct differences find_settings_without_row(const struct standard *standard);
 
+/* ---- print.c ---- */
+
+/* Plain text shows the label in its own column; Markdown and HTML begin with "LABEL: ". */
+struct text *begin_labelled_paragraph(struct doc *doc, const char *label);
+
 /* ---- table.c ---- */
 
 struct fault_table {
@@ -67,8 +77,10 @@ void add_preset_json(struct cJSON *object, const struct standard *standard);
 
 /* ---- reason.c ---- */
 
+/* Adds a space if `text` is not empty, and returns `text` so that a sentence can be appended. */
+struct text *begin_sentence(struct text *text);
 /* Fills in why a fault got its verdict, and a seed that shows it. May run that seed again. */
-void find_reason_for_verdict(struct standard_row *row);
+void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row);
 /* If the cluster failed under any fault, adds a sentence for each flaw in its configuration,
  * such as having only two voters. */
 void describe_cluster_flaws(const struct standard *standard, struct text *text);

@@ -14,9 +14,7 @@ enum { LABEL_COLUMNS = 12 };
 static const char *const verdict_labels[STANDARD_VERDICTS] = {"Failed", "Undecided", "Weakness",
                                                               "Survived", "Not tested"};
 
-/* Begins a labelled paragraph. Plain text shows the label in its own column; Markdown and HTML
- * begin the paragraph with "LABEL: ". */
-static struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
+struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 {
     struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
     if (doc->format != DOC_TEXT)
@@ -58,9 +56,10 @@ void standard_faults_headline(const struct standard *standard, struct text *text
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         left_out += !is_tested(row) && !row->fault.why_not;
     text_add(text, "%s: %s with ",
-             failed      ? "FAILED"
-             : undecided ? "UNDECIDED"
-                         : "PASSED",
+             failed                                      ? "FAILED"
+             : undecided || standard->doubt.forbids_pass ? "UNDECIDED"
+             : standard->doubt.reason.count              ? "WARNING"
+                                                         : "PASSED",
              cluster->preset->name);
     add_cluster_size(cluster, text);
     if (failed)
@@ -78,11 +77,14 @@ void standard_faults_headline(const struct standard *standard, struct text *text
                  weak == 1 ? "shows" : "show");
     if (left_out)
         text_add(text, "; %u more %s not tested", left_out, left_out == 1 ? "was" : "were");
-    text_add(text, ".");
+    text_add(text, ".%s",
+             standard->doubt.reason.count && !failed ? " That may not be your cluster." : "");
 }
 
 static bool have_same_cause(const struct standard_row *a, const struct standard_row *b)
 {
+    if (is_tested(a) && (a->fault.variant_of || b->fault.variant_of))
+        return a == b; /* its reason names a line of the deployment */
     return a->verdict == b->verdict && a->cause && b->cause && strcmp(a->cause, b->cause) == 0 &&
            waited_for_repair(&a->outcome) == waited_for_repair(&b->outcome);
 }
@@ -149,31 +151,10 @@ static void print_objectives(const struct standard *standard, struct doc *doc)
     }
 }
 
-/* Warns about cluster properties that the settings file lacks, because the user may believe that
- * every property came from that file. */
-static void print_assumed_properties(const struct cluster_spec *cluster, struct doc *doc)
+void standard_faults_print_doubt(const struct standard *standard, struct doc *doc)
 {
-    const struct {
-        enum spec_property property;
-        bool applies;
-        const char *words;
-    } parts[] = {{SPEC_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
-                 {SPEC_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
-                 {SPEC_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
-                 {SPEC_ZONES, cluster->origins[SPEC_ZONES].unclear != NULL,
-                  "zones that raftsim can simulate (--zones)"},
-                 {SPEC_REPLICAS, cluster->brokers > 0,
-                  "your topics' replication factor (--replicas; Kafka's default is 1)"}};
-    struct text *text = NULL;
-    for (size_t i = 0; cluster->file && i < countof(parts); i++) {
-        if (!parts[i].applies || cluster->origins[parts[i].property].kind != SPEC_ASSUMED)
-            continue;
-        const char *before = text ? ", nor " : "The settings file does not give ";
-        text = text ? text : begin_labelled_paragraph(doc, "Check");
-        text_add(text, "%s%s", before, parts[i].words);
-    }
-    if (text)
-        text_add(text, ".");
+    if (standard->doubt.reason.count)
+        text_add(begin_labelled_paragraph(doc, "Check"), "%s", text_of(&standard->doubt.reason));
 }
 
 void standard_faults_print_preset(const struct standard *standard, struct doc *doc)
@@ -185,8 +166,7 @@ void standard_faults_print_preset(const struct standard *standard, struct doc *d
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc)
 {
     standard_faults_print_preset(standard, doc);
-    if (!count_faults_with_verdict(standard, STANDARD_FAILED))
-        print_assumed_properties(standard->cluster, doc);
+    standard_faults_print_doubt(standard, doc);
     for (enum standard_verdict verdict = 0; verdict < STANDARD_SURVIVED; verdict++)
         print_reasons(standard, verdict, doc);
     uint32_t stranded = 0;

@@ -9,12 +9,12 @@
 void standard_faults_headline(const struct standard *standard, struct text *text);
 /* Prints whether the preset was measured, and its notes. */
 void standard_faults_print_preset(const struct standard *standard, struct doc *doc);
+/* Prints a contradiction in the files, or the sizes that they leave open. */
+void standard_faults_print_doubt(const struct standard *standard, struct doc *doc);
 /* Prints the faults and settings that were skipped or not tested. */
 void standard_faults_print_untested(const struct standard *standard, struct doc *doc);
 /* Prints the preset's evidence, and the reason for each verdict of "failed", "undecided" or
- * "weakness". Then prints under how many faults each objective was met. If nothing failed, also
- * warns about cluster properties that raftsim had to assume because the settings file lacks them.
- */
+ * "weakness". Then prints under how many faults each objective was met. */
 void standard_faults_print_findings(const struct standard *standard, struct doc *doc);
 /* Prints which properties of the cluster were read, given or assumed, and what was not tested. */
 void standard_faults_print_cluster(const struct standard *standard, struct doc *doc);

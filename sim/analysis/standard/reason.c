@@ -8,8 +8,7 @@
 #include "sim/observe/run/run.h"
 #include "sim/show/objectives.h"
 
-/* Adds a space if `text` is not empty, and returns `text` so that a sentence can be appended. */
-static struct text *begin_sentence(struct text *text)
+struct text *begin_sentence(struct text *text)
 {
     text_add(text, "%s", text->count ? " " : "");
     return text;
@@ -87,7 +86,40 @@ static void explain_result(struct standard_row *row, struct side_failure runs, c
         rerun_seed_and_describe(row, HARM_COUNT);
 }
 
-void find_reason_for_verdict(struct standard_row *row)
+static void add_origin(const struct spec_origin *origin, struct text *text)
+{
+    text_add(text, " (");
+    append_spec_origin(text, origin);
+    text_add(text, ")");
+}
+
+/* Appends a sentence on what in the deployment calls for this fault. */
+static void describe_deployment_flaw(const struct cluster_spec *cluster,
+                                     const struct cluster_fault *fault, struct text *text)
+{
+    const struct spec_topic *topic = fault->topic;
+    if (topic) {
+        text_add(begin_sentence(text), "Topic ");
+        text_escape(text, topic->name);
+        add_origin(&topic->origin, text);
+        if (topic->count > 1)
+            text_add(text, " and %" PRIu64 " more", topic->count - 1);
+        text_add(text, " %s %s and min ISR %" PRIu64 ".", topic->count > 1 ? "have" : "has",
+                 short_counted(topic->replicas, "replica").text, topic->min_isr);
+        return;
+    }
+    struct spec_value properties[SPEC_PROPERTIES], *cause = properties;
+    list_spec_properties(cluster, properties);
+    while (cause->property != fault->called_for_by)
+        cause++;
+    text_add(begin_sentence(text),
+             cause->property == SPEC_STORAGE ? "Disks are %s" : "%s can go down at once",
+             cause->value);
+    add_origin(&cause->origin, text);
+    text_add(text, ".");
+}
+
+void find_reason_for_verdict(const struct cluster_spec *cluster, struct standard_row *row)
 {
     const struct fault_outcome *outcome = &row->outcome;
     const struct objective_answer *answer = first_unmet_objective(&outcome->objectives);
@@ -110,6 +142,8 @@ void find_reason_for_verdict(struct standard_row *row)
         row->cause = "stopped";
         text_add(&row->reason, "The test stopped before this fault was judged.");
     }
+    if (row->fault.variant_of)
+        describe_deployment_flaw(cluster, &row->fault, &row->reason);
 }
 
 /* ---- flaws of the cluster ---- */

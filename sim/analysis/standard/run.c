@@ -141,6 +141,7 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
                                                        "until_repaired", "recovery.max_ms"}}};
     standard->end = standard->rows + count;
     bool ok = collect_setting_overrides(standard, error);
+    standard->doubt = find_cluster_doubt(cluster, standard->strict || request->needs_sizes);
     for (size_t i = 0; ok && i < count; i++) {
         standard->rows[i].fault = faults[i];
         ok = open_row(standard, &standard->rows[i], error);
@@ -223,7 +224,7 @@ void standard_faults_judge(struct standard *standard)
     for (struct standard_row *row = standard->rows; row < standard->end; row++) {
         if (is_tested(row)) {
             row->verdict = judge_standard_fault(standard, row);
-            find_reason_for_verdict(row);
+            find_reason_for_verdict(standard->cluster, row);
             add_explain_pipeline(standard, row, row->seed, &row->command);
         }
         add_results_table_row(&standard->table, row);
@@ -257,6 +258,7 @@ void standard_faults_close(struct standard *standard)
     free(standard->rows);
     free(standard->change_items);
     text_close(&standard->change_flags);
+    text_close(&standard->doubt.reason);
     table_close(&standard->table);
     differences_close(&standard->untested);
 }

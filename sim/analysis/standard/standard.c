@@ -28,7 +28,8 @@ static bool is_outcome_unknown(const struct standard_row *row)
 
 enum light standard_faults_traffic_light(const struct standard *standard)
 {
-    bool cautioned = count_faults_with_verdict(standard, STANDARD_WEAKNESS);
+    bool cautioned =
+        standard->doubt.reason.count || count_faults_with_verdict(standard, STANDARD_WEAKNESS);
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         cautioned |= strands_client(row) || is_outcome_unknown(row) ||
                      objectives_find_caution(&row->outcome.objectives) ||
@@ -48,7 +49,7 @@ enum verdict standard_row_gate(const struct standard_row *row)
 
 enum verdict standard_faults_gate(const struct standard *standard)
 {
-    enum verdict worst = VERDICT_PASS;
+    enum verdict worst = standard->doubt.forbids_pass ? VERDICT_UNDECIDED : VERDICT_PASS;
     for (const struct standard_row *row = standard->rows; row < standard->end; row++)
         if (standard_row_gate(row) < worst)
             worst = standard_row_gate(row);

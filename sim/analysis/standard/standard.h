@@ -54,6 +54,13 @@ struct standard_request {
     const struct selection *selection;
     uint64_t first_seed, runs; /* if `runs` is 0, each row has its own number */
     uint32_t jobs;
+    bool needs_sizes; /* an assumed size forbids a pass, even if `settings` lack --strict */
+};
+
+/* Why the simulated cluster may not be the one that the user's files deploy. */
+struct cluster_doubt {
+    struct text reason; /* whole sentences; empty if there is no doubt */
+    bool forbids_pass;  /* otherwise it is a warning */
 };
 
 /* A test of one cluster against all standard faults. */
@@ -63,8 +70,9 @@ struct standard {
     struct standard_row *rows, *end; /* in the order of the table of faults */
     struct results_table table;      /* one table row per fault, with statistics and colour */
     struct differences untested;     /* the cluster's settings whose effect no row shows */
-    bool strict;                     /* a weakness fails too */
-    struct settings changes;         /* overrides such as --set */
+    struct cluster_doubt doubt;
+    bool strict;             /* a weakness fails too */
+    struct settings changes; /* overrides such as --set */
     const char **change_items;
     struct text change_flags; /* `changes` as shell flags, without --objective */
 };

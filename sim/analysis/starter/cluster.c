@@ -50,7 +50,21 @@ struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
     reshaped.replicas = shape->replicas;
     reshaped.min_isr = shape->min_isr;
     reshaped.offsets_replicas = shape->offsets_replicas;
+    reshaped.topic_count = 0;
     return reshaped;
+}
+
+struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
+                                       const struct spec_topic *topic)
+{
+    struct cluster_spec changed = *given;
+    if (topic) {
+        changed.replicas = topic->replicas;
+        changed.min_isr = topic->min_isr;
+        /* Without a line, the scenario states both values, even if it follows the file. */
+        changed.origins[SPEC_REPLICAS].line = changed.origins[SPEC_MIN_ISR].line = 0;
+    }
+    return changed;
 }
 
 struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
@@ -89,6 +103,24 @@ static void describe_timers(struct text *text, const struct cluster_spec *given)
         text_add(text, "the defaults of %s", given->preset->name);
 }
 
+static const char *storage_text(const struct cluster_spec *given)
+{
+    if (!given->voters_lose_disks)
+        return given->brokers_lose_disks ? "ephemeral on brokers" : "persistent";
+    return given->brokers && !given->brokers_lose_disks ? "ephemeral on controllers" : "ephemeral";
+}
+
+static void describe_shared_failures(struct text *text, const struct cluster_spec *given)
+{
+    if (given->voters_together > 1)
+        text_add(text, "%s", short_counted(given->voters_together, "voter").text);
+    if (given->brokers_together > 1)
+        text_add(text, "%s%s", text->count ? " or " : "",
+                 short_counted(given->brokers_together, "broker").text);
+    if (!text->count)
+        text_add(text, "1");
+}
+
 size_t list_spec_properties(const struct cluster_spec *given,
                             struct spec_value properties[SPEC_PROPERTIES])
 {
@@ -103,6 +135,8 @@ size_t list_spec_properties(const struct cluster_spec *given,
         [SPEC_MIN_ISR] = {"min ISR", .number = given->min_isr},
         [SPEC_OFFSETS_REPLICAS] = {"offsets replicas", .number = given->offsets_replicas},
         [SPEC_ZONES] = {.name = "zones"},
+        [SPEC_STORAGE] = {.name = "disks"},
+        [SPEC_TOGETHER] = {.name = "down at once"},
         [SPEC_RTT] = {.name = "round trip"},
         [SPEC_DISK] = {.name = "disk sync"},
         [SPEC_TIMERS] = {.name = "timers"},
@@ -113,6 +147,8 @@ size_t list_spec_properties(const struct cluster_spec *given,
     if (given->combined)
         all[SPEC_VOTERS].name = "combined controllers";
     describe_zones(&all[SPEC_ZONES].value, &given->zones);
+    text_add(&all[SPEC_STORAGE].value, "%s", storage_text(given));
+    describe_shared_failures(&all[SPEC_TOGETHER].value, given);
     describe_round_trip(&all[SPEC_RTT].value, given);
     text_add(&all[SPEC_DISK].value, given->fsync ? "as measured" : "1 to 4 ms");
     describe_timers(&all[SPEC_TIMERS].value, given);

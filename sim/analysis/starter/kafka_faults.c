@@ -264,11 +264,11 @@ static void plan_hung_disk(struct fault_plan *plan)
     plan_broker_fault(plan, "has a hung disk", "\"disk-stall\", \"node\": " BROKER, "");
 }
 
-/* ---- faults of a follower ---- */
+/* ---- faults of one partition's replicas ---- */
 
-/* Begins a scenario in which `action` hits a follower. It has a single partition and no offsets
- * topic, so that this broker leads nothing. */
-static void begin_follower_fault(struct fault_plan *plan, const char *action)
+/* Begins a scenario in which `action` hits a replica; the first is the leader. It has a single
+ * partition and no offsets topic, so that this broker has no other role. */
+static void begin_replica_fault(struct fault_plan *plan, const char *action, uint32_t replica)
 {
     text_add(&plan->keys, "  \"topics\": [\n");
     begin_topic_json(plan, "orders", 1, SPEC_REPLICAS);
@@ -276,13 +276,21 @@ static void begin_follower_fault(struct fault_plan *plan, const char *action)
     text_add(&plan->keys, "\n  ],\n  \"timeline\": [\n");
     plan_begin_standard_entry(plan);
     text_add(&plan->keys, "\"do\": \"%s\", \"node\": \"b%u\"", action,
-             find_partition_led_by_b1(plan->given, ORDERS_POSITION).replicas[1]);
+             find_partition_led_by_b1(plan->given, ORDERS_POSITION).replicas[replica]);
+}
+
+static void plan_topic_crash(struct fault_plan *plan)
+{
+    text_add(&plan->description, "the broker that leads a partition crashes");
+    begin_replica_fault(plan, "crash", 0);
+    finish_fault_plan(plan, FAULT_STOPS);
+    suggest_limits_for_crash(plan);
 }
 
 static void plan_follower_hung_disk(struct fault_plan *plan)
 {
     text_add(&plan->description, "a broker that only follows a partition has a hung disk");
-    begin_follower_fault(plan, "disk-stall");
+    begin_replica_fault(plan, "disk-stall", 1);
     finish_fault_plan(plan, FAULT_STOPS);
 }
 
@@ -296,7 +304,7 @@ static void plan_second_failure(struct fault_plan *plan)
     const struct led_by_b1 orders = find_partition_led_by_b1(plan->given, ORDERS_POSITION);
     text_add(&plan->description,
              "a partition's followers go down in turn, and then its leader loses power");
-    begin_follower_fault(plan, "stop");
+    begin_replica_fault(plan, "stop", 1);
     plan_end_timeline_entry(plan, down_ns, FAULT_STOPS);
     for (uint64_t i = 2; i < plan->given->replicas; i++) {
         text_add(&plan->keys, ",\n    {\"at\": \"%s\", \"do\": \"stop\", \"node\": \"b%u\"",
@@ -367,7 +375,7 @@ static void plan_packet_loss(struct fault_plan *plan)
 static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct kafka_times at = compute_scenario_times(plan);
-    const char *zone = plan->given->zones.names[plan->row->zone];
+    const char *zone = plan->given->zones.names[plan->row->instance];
     begin_fault_plan(plan, "");
     text_add(&plan->description, "zone %s loses power", zone);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
@@ -393,6 +401,51 @@ static void plan_full_restart(struct fault_plan *plan)
 {
     begin_fault_plan(plan, "");
     plan_end_full_restart(plan);
+}
+
+/* ---- faults that the deployment calls for ---- */
+
+static void plan_voters_together(struct fault_plan *plan)
+{
+    begin_fault_plan(plan, "");
+    plan_end_voters_together(plan);
+}
+
+static bool brokers_fail_together(const struct cluster_spec *given)
+{
+    return min_u64(given->brokers_together, given->brokers) > 1;
+}
+
+/* With many partitions, some have their replicas on any given brokers. So these are chosen. */
+static void plan_brokers_together(struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    const struct led_by_b1 orders = find_partition_led_by_b1(given, ORDERS_POSITION);
+    text_add(&plan->description, "brokers that share a partition go down together");
+    begin_fault_plan(plan, "");
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": [\"b1\"");
+    for (uint64_t i = 1; i < min_u64(given->brokers_together, given->replicas); i++)
+        text_add(&plan->keys, ", \"b%u\"", orders.replicas[i]);
+    text_add(&plan->keys, "]");
+    finish_fault_plan(plan, FAULT_STOPS);
+}
+
+static void plan_lost_disks(struct fault_plan *plan)
+{
+    const struct cluster_spec *given = plan->given;
+    struct text nodes = {0};
+    for (uint64_t id = 1; id <= max_u64(given->brokers, given->nodes); id++) {
+        bool is_broker = id <= given->brokers, has_both_roles = is_broker && given->combined;
+        bool loses_voter = given->voters_lose_disks && id <= given->nodes;
+        if ((is_broker && given->brokers_lose_disks) || (loses_voter && has_both_roles))
+            text_add(&nodes, "%s\"b%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+        if (loses_voter && !has_both_roles)
+            text_add(&nodes, "%s\"c%" PRIu64 "\"", nodes.count ? ", " : "[", id);
+    }
+    text_add(&nodes, "]");
+    begin_fault_plan(plan, "");
+    plan_end_lost_disks(plan, text_of(&nodes));
+    text_close(&nodes);
 }
 
 /* ---- the table ---- */
@@ -431,6 +484,20 @@ const struct fault_definition kafka_faults[] = {
     {"second-failure", "a second broker fails", plan_second_failure, skip_reason_if_single_replica,
      .lacks_consumer = true, .exceeds_redundancy = true, .quiet = true},
     {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
+     .exceeds_redundancy = true, .quiet = true},
+    {"together", "voters fail together", plan_voters_together,
+     .is_called_for = voters_fail_together, .called_for_by = SPEC_TOGETHER,
+     .variant_of = "controller-crash", .stops = STOPS_TOGETHER},
+    {"lost-disks", "pods lose their disks", plan_lost_disks, .is_called_for = pods_lose_disks,
+     .called_for_by = SPEC_STORAGE, .variant_of = "full-restart", .stops = STOPS_ALL,
+     .quiet = true},
+    {"brokers-together", "brokers fail together", plan_brokers_together,
+     .is_called_for = brokers_fail_together, .called_for_by = SPEC_TOGETHER, .variant_of = "crash",
+     .quiet = true},
+    {"topic-crash", "crash", plan_topic_crash, .per_topic = true, .variant_of = "crash",
+     .lacks_consumer = true, .quiet = true},
+    {"topic-second-failure", "two fail", plan_second_failure, skip_reason_if_single_replica,
+     .per_topic = true, .variant_of = "second-failure", .lacks_consumer = true,
      .exceeds_redundancy = true, .quiet = true},
     {0},
 };

@@ -64,7 +64,13 @@ struct fault_definition {
     /* If true, the fault is tested once for each zone. Each test is named "NAME:ZONE", and has the
      * title "zone ZONE TITLE". */
     bool per_zone;
-    enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_ZONE, STOPS_ALL } stops;
+    /* Likewise for each kind of declared topic, with the name "NAME:RF-ISR". */
+    bool per_topic;
+    /* If set, the fault is listed only for a cluster for which this returns true. */
+    bool (*is_called_for)(const struct cluster_spec *given);
+    const char *variant_of; /* this and the next are as in struct cluster_fault */
+    enum spec_property called_for_by;
+    enum { STOPS_NO_VOTER, STOPS_VOTER, STOPS_TOGETHER, STOPS_ZONE, STOPS_ALL } stops;
     bool exceeds_redundancy, lacks_consumer; /* as in struct cluster_fault */
     bool quiet; /* no failover time is to be measured, so fewer seeds suffice */
 };
@@ -121,5 +127,11 @@ void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
  * cluster cannot spare a node. */
 void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service);
 void plan_end_full_restart(struct fault_plan *plan);
+void plan_end_voters_together(struct fault_plan *plan);
+/* `nodes` is the JSON target for those whose disks go with their pods. */
+void plan_end_lost_disks(struct fault_plan *plan, const char *nodes);
+
+bool voters_fail_together(const struct cluster_spec *given);
+bool pods_lose_disks(const struct cluster_spec *given);
 
 #endif

@@ -153,6 +153,37 @@ void plan_end_full_restart(struct fault_plan *plan)
     plan_end_timeline(plan, STANDARD_RESTART_NS);
 }
 
+bool voters_fail_together(const struct cluster_spec *given)
+{
+    return min_u64(given->voters_together, given->nodes) > 1;
+}
+
+void plan_end_voters_together(struct fault_plan *plan)
+{
+    uint64_t count = max_u64(min_u64(plan->given->voters_together, plan->given->nodes), 1);
+    text_add(&plan->description, "%s go down together, including the leader",
+             short_counted(count, "voter").text);
+    text_add(&plan->keys, "\"do\": \"crash\", \"node\": [\"leader\"");
+    for (uint64_t i = 1; i < count; i++)
+        text_add(&plan->keys, ", \"follower\"");
+    text_add(&plan->keys, "]");
+    plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
+    plan_end_timeline(plan, STANDARD_FAULT_NS);
+}
+
+bool pods_lose_disks(const struct cluster_spec *given)
+{
+    return given->voters_lose_disks || given->brokers_lose_disks;
+}
+
+/* The new pods are not simulated: with empty disks, they form another cluster or none. */
+void plan_end_lost_disks(struct fault_plan *plan, const char *nodes)
+{
+    text_add(&plan->description, "the pods that have no persistent disk are all deleted");
+    text_add(&plan->keys, "\"do\": \"destroy\", \"node\": %s}", nodes);
+    plan_end_timeline(plan, 0);
+}
+
 /* Works out the timeline, duration and seeds of one standard fault on this cluster. If the cluster
  * has measured leader changes, plans a long run without faults instead. */
 struct fault_plan plan_standard_fault(const struct cluster_spec *given,

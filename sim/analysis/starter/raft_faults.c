@@ -134,14 +134,14 @@ static void plan_zone_failure(struct fault_plan *plan)
 {
     const struct cluster_spec *given = plan->given;
     bool named = plan->row->fault->per_zone || plan->row->loses_quorum;
-    const char *zone = named ? given->zones.names[plan->row->zone] : "leader";
+    const char *zone = named ? given->zones.names[plan->row->instance] : "leader";
     text_add(&plan->description, named ? "zone %s loses power" : "the %s's zone loses power", zone);
     add_client_and_begin_timeline(plan);
     if (plan->row->fault->per_zone) /* the worst case is that the zone holds the leader */
         text_add(&plan->keys,
                  "    {\"at\": \"%s\", \"do\": \"campaign\", \"node\": \"n%" PRIu64
                  "\", \"optional\": true},\n",
-                 duration_write(3 * given->zones.longest_ns).text, plan->row->zone + 1);
+                 duration_write(3 * given->zones.longest_ns).text, plan->row->instance + 1);
     plan_begin_standard_entry(plan);
     text_add(&plan->keys, "\"do\": \"crash\", \"node\": \"zone:%s\", \"power\": true", zone);
     plan_end_timeline_entry(plan, STANDARD_FAULT_NS, FAULT_STOPS);
@@ -195,6 +195,18 @@ static void plan_full_restart(struct fault_plan *plan)
     plan_end_full_restart(plan);
 }
 
+static void plan_voters_together(struct fault_plan *plan)
+{
+    begin_fault_plan(plan);
+    plan_end_voters_together(plan);
+}
+
+static void plan_lost_disks(struct fault_plan *plan)
+{
+    begin_fault_plan(plan);
+    plan_end_lost_disks(plan, "\"all\"");
+}
+
 /* Plans the replacement of a dead follower. The new member gets a new id, because reusing the
  * old id with an empty disk can violate safety. The removal is optional, because some systems
  * remove a dead member themselves. */
@@ -245,6 +257,12 @@ const struct fault_definition raft_faults[] = {
      .stops = STOPS_VOTER, .quiet = true},
     {"full-restart", "all nodes restart", plan_full_restart, .stops = STOPS_ALL,
      .exceeds_redundancy = true, .quiet = true},
+    {"together", "voters fail together", plan_voters_together,
+     .is_called_for = voters_fail_together, .called_for_by = SPEC_TOGETHER, .variant_of = "crash",
+     .stops = STOPS_TOGETHER},
+    {"lost-disks", "pods lose their disks", plan_lost_disks, .is_called_for = pods_lose_disks,
+     .called_for_by = SPEC_STORAGE, .variant_of = "full-restart", .stops = STOPS_ALL,
+     .quiet = true},
     {0},
 };
 

@@ -1,3 +1,4 @@
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -11,32 +12,65 @@ static uint64_t count_stopped_voters(const struct cluster_spec *given,
                                      const struct cluster_fault *row)
 {
     if (row->fault->stops == STOPS_ZONE)
-        return count_voters_in_zone(given, row->zone);
+        return count_voters_in_zone(given, row->instance);
+    if (row->fault->stops == STOPS_TOGETHER)
+        return given->voters_together;
     return row->fault->stops == STOPS_ALL ? given->nodes : row->fault->stops == STOPS_VOTER;
 }
 
+static void name_fault(const struct cluster_spec *given, struct cluster_fault *row)
+{
+    const struct fault_definition *fault = row->fault;
+    const char *title = fault->title ? fault->title : "";
+    if (row->topic) {
+        uint64_t replicas = row->topic->replicas, min_isr = row->topic->min_isr;
+        snprintf(row->name, sizeof row->name, "%s:%" PRIu64 "-%" PRIu64, fault->name, replicas,
+                 min_isr);
+        snprintf(row->title, sizeof row->title, "RF %" PRIu64 ", ISR %" PRIu64 ": %s", replicas,
+                 min_isr, title);
+    } else if (fault->per_zone && given->zones.count) {
+        const char *zone = given->zones.names[row->instance];
+        snprintf(row->name, sizeof row->name, "%s:%s", fault->name, zone);
+        snprintf(row->title, sizeof row->title, "zone %s %s", zone, title);
+    } else {
+        snprintf(row->name, sizeof row->name, "%s", fault->name);
+        snprintf(row->title, sizeof row->title, "%s%s", fault->per_zone ? "a zone " : "", title);
+    }
+}
+
 struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
-                                                const struct fault_definition *fault, uint64_t zone)
+                                                const struct fault_definition *fault,
+                                                uint64_t instance)
 {
     struct cluster_fault row = {.fault = fault,
-                                .zone = zone,
+                                .instance = instance,
+                                .variant_of = fault->variant_of,
+                                .called_for_by = fault->called_for_by,
                                 .exceeds_redundancy = fault->exceeds_redundancy,
                                 .lacks_consumer = fault->lacks_consumer};
+    if (fault->per_topic && instance < given->topic_count)
+        row.topic = &given->topics[instance];
     row.seeds = fault->quiet ? QUIET_SEEDS : FAILOVER_SEEDS;
     row.loses_quorum = 2 * count_stopped_voters(given, &row) >= given->nodes;
-    const char *title = fault->title ? fault->title : "";
-    if (fault->per_zone && given->zones.count) {
-        snprintf(row.name, sizeof row.name, "%s:%s", fault->name, given->zones.names[zone]);
-        snprintf(row.title, sizeof row.title, "zone %s %s", given->zones.names[zone], title);
-    } else {
-        snprintf(row.name, sizeof row.name, "%s", fault->name);
-        snprintf(row.title, sizeof row.title, "%s%s", fault->per_zone ? "a zone " : "", title);
-    }
+    name_fault(given, &row);
+    const struct cluster_spec tested = cluster_with_topic(given, row.topic);
     if (fault->per_zone && !given->zones.count)
         row.why_not = "needs --zones";
+    else if (row.topic && tested.replicas > tested.brokers)
+        row.why_not = "needs more brokers";
     else if (fault->why_not)
-        row.why_not = fault->why_not(given);
+        row.why_not = fault->why_not(&tested);
     return row;
+}
+
+static uint64_t count_instances(const struct cluster_spec *given,
+                                const struct fault_definition *fault)
+{
+    if (fault->per_zone)
+        return max_u64(given->zones.count, 1);
+    if (fault->per_topic)
+        return given->topic_count;
+    return !fault->is_called_for || fault->is_called_for(given);
 }
 
 /* Fills `rows` with the faults for this cluster, and returns their number. `untitled_too` includes
@@ -47,10 +81,10 @@ static size_t list_cluster_faults(const struct cluster_spec *given, bool untitle
     size_t count = 0;
     for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
          fault->name; fault++) {
-        uint64_t copies = fault->per_zone ? max_u64(given->zones.count, 1) : 1;
-        for (uint64_t zone = 0; zone < copies && (fault->title || untitled_too); zone++) {
+        uint64_t instances = fault->title || untitled_too ? count_instances(given, fault) : 0;
+        for (uint64_t i = 0; i < instances; i++) {
             must(count < CLUSTER_FAULTS_MAX);
-            rows[count++] = describe_fault_for_cluster(given, fault, zone);
+            rows[count++] = describe_fault_for_cluster(given, fault, i);
         }
     }
     return count;

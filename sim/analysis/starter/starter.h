@@ -113,6 +113,9 @@ struct cluster_spec cluster_with_sizes_of(const struct cluster_spec *given,
 /* Returns `given` with all other settings of `other`. */
 struct cluster_spec cluster_with_settings_of(const struct cluster_spec *given,
                                              const struct cluster_spec *other);
+/* Returns `given` with the replicas and min ISR of these topics, or unchanged for NULL. */
+struct cluster_spec cluster_with_topic(const struct cluster_spec *given,
+                                       const struct spec_topic *topic);
 /* Returns the number of voters in a zone. The first zone is the largest. */
 uint64_t count_voters_in_zone(const struct cluster_spec *given, uint64_t zone);
 
@@ -131,21 +134,24 @@ struct cluster_fault {
     char title[64];      /* for example "leader crashes" */
     const char *why_not; /* why the fault cannot be tested on this cluster; NULL if it can */
     const struct fault_definition *fault;
-    uint64_t zone;     /* the index of the failing zone, if the fault is tested once per zone */
-    uint64_t seeds;    /* the default for commands that run all standard faults */
-    bool loses_quorum; /* it takes out at least half of this cluster's voters */
+    uint64_t instance; /* the index of the zone or topic, if the fault is tested once for each */
+    /* A fault that only some deployments call for is a variant of this ordinary one. Else NULL. */
+    const char *variant_of;
+    enum spec_property called_for_by; /* for a variant without a topic */
+    const struct spec_topic *topic;   /* the declared topics that it tests, or NULL */
+    uint64_t seeds;                   /* the default for commands that run all standard faults */
+    bool loses_quorum;                /* it takes out at least half of this cluster's voters */
     /* No cluster can stay available under it. Only lost data and the recovery are judged. */
     bool exceeds_redundancy;
     bool lacks_consumer; /* unlike Kafka's other faults, it has no second client */
 };
 
-/* Returns one standard fault as it applies to this cluster. `zone` matters only for a fault that is
- * tested once per zone. */
+/* Returns one standard fault as it applies to this cluster.  */
 struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given,
                                                 const struct fault_definition *fault,
-                                                uint64_t zone);
+                                                uint64_t instance);
 
-enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX };
+enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX + 2 * SPEC_TOPICS_MAX };
 /* Lists the standard faults, including those that cannot be tested on this cluster. Returns
  * their number. */
 size_t list_standard_faults(const struct cluster_spec *given,

@@ -269,7 +269,7 @@ static void add_scenario_name(struct text *text, const struct cluster_spec *give
         text_add(text, "%s-%s", given->preset->name,
                  given->changes.count ? "no-fault" : row->fault->name);
     if (!given->name && row->fault->per_zone)
-        text_add(text, "-%s", given->zones.names[row->zone]);
+        text_add(text, "-%s", given->zones.names[row->instance]);
     text_add(text, "\",\n");
 }
 
@@ -300,7 +300,8 @@ bool write_fault_scenario(struct text *text, const struct cluster_spec *given,
                           const struct cluster_fault *row, enum scenario_use use,
                           struct error *error)
 {
-    struct fault_plan plan = plan_standard_fault(given, row);
+    const struct cluster_spec tested = cluster_with_topic(given, row->topic);
+    struct fault_plan plan = plan_standard_fault(&tested, row);
     size_t begin = text->count;
     text_add(text, "{\n");
     add_scenario_name(text, given, row);

@@ -4,7 +4,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/matrix/matrix.h"
-#include "sim/analysis/standard/compare.h"
+#include "sim/analysis/standard/files.h"
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
@@ -13,19 +13,21 @@
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
+#include "sim/scenario/settings.h"
 #include "sim/show/gnuplot/web.h"
 #include "sim/show/json/tree.h"
 
 struct compare_flags {
     struct seeds_flag seeds;
-    struct settings_flag settings, both, matrix, metrics, with;
+    struct settings_flag settings, both, matrix, metrics, with, accepted;
     struct deployed_flag {
         uint32_t count;
         char *items[2]; /* "cluster.raft.settings=FILE" */
     } deployed;
     struct cluster_flags cluster;
     struct selection selection;
-    const char *summary;
+    const char *summary, *junit;
+    bool quick;
     struct folder_flag folder;
     enum sweep_format format;
     double tolerance;
@@ -48,12 +50,12 @@ static bool take_deployed(void *field, const char *argument, struct error *error
     return true;
 }
 
-/* --with FILE, as often as wanted. */
-static bool take_file(void *field, const char *argument, struct error *error)
+/* Collects the arguments of a flag that may be repeated. */
+static bool take_repeated(void *field, const char *argument, struct error *error)
 {
     struct settings_flag *flag = field;
     if (flag->settings.count == countof(flag->items))
-        return refuse(error, "at most %zu files are allowed", countof(flag->items));
+        return refuse(error, "at most %zu are allowed", countof(flag->items));
     flag->items[flag->settings.count++] = argument;
     flag->settings.items = flag->items;
     return true;
@@ -62,19 +64,24 @@ static bool take_file(void *field, const char *argument, struct error *error)
 #define AT(member) offsetof(struct compare_flags, member)
 
 static const struct flag flags[] = {
-    {"set", "PATH=VALUE", "change a key for B only, such as cluster.raft.pre_vote=true",
+    {"set", "PATH=VALUE",
+     "change a key for B only, such as cluster.raft.pre_vote=true; with --preset, for both sides",
      take_setting, .offset = AT(settings), .repeat = REPEAT_BY_KEY},
     {"with-backend", "FILE", "use your own Raft implementation for B only (see --backend)",
      take_backend, .offset = AT(settings), .repeat = REPEAT_BY_KEY},
     {"with-elector", "FILE", "use your own partition elector for B only (see --elector)",
      take_elector, .offset = AT(settings)},
-    {"with", "FILE", "use this scenario as B; repeat the flag to compare several files", take_file,
-     .offset = AT(with), .repeat = REPEAT_ADDS},
+    {"with", "FILE", "use this scenario as B; repeat the flag to compare several files",
+     take_repeated, .offset = AT(with), .repeat = REPEAT_ADDS},
     FLAG_MATRIX(AT(matrix)),
     {"settings", "FILE",
-     "read B's Raft settings from your system's configuration file. If you give two files, A uses "
+     "read B's Raft settings from your system's configuration file or folder. If you give two, A "
+     "uses "
      "the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
+    {"accept-change", "NAME",
+     "let a change to this dangerous setting pass, although it is not simulated", take_repeated,
+     .offset = AT(accepted), .repeat = REPEAT_ADDS},
     FLAG_PRESET(AT(cluster),
                 "instead of FILE, run this system's standard faults on two --settings files"),
     FLAGS_CLUSTER(AT(cluster)),
@@ -82,7 +89,7 @@ static const struct flag flags[] = {
     FLAGS_SELECTION(AT(selection), "standard faults"),
     {"strict", NULL,
      "exit with 1 if B is worse or misses an objective, and with 6 if the result is mixed or "
-     "inconclusive",
+     "inconclusive; with --preset, also if the cluster's size is assumed",
      take_switch, .offset = AT(strict)},
     {"both", "PATH=VALUE", "change a key for both A and B", take_setting, .offset = AT(both),
      .repeat = REPEAT_BY_KEY},
@@ -93,6 +100,7 @@ static const struct flag flags[] = {
     FLAG_MAX_EVENTS(AT(both)),
     FLAG_SEEDS(AT(seeds)),
     FLAG_RUNS(AT(seeds)),
+    {"quick", NULL, "with --preset, run each fault once", take_switch, .offset = AT(quick)},
     {"metric", "NAME",
      "base the verdict on this metric; may be given up to 6 times (default: client wait, failover, "
      "term churn, convergence and catch-up)",
@@ -102,6 +110,8 @@ static const struct flag flags[] = {
      "--settings, as for a baseline)",
      take_tolerance, .offset = AT(tolerance)},
     FLAG_JOBS(AT(jobs)),
+    {"junit", "FILE", "with --preset, also write a JUnit XML report", take_output,
+     .offset = AT(junit)},
     FLAG_SUMMARY(AT(summary)),
     FLAG_PAGE(AT(folder)),
     FLAG_RUNS_FORMAT(AT(format)),
@@ -133,6 +143,15 @@ static bool has_deployed(const struct variant *variant)
 {
     return variant->scenario.deployed &&
            check_settings_file_not_empty(&variant->scenario, &(struct error){""});
+}
+
+static bool accept_changes(const struct compare_flags *given, struct cluster_shape *shape,
+                           struct error *error)
+{
+    for (uint32_t i = 0; shape && i < given->accepted.settings.count; i++)
+        if (!shape_accept_change(shape, given->accepted.items[i], error))
+            return false;
+    return true;
 }
 
 static bool check_sides(const struct compare_flags *given, const struct variant *variants,
@@ -180,6 +199,8 @@ static bool read_sides(struct compare_report *report, const struct compare_flags
                              "--with-backend or --matrix");
     bool good = planned && read_all_compared_scenarios(report, &request, &error) &&
                 check_sides(given, report->variants, &error);
+    for (uint32_t side = 0; good && side < report->side_count; side++)
+        good = accept_changes(given, report->variants[side].scenario.deployed_shape, &error);
     if (good) {
         struct seeds_flag seeds = seeds_of(given, report);
         good = runs_can_hold(seeds.first, seeds.last, &error);
@@ -333,22 +354,32 @@ static int complain(const struct error *error)
 /* Names the given flags that need a scenario, or returns NULL. */
 static const char *scenario_flag(const struct compare_flags *given)
 {
-    if (given->settings.settings.count)
-        return "--set, --with-backend or --with-elector";
-    if (given->both.settings.count > given->both.objective_count)
-        return "--both, --backend, --elector, --max-events or --until-failover";
+    const struct settings *of_b = &given->settings.settings, *of_both = &given->both.settings;
+    if (settings_have_backend(of_b) || settings_elector(of_b))
+        return "--with-backend or --with-elector";
+    if (settings_have_backend(of_both) || settings_elector(of_both))
+        return "--backend or --elector";
+    for (uint32_t i = 0; i < of_both->count; i++)
+        if (setting_has_key(of_both->items[i], "until"))
+            return "--until-failover";
     return given->with.settings.count      ? "--with"
            : given->matrix.settings.count  ? "--matrix"
            : given->metrics.settings.count ? "--metric"
-           : given->folder.path            ? "--out"
-           : given->format == SWEEP_CSV    ? "--format csv"
-                                           : NULL;
+
+           : given->format == SWEEP_CSV ? "--format csv"
+                                        : NULL;
 }
 
 static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)
 {
     if (!given->cluster.preset && given->selection.only.count + given->selection.skip.count)
         return refuse(error, "--only and --skip need --preset");
+    if (!given->cluster.preset && (given->quick || given->junit))
+        return refuse(error, "--quick and --junit need --preset");
+    if (given->quick && given->seeds.given)
+        return refuse(error, "expected --quick or a number of seeds, got both");
+    if (given->accepted.settings.count && !given->deployed.count)
+        return refuse(error, "--accept-change needs --settings");
     if (!given->cluster.preset)
         return check_cluster_flags_have_preset(&given->cluster, error) &&
                (file || refuse(error, "expected FILE or --preset (see raftsim compare --help)"));
@@ -357,20 +388,14 @@ static bool check_mode(const struct compare_flags *given, const char *file, stru
     if (scenario_flag(given))
         return refuse(error, "--preset does not work with %s; compare a scenario from raftsim new",
                       scenario_flag(given));
-    for (size_t i = 0; i < system_setting_count(); i++)
-        if (given->cluster.own[i])
-            return refuse(error, "--%s would override both files; set it in them instead",
-                          system_setting_name(given->cluster.preset->name, i));
     return given->deployed.count == 2 ||
            refuse(
                error,
                "--preset needs --settings OLD --settings NEW; to check one file, use raftsim test");
 }
 
-static int run_faults(struct fault_comparison *all, const struct compare_flags *given)
+static void print_faults(const struct fault_comparison *all, const struct compare_flags *given)
 {
-    interrupt_watch();
-    fault_comparison_run(all);
     if (given->format == SWEEP_JSON) {
         cJSON *tree = fault_comparison_to_json(all);
         tree_print(tree, stdout);
@@ -381,18 +406,48 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
         fault_comparison_print(all, &doc);
         doc_write(&doc, stdout);
     }
+}
+
+static bool write_files_for_ci(const struct fault_comparison *all,
+                               const struct compare_flags *given, struct junit_times times)
+{
     struct error error;
-    struct file_out file = {0};
-    bool written = !given->summary;
-    if (given->summary && file_out_open(&file, given->summary, &error)) {
+    struct file_out summary = {0}, junit = {0};
+    bool ok = (!given->summary || file_out_open(&summary, given->summary, &error)) &&
+              (!given->junit || file_out_open(&junit, given->junit, &error));
+    if (ok && given->summary) {
         struct doc doc = {.format = DOC_MARKDOWN};
         fault_comparison_print(all, &doc);
-        doc_write(&doc, file.stream);
-        written = file_out_keep(&file, &error);
+        doc_write(&doc, summary.stream);
+        ok = file_out_keep(&summary, &error);
     }
-    if (!written)
+    if (ok && given->junit) {
+        fault_comparison_write_junit(all, times, junit.stream);
+        ok = file_out_keep(&junit, &error);
+    }
+    file_out_drop(&summary);
+    file_out_drop(&junit);
+    if (!ok)
         complain(&error);
-    int status = all->crashed ? STATUS_OWN_FAULT : verdict_status(all->gate);
+    return ok;
+}
+
+static int run_faults(struct fault_comparison *all, const struct compare_flags *given,
+                      struct out_folder *folder)
+{
+    const struct junit_times times = junit_start_clock();
+    standard_faults_declare_files(folder);
+    int status = check_output_folder(folder, &given->folder);
+    if (status != STATUS_HELD)
+        return status;
+    interrupt_watch();
+    fault_comparison_run(all);
+    print_faults(all, given);
+    bool written = write_files_for_ci(all, given, times) &&
+                   (!folder->path || fault_comparison_write_page(all, folder));
+    if (written && folder->path && given->format == SWEEP_TEXT)
+        web_print_path(folder->path);
+    status = all->crashed ? STATUS_OWN_FAULT : verdict_status(all->gate);
     return status_with_files(interrupt_signal() ? STATUS_SIGNAL + interrupt_signal() : status,
                              written);
 }
@@ -411,42 +466,69 @@ static void note_overridden(const struct cluster_flags *given, struct cluster_sh
     }
 }
 
+struct compared_side {
+    struct resolved_cluster cluster;
+    struct resolved_cluster as_filed; /* without flags such as --election-timeout */
+};
+
+static bool read_side(struct compared_side *sides, int side, const struct compare_flags *given,
+                      struct error *error)
+{
+    struct resolved_cluster *cluster = &sides[side].cluster;
+    const char *file = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
+    struct cluster_flags sizes = given->cluster;
+    memset((void *)sizes.own, 0, sizeof sizes.own);
+    struct error why;
+    if (!cluster_resolve_from_flags(cluster, &given->cluster, file, &given->both.settings, &why) ||
+        !cluster_resolve_from_flags(&sides[side].as_filed, &sizes, file, NULL, &why))
+        /* scripts/ci/raftsim-check looks for these words */
+        return refuse(error, "%s%.450s",
+                      side ? "" : "cannot simulate the old settings: ", why.text);
+    if (cluster->found.is_empty) { /* `new` accepts such a file only beside another */
+        text_add(&cluster->flags, " --also-for ");
+        text_shell(&cluster->flags, given->deployed.items[!side] + strlen(SETTING_DEPLOYED));
+        cluster->cluster_spec.flags = text_of(&cluster->flags);
+    }
+    note_overridden(&given->cluster, &cluster->found.shape);
+    return accept_changes(given, &cluster->found.shape, error);
+}
+
 static int compare_preset(const char *program, const struct compare_flags *given)
 {
-    struct resolved_cluster clusters[2] = {0};
-    const struct seeds_flag seeds = given->seeds;
-    struct fault_comparison all = {
-        .request = {program, &given->both.settings, &given->selection, seeds.first,
-                    seeds.given ? seeds.last - seeds.first + 1 : 0, (uint32_t)given->jobs},
-        .tolerance = given->tolerance < 0 ? BASELINE_TOLERANCE : given->tolerance,
-        .verbose = given->verbose};
+    const char *items[2 * SETTINGS_MAX];
+    struct settings changes = {0, items};
+    for (uint32_t i = 0; i < given->both.settings.count; i++)
+        items[changes.count++] = given->both.items[i];
+    for (uint32_t i = 0; i < given->settings.settings.count; i++)
+        items[changes.count++] = given->settings.items[i];
+    const struct seeds_flag seeds =
+        given->quick ? (struct seeds_flag){.first = 1, .last = 1, .given = true} : given->seeds;
+    struct fault_comparison all = {.request = {program, &changes, &given->selection, seeds.first,
+                                               seeds.given ? seeds.last - seeds.first + 1 : 0,
+                                               (uint32_t)given->jobs, given->strict},
+                                   .tolerance =
+                                       given->tolerance < 0 ? BASELINE_TOLERANCE : given->tolerance,
+                                   .verbose = given->verbose};
+    struct compared_side sides[2] = {0};
+    struct out_folder folder = {.path = given->folder.path};
     struct error error;
     bool ok = !seeds.given || runs_can_hold(seeds.first, seeds.last, &error);
     for (int side = 0; ok && side < 2; side++) {
-        struct resolved_cluster *cluster = &clusters[side];
-        const char *file = given->deployed.items[side] + strlen(SETTING_DEPLOYED);
-        ok = cluster_resolve_from_flags(cluster, &given->cluster, file, &given->both.settings,
-                                        &error);
-        if (ok && cluster->found.is_empty) { /* `new` accepts such a file only beside another */
-            text_add(&cluster->flags, " --also-for ");
-            text_shell(&cluster->flags, given->deployed.items[!side] + strlen(SETTING_DEPLOYED));
-            cluster->cluster_spec.flags = text_of(&cluster->flags);
-        }
-        if (!ok && side == 0) { /* scripts/ci/raftsim-check looks for these words */
-            const struct error why = error;
-            refuse(&error, "cannot simulate the old settings: %.400s", why.text);
-        }
-        note_overridden(&given->cluster, &cluster->found.shape);
-        all.clusters[side] = &cluster->cluster_spec;
-        all.shapes[side] = &cluster->found.shape;
+        ok = read_side(sides, side, given, &error);
+        all.clusters[side] = &sides[side].cluster.cluster_spec;
+        all.as_filed[side] = &sides[side].as_filed.cluster_spec;
+        all.shapes[side] = &sides[side].cluster.found.shape;
     }
-    if (ok && clusters[0].found.is_empty && clusters[1].found.is_empty)
-        ok = refuse(&error, "%.500s", clusters[1].cluster_spec.settings_summary);
-    int status =
-        ok && fault_comparison_prepare(&all, &error) ? run_faults(&all, given) : complain(&error);
+    if (ok && sides[0].cluster.found.is_empty && sides[1].cluster.found.is_empty)
+        ok = refuse(&error, "%.500s", all.clusters[1]->settings_summary);
+    int status = ok && fault_comparison_prepare(&all, &error) ? run_faults(&all, given, &folder)
+                                                              : complain(&error);
     fault_comparison_close(&all);
-    resolved_cluster_close(&clusters[0]);
-    resolved_cluster_close(&clusters[1]);
+    out_folder_close(&folder);
+    for (int side = 0; side < 2; side++) {
+        resolved_cluster_close(&sides[side].cluster);
+        resolved_cluster_close(&sides[side].as_filed);
+    }
     return status;
 }
 

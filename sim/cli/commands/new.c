@@ -38,12 +38,12 @@ static const struct flag flags[] = {
 /* What the user should know before the first run. */
 static void print_notes(const struct cluster_spec *given, const struct cluster_fault *row)
 {
-    uint64_t lost = count_voters_in_zone(given, row->zone);
+    uint64_t lost = count_voters_in_zone(given, row->instance);
     if (starts_with(row->name, "zone") && row->loses_quorum)
         fprintf(stderr,
                 "raftsim new: zone %s holds %" PRIu64 " of %s, so no quorum is left without it.\n"
                 "The run will fail: each zone must hold fewer than half of the voters.\n",
-                given->zones.names[row->zone], lost, short_counted(given->nodes, "voter").text);
+                given->zones.names[row->instance], lost, short_counted(given->nodes, "voter").text);
     bool stops_voter =
         strcmp(row->name, "rolling-restart") == 0 ||
         (strcmp(row->name, "crash") == 0 && !given->brokers && !given->changes.count);
@@ -100,6 +100,8 @@ static const struct usage usage = {
                 "         second-failure   a broker fails while another is down (Kafka)\n"
                 "         follower-hung-disk\n"
                 "         controller-crash, controller-partition, controller-hung-disk (Kafka)\n"
+                "         together, brokers-together, lost-disks, topic-crash:RF-ISR and\n"
+                "         topic-second-failure:RF-ISR, if your files call for them\n"
                 "\n"
                 "example: raftsim new --preset etcd-3.5 --nodes 5 --fault partition > a.json\n"
                 "         raftsim new --preset kubeadm --zones us,eu,ap --rtt 70ms,190ms,120ms\n"

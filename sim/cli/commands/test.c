@@ -1,7 +1,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/standard/files.h"
@@ -134,8 +133,7 @@ struct session {
     struct progress progress;
     struct standard standard; /* used only with --preset */
     bool of_library;          /* --backend was given */
-    double began_s;
-    char timestamp[32];
+    struct junit_times times;
 };
 
 /* The page of a library begins with lost data, so its other failures wait for the end. */
@@ -205,7 +203,7 @@ static bool tick(void *context, const struct suite *suite)
     if (share > 0) {
         struct text name = {0};
         text_escape(&name, running_name(suite));
-        double passed_s = wall_s() - session->began_s;
+        double passed_s = wall_s() - session->times.began_s;
         uint64_t left_s = (uint64_t)(passed_s * (1 - share) / share) + 1;
         progress_line(&session->progress, "%u of %u scenarios, %u failed, about %s left, now %.*s",
                       suite->shown, suite->count, suite_count_failed(suite),
@@ -224,11 +222,6 @@ static bool open_files(struct session *session, struct error *error)
            (!given->summary || file_out_open(&session->summary, given->summary, error));
 }
 
-static struct junit_times times_of(const struct session *session)
-{
-    return (struct junit_times){session->timestamp, wall_s() - session->began_s};
-}
-
 static bool keep_files(struct session *session, struct error *error)
 {
     return (!session->junit.stream || file_out_keep(&session->junit, error)) &&
@@ -239,7 +232,7 @@ static bool write_files(struct session *session, struct overview *overview,
                         const struct suite_end *end, struct error *error)
 {
     if (session->junit.stream)
-        suite_junit(overview->suite, times_of(session), session->junit.stream);
+        suite_junit(overview->suite, session->times, session->junit.stream);
     if (session->summary.stream)
         suite_markdown(overview, end, session->summary.stream);
     return keep_files(session, error) &&
@@ -326,7 +319,7 @@ static int run_suite(struct session *session, struct suite *suite)
         suite_folder_for_user_code(suite->settings))
         suite_print_shrunk_failure(suite, stdout);
     struct suite_end end = {
-        .elapsed_s = wall_s() - session->began_s,
+        .elapsed_s = wall_s() - session->times.began_s,
         .signal = interrupt_signal(),
         .files = {session->given->junit, session->given->summary, session->page.data}};
     struct overview overview = overview_open(suite);
@@ -369,7 +362,7 @@ static int run_faults(struct session *session)
     standard_faults_run(standard);
     print_faults(standard, session->given);
     if (session->junit.stream)
-        standard_faults_write_junit(standard, times_of(session), session->junit.stream);
+        standard_faults_write_junit(standard, session->times, session->junit.stream);
     if (session->summary.stream)
         standard_faults_write_markdown(standard, session->summary.stream);
     bool written = keep_files(session, &error);
@@ -403,8 +396,9 @@ static int test_cluster(struct session *session, const struct suite *suite, int 
     const struct test_flags *given = session->given;
     struct resolved_cluster cluster = {0};
     struct error error;
-    struct standard_request request = {suite->program,    suite->settings, &given->selection,
-                                       suite->first_seed, suite->runs,     (uint32_t)given->jobs};
+    struct standard_request request = {suite->program,    suite->settings,
+                                       &given->selection, suite->first_seed,
+                                       suite->runs,       .jobs = (uint32_t)given->jobs};
     if (given->quick)
         request.first_seed = request.runs = 1;
     bool ready =
@@ -452,11 +446,9 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
 static int command(int argc, char **argv)
 {
     struct test_flags given = {.tolerance = -1};
-    struct session session = {.given = &given, .began_s = wall_s()};
+    struct session session = {.given = &given, .times = junit_start_clock()};
     struct suite suite = {.program = argv[0], .settings = &given.settings.settings};
     struct error error;
-    struct tm date;
-    time_t now = (time_t)date_s();
     int operands, status = STATUS_USAGE;
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return fault(&error, STATUS_USAGE);
@@ -465,8 +457,6 @@ static int command(int argc, char **argv)
         selection_close(&given.selection);
         return end != FLAGS_GO ? flags_status(end) : fault(&error, STATUS_USAGE);
     }
-    strftime(session.timestamp, sizeof session.timestamp, "%Y-%m-%dT%H:%M:%S",
-             gmtime_r(&now, &date));
     suite.first_seed = given.seeds.first;
     suite.runs = given.seeds.given ? given.seeds.last - given.seeds.first + 1 : 0;
     suite.quick = given.quick;
