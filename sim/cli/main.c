@@ -83,8 +83,9 @@ static int obey(int argc, char **argv)
         return command->run(2, explain);
     argv[1] = argv[0];
     int status = command->run(argc - 1, argv + 1);
-    /* getopt has moved the operands to the end. A refusal stays one sentence. */
-    if (status != STATUS_USAGE && optind + 1 < argc)
+    /* getopt has moved the operands to the end, which comes earlier if the command took out flags
+     * such as --election-timeout. A refusal stays one sentence. */
+    if (status != STATUS_USAGE && optind + 1 < argc && argv[optind + 1])
         note_scenario(command->usage, argv[optind + 1]);
     return status;
 }

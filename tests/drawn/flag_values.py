@@ -26,6 +26,7 @@ NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS]
           "compare": [RUNS, JOBS, ["--set", "--with", "--matrix", "--settings", "--with-backend", "--with-elector"]],
           "tune": [RUNS, JOBS, ["--budget"]], "explore": [RUNS, JOBS, ["--max-events"]], "diagnose": [RUNS],
           "shrink": [JOBS, ["--out"], ["--budget"]], "bench": [["--trials"], ["--seconds"], ["--partitions"]]}
+PRESET_FLAGS = {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip"}
 USER_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
 
 
@@ -71,7 +72,7 @@ class Case:
                              "one-way", "hung-disk"],
             "--client KIND": ["rotate", "one", "leader"], "--client-timeout TIME": ["1ms", "2s"],
             "--only NAMES": ["crash", "pause,full-restart"], "--skip NAMES": ["*-disk"],
-            "--also-for FILE": ["../shared/etcd.yaml"],
+            "--accept-change NAME": ["force-new-cluster"], "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
             "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"],
             "--matrix PATH=VALUES": ["network.loss=0%,100%", "network.rtt=1ms,90ms", "disk.fsync=1ms,2s", "strict=true,false"],
@@ -173,8 +174,11 @@ class Case:
             return ["--settings", "../shared/etcd.yaml"]
         if command in ("new", "test") and tested_flags & {"--brokers", "--replicas"}:
             return ["--preset", "kraft"]
-        if command == "test" and tested_flags & {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip"}:
+        if command == "test" and tested_flags & PRESET_FLAGS:
             return ["--preset", "etcd"]
+        if command == "compare" and tested_flags & {*PRESET_FLAGS, "--quick", "--junit", "--accept-change"}:
+            tested_flags.add("--settings")
+            return ["--preset", "etcd", "--settings", "../shared/etcd.yaml"]
         if command in ("new", "schema", "bench") or "--swarm" in tested_flags or (
                 command == "test" and "--schedule" in tested_flags):
             return []
