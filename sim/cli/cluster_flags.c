@@ -1,6 +1,7 @@
 #include "sim/cli/cluster_flags.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "sim/base/quantity.h"
@@ -31,12 +32,16 @@ bool check_cluster_flags_have_preset(const struct cluster_flags *flags, struct e
     const char *flag = flags->nodes               ? "nodes"
                        : flags->brokers           ? "brokers"
                        : flags->replicas          ? "replicas"
+                       : flags->storage           ? "storage"
+                       : flags->together          ? "together"
                        : flags->zones             ? "zones"
                        : flags->rtt               ? "rtt"
                        : flags->metrics           ? "metrics"
                        : flags->client            ? "client"
                        : flags->client_timeout_ns ? "client-timeout"
                                                   : NULL;
+    if (!flags->preset && flags->more_files && *flags->more_files)
+        return refuse(error, "--settings: expected one file or folder; several need --preset");
     return flags->preset || !flag ||
            refuse(error, "--%s needs --preset; to change a scenario, use --set", flag);
 }
@@ -109,6 +114,12 @@ static struct spec_origin file_origin(const char *file, uint32_t line)
     return (struct spec_origin){SPEC_FROM_FILE, file, .line = line};
 }
 
+static struct spec_origin origin_of_count(const struct resolved_cluster *cluster,
+                                          const struct shape_count *count)
+{
+    return file_origin(*count->file ? count->file : cluster->cluster_spec.file, count->line);
+}
+
 static bool is_kafka(const struct cluster_spec *cluster_spec)
 {
     return preset_is_of("kraft", cluster_spec->preset->name);
@@ -119,7 +130,8 @@ static bool is_kafka(const struct cluster_spec *cluster_spec)
  * that scenario has one topic named "*". No per-topic setting matches that name, so the topic gets
  * only the broker-wide settings. */
 static bool read_settings_file(struct resolved_cluster *cluster, const char *file,
-                               bool may_be_empty, struct system_value *values, struct error *error)
+                               const struct cluster_flags *flags, struct system_value *values,
+                               struct error *error)
 {
     struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     cJSON *root = cJSON_Parse(is_kafka(cluster_spec) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
@@ -127,11 +139,12 @@ static bool read_settings_file(struct resolved_cluster *cluster, const char *fil
     cJSON_AddStringToObject(raft, "preset", cluster_spec->preset->name);
     cJSON_AddStringToObject(raft, "settings", file);
     /* The settings reader accepts a file without any known setting only if the file was named on
-     * the command line. So if `may_be_empty` is set, mark the file as coming from a flag. */
+     * the command line. So if two files are compared, mark the file as coming from a flag. */
     static const char *const flag[] = {DEPLOYED_KEY};
     cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
-    json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = may_be_empty});
-    if (!settings_file_apply_and_extract(&cluster->deployed, values, &cluster->found, error))
+    json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = flags->has_two_files});
+    if (!settings_file_apply_and_extract(&cluster->deployed, flags->more_files, values,
+                                         &cluster->found, error))
         return false;
     cluster_spec->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
     cluster_spec->elector = json_member(root, "elector");
@@ -147,7 +160,7 @@ static bool resolve_settings(struct resolved_cluster *cluster, const struct clus
     struct cluster_spec *cluster_spec = &cluster->cluster_spec;
     struct spec_origin *origin = &cluster_spec->origins[SPEC_TIMERS];
     struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
-    if (file && !read_settings_file(cluster, file, flags->has_two_files, values, error))
+    if (file && !read_settings_file(cluster, file, flags, values, error))
         return false;
     for (size_t i = 0; i < system_setting_count(); i++) {
         if (flags->own[i]) {
@@ -171,7 +184,7 @@ static uint64_t count_from_file_or_default(struct resolved_cluster *cluster,
     const struct shape_count *stated = &cluster->found.shape.facts[part];
     struct spec_origin *origin = &cluster->cluster_spec.origins[property];
     if (shape_count_is_known(stated)) {
-        *origin = file_origin(cluster->cluster_spec.file, stated->line);
+        *origin = origin_of_count(cluster, stated);
         return stated->value;
     }
     if (stated->state != SHAPE_NOT_STATED)
@@ -208,33 +221,126 @@ static bool choose_voter_count(struct resolved_cluster *cluster, const struct cl
                                 flags->nodes ? "" : " voters", error);
 }
 
-/* Sets the replication factors of the topic and of the offsets topic, and min.insync.replicas.
- * Fails if a factor is 0 or exceeds the number of brokers. */
+/* Records the first contradiction, as "PLACE: SUBJECT PROBLEM". */
+static void note_contradiction(struct resolved_cluster *cluster, struct spec_origin origin,
+                               const char *subject, const char *problem)
+{
+    struct text *text = &cluster->contradiction;
+    if (text->count)
+        return;
+    append_spec_origin(text, &origin);
+    text_add(text, ": ");
+    text_escape(text, subject);
+    text_add(text, " %s", problem);
+    cluster->cluster_spec.contradiction = text_of(text);
+}
+
+/* Notes a count on which the files disagree, unless a flag has replaced it. */
+static void note_contradicting_counts(struct resolved_cluster *cluster)
+{
+    for (size_t i = 0; i < SPEC_PROPERTIES; i++) {
+        const struct shape_count *count = cluster->cluster_spec.origins[i].unclear;
+        if (count && count->is_contradiction)
+            note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
+    }
+}
+
+/* Returns `replicas`, capped at the number of brokers. Needing more is a contradiction. */
+static uint64_t fit_to_brokers(struct resolved_cluster *cluster, uint64_t replicas,
+                               struct spec_origin origin, const char *subject)
+{
+    uint64_t brokers = cluster->cluster_spec.brokers;
+    if (replicas <= brokers)
+        return replicas;
+    struct text problem = {0};
+    text_add(&problem, "needs %" PRIu64 " replicas, but the cluster has %s", replicas,
+             short_counted(brokers, "broker").text);
+    note_contradiction(cluster, origin, subject, text_of(&problem));
+    text_close(&problem);
+    return brokers;
+}
+
+/* Adds declared topics, with the values that they inherit from the brokers. */
+static void add_declared_topic(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                               const struct shape_topic *declared)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_topic topic = {.origin = origin_of_count(cluster, &declared->replicas)};
+    char subject[sizeof topic.name + 8];
+    snprintf(topic.name, sizeof topic.name, "%s", declared->name);
+    snprintf(subject, sizeof subject, "topic %s", declared->name);
+    topic.replicas = declared->replicas.value ? declared->replicas.value : spec->replicas;
+    if (flags->replicas && topic.replicas > spec->brokers)
+        topic.replicas = flags->replicas;
+    topic.replicas = fit_to_brokers(cluster, topic.replicas, topic.origin, subject);
+    topic.min_isr = declared->min_isr ? declared->min_isr : spec->min_isr;
+    if (!declared->min_isr && spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED &&
+        topic.replicas < 3)
+        topic.min_isr = 1;
+    uint32_t i = 0;
+    while (i < spec->topic_count &&
+           (spec->topics[i].replicas != topic.replicas || spec->topics[i].min_isr != topic.min_isr))
+        i++;
+    must(i < SPEC_TOPICS_MAX);
+    if (i == spec->topic_count)
+        spec->topics[spec->topic_count++] = topic;
+    spec->topics[i].count += declared->count;
+}
+
+/* Lists the declared topics. Unless a default factor is given, the commonest kind replaces it. */
+static void resolve_topics(struct resolved_cluster *cluster, const struct cluster_flags *flags)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct cluster_shape *shape = &cluster->found.shape;
+    bool all_state_replicas = true, all_state_min_isr = true;
+    for (uint32_t i = 0; i < shape->topic_count; i++) {
+        all_state_replicas &= shape->topics[i].replicas.value > 0;
+        all_state_min_isr &= shape->topics[i].min_isr > 0;
+        if (shape->topics[i].replicas.state != SHAPE_UNREADABLE)
+            add_declared_topic(cluster, flags, &shape->topics[i]);
+    }
+    enum shape_state factor = shape->facts[SHAPE_REPLICAS].state;
+    if (!spec->topic_count || flags->replicas || (factor && factor != SHAPE_DEFAULT))
+        return;
+    const struct spec_topic *commonest = spec->topics;
+    for (uint32_t i = 1; i < spec->topic_count; i++)
+        if (spec->topics[i].count > commonest->count)
+            commonest = &spec->topics[i];
+    if (all_state_replicas || factor)
+        spec->origins[SPEC_REPLICAS] = commonest->origin;
+    if (all_state_min_isr ||
+        (shape->facts[SHAPE_MIN_ISR].value && spec->min_isr != commonest->min_isr))
+        spec->origins[SPEC_MIN_ISR] = commonest->origin;
+    spec->replicas = commonest->replicas;
+    spec->min_isr = commonest->min_isr;
+}
+
+/* Sets the replication factors of the topics and of the offsets topic, and min.insync.replicas.
+ * Fails if --replicas exceeds the number of brokers. */
 static bool choose_replication_factors(struct resolved_cluster *cluster,
                                        const struct cluster_flags *flags, struct error *error)
 {
-    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
-    uint64_t brokers = cluster_spec->brokers, usual = min_u64(brokers, 3);
-    cluster_spec->replicas =
-        count_from_file_or_default(cluster, SPEC_REPLICAS, SHAPE_REPLICAS, usual);
-    cluster_spec->offsets_replicas =
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    uint64_t usual = min_u64(spec->brokers, 3);
+    uint64_t replicas = count_from_file_or_default(cluster, SPEC_REPLICAS, SHAPE_REPLICAS, usual);
+    uint64_t offsets =
         count_from_file_or_default(cluster, SPEC_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
-    if (flags->to_edit) {
-        cluster_spec->replicas = min_u64(cluster_spec->replicas, brokers);
-        cluster_spec->offsets_replicas = min_u64(cluster_spec->offsets_replicas, brokers);
-    }
     if (flags->replicas) {
-        cluster_spec->replicas = flags->replicas;
-        cluster_spec->origins[SPEC_REPLICAS] = flag_origin("--replicas");
+        replicas = flags->replicas;
+        spec->origins[SPEC_REPLICAS] = flag_origin("--replicas");
+        if (!check_count_in_range(&spec->origins[SPEC_REPLICAS], replicas, spec->brokers,
+                                  " (the number of brokers) as replication factor", error))
+            return false;
     }
-    cluster_spec->min_isr = count_from_file_or_default(
-        cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR,
-        min_u64(cluster_spec->replicas, cluster_spec->offsets_replicas) > 2 ? 2 : 1);
-    return check_count_in_range(&cluster_spec->origins[SPEC_REPLICAS], cluster_spec->replicas,
-                                brokers, " (the number of brokers) as replication factor", error) &&
-           check_count_in_range(
-               &cluster_spec->origins[SPEC_OFFSETS_REPLICAS], cluster_spec->offsets_replicas,
-               brokers, " (the number of brokers) as offsets.topic.replication.factor", error);
+    spec->replicas = fit_to_brokers(cluster, replicas, spec->origins[SPEC_REPLICAS],
+                                    "default.replication.factor");
+    spec->offsets_replicas = fit_to_brokers(cluster, offsets, spec->origins[SPEC_OFFSETS_REPLICAS],
+                                            "offsets.topic.replication.factor");
+    spec->min_isr =
+        count_from_file_or_default(cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR,
+                                   min_u64(spec->replicas, spec->offsets_replicas) > 2 ? 2 : 1);
+    resolve_topics(cluster, flags);
+    return true;
 }
 
 /* Sets Kafka's broker count, combined mode and replication factors from the flags, the settings
@@ -257,6 +363,8 @@ static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
         shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
     uint64_t needed = max_u64(flags->replicas ? flags->replicas : facts[SHAPE_REPLICAS].value,
                               facts[SHAPE_OFFSETS_REPLICAS].value);
+    for (uint32_t i = 0; i < cluster->found.shape.topic_count; i++)
+        needed = max_u64(needed, cluster->found.shape.topics[i].replicas.value);
     uint64_t assumed =
         max_u64(min_u64(needed, BROKERS_MAX), cluster_spec->combined ? cluster_spec->nodes : 3);
     cluster_spec->brokers =
@@ -287,6 +395,46 @@ static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster
            (cluster_spec->zones.count <= most ||
             refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
                    cluster_spec->zones.count, cluster_spec->nodes));
+}
+
+/* Returns the origin of the larger of the voters' and the brokers' values. */
+static struct spec_origin origin_of_larger(const struct resolved_cluster *cluster,
+                                           const struct shape_count counts[SHAPE_ROLES])
+{
+    const struct shape_count *larger =
+        &counts[counts[SHAPE_BROKERS].value > counts[SHAPE_VOTERS].value];
+    return larger->value ? origin_of_count(cluster, larger) : (struct spec_origin){0};
+}
+
+static bool resolve_storage(struct resolved_cluster *cluster, const char *flag, struct error *error)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct shape_count *lose = cluster->found.shape.lose_disks;
+    bool ephemeral = flag && strcmp(flag, "ephemeral") == 0;
+    if (flag && !ephemeral && strcmp(flag, "persistent") != 0)
+        return refuse(error, "--storage: expected persistent or ephemeral, got '%.60s'", flag);
+    if (flag)
+        shape_override_disks(&cluster->found.shape);
+    spec->voters_lose_disks = flag ? ephemeral : lose[SHAPE_VOTERS].value > 0;
+    spec->brokers_lose_disks = spec->brokers && (flag ? ephemeral : lose[SHAPE_BROKERS].value > 0);
+    spec->origins[SPEC_STORAGE] = flag ? flag_origin("--storage") : origin_of_larger(cluster, lose);
+    return true;
+}
+
+static bool resolve_together(struct resolved_cluster *cluster, uint64_t flag, struct error *error)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct shape_count *together = cluster->found.shape.together;
+    spec->voters_together = min_u64(flag ? flag : together[SHAPE_VOTERS].value, spec->nodes);
+    spec->brokers_together = min_u64(flag ? flag : together[SHAPE_BROKERS].value, spec->brokers);
+    spec->origins[SPEC_TOGETHER] =
+        flag ? flag_origin("--together") : origin_of_larger(cluster, together);
+    if (!flag)
+        return true;
+    shape_override_together(&cluster->found.shape);
+    return check_count_in_range(&spec->origins[SPEC_TOGETHER], flag,
+                                max_u64(spec->nodes, spec->brokers), " (the number of nodes)",
+                                error);
 }
 
 /* Takes the round-trip times from --rtt or --metrics, and the fsync times from --metrics. */
@@ -356,6 +504,8 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
     struct text *text = &cluster->flags;
     append_flag_if_given(text, "preset", cluster_spec->preset->name);
     append_flag_if_given(text, "settings", file);
+    for (const char *const *more = flags->more_files; more && *more; more++)
+        append_flag_if_given(text, "settings", *more);
     if (flags->nodes ||
         (!cluster_spec->brokers && cluster_spec->origins[SPEC_VOTERS].kind == SPEC_ASSUMED))
         text_add(text, " --nodes %" PRIu64, cluster_spec->nodes);
@@ -363,6 +513,9 @@ static void build_reproducing_flags(struct resolved_cluster *cluster,
         text_add(text, " --brokers %" PRIu64, flags->brokers);
     if (flags->replicas)
         text_add(text, " --replicas %" PRIu64, flags->replicas);
+    if (flags->together)
+        text_add(text, " --together %" PRIu64, flags->together);
+    append_flag_if_given(text, "storage", flags->storage);
     append_flag_if_given(text, "zones", flags->zones);
     append_flag_if_given(text, "rtt", flags->rtt);
     append_flag_if_given(text, "metrics", flags->metrics);
@@ -401,8 +554,11 @@ bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct c
         !choose_voter_count(cluster, flags, error) ||
         !choose_broker_and_replica_counts(cluster, flags, error) ||
         !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error) ||
+        !resolve_storage(cluster, flags->storage, error) ||
+        !resolve_together(cluster, flags->together, error) ||
         !resolve_client(cluster_spec, flags, error))
         return false;
+    note_contradicting_counts(cluster);
     build_reproducing_flags(cluster, flags, file);
     bool ok = resolve_objectives(cluster, changes, error);
     cluster_spec->flags = text_of(&cluster->flags);
@@ -418,4 +574,5 @@ void resolved_cluster_close(struct resolved_cluster *cluster)
     text_close(&cluster->rtt);
     text_close(&cluster->fsync);
     text_close(&cluster->flags);
+    text_close(&cluster->contradiction);
 }

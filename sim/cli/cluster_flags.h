@@ -9,13 +9,13 @@
 /* A field is 0 or NULL if its flag was not given. */
 struct cluster_flags {
     const struct preset *preset;
-    uint64_t nodes, brokers, replicas;
-    const char *zones, *rtt, *metrics, *client;
+    uint64_t nodes, brokers, replicas, together;
+    const char *const *more_files; /* the arguments of --settings after the first, then NULL */
+    const char *storage, *zones, *rtt, *metrics, *client;
     uint64_t client_timeout_ns;
     const char *own[SYSTEM_SETTINGS_MAX]; /* values of flags such as --election-timeout */
     /* True for `raftsim new`, which writes a scenario for the user to edit. A Raft cluster then
-     * defaults to five voters instead of three. A replication factor from the settings file is then
-     * capped at the number of brokers instead of refused. */
+     * defaults to five voters instead of three. */
     bool to_edit;
     bool needs_zones; /* assume three zones unless a flag or the file gives a number */
     /* True when two settings files are compared. A file without any known setting is then accepted,
@@ -38,6 +38,12 @@ bool take_preset(void *field, const char *argument, struct error *error);
             zones, "N|NAMES",                                                                      \
             "spread the nodes over N zones, or over named ones such as us-east,eu-west,ap-south",  \
             take_text, at),                                                                        \
+        CLUSTER_ROW(storage, "KIND",                                                               \
+                    "persistent (default), or ephemeral: a replaced pod loses its disk",           \
+                    take_text, at),                                                                \
+        CLUSTER_ROW(together, "N",                                                                 \
+                    "how many nodes share a host, or may be evicted at once; default: 1",          \
+                    take_count, at),                                                               \
         CLUSTER_ROW(rtt, "TIMES",                                                                  \
                     "median round-trip time between nodes or zones; default: 2ms. To give one "    \
                     "per pair of zones, list them in the order a-b, a-c, b-c, or name them, as "   \
@@ -71,7 +77,7 @@ struct resolved_cluster {
     struct deployed_file found; /* what was read from the settings file */
     struct json deployed, objectives;
     const char *objective_items[OBJECTIVES_MAX];
-    struct text rtt, fsync, flags;
+    struct text rtt, fsync, flags, contradiction;
 };
 
 /* Works out the cluster's size and settings from the flags and a settings file; flags override the

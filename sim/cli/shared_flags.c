@@ -245,6 +245,20 @@ bool take_settings_file(void *field, const char *argument, struct error *error)
     return add_scenario_override(flag, flag->deployed_item, error);
 }
 
+bool take_settings_files(void *field, const char *argument, struct error *error)
+{
+    struct settings_flag *flag = field;
+    if (!*flag->deployed_item)
+        return take_settings_file(field, argument, error);
+    for (size_t i = 0; i + 1 < countof(flag->more_files); i++)
+        if (!flag->more_files[i]) {
+            flag->more_files[i] = argument;
+            return true;
+        }
+    return refuse(error, "expected at most %zu files; give their folder",
+                  countof(flag->more_files));
+}
+
 /* Handles --strict, by adding it to the scenario overrides. */
 bool take_strict_flag(void *field, const char *argument, struct error *error)
 {

@@ -43,8 +43,9 @@ struct settings_flag {
     uint32_t objective_count;
     uint64_t max_events; /* 0 if --max-events was not given */
     char max_events_item[32];
-    char accept_item[1024];   /* one override for all --accept flags, or empty */
-    char deployed_item[4096]; /* the override from --settings, or empty */
+    char accept_item[1024];     /* one override for all --accept flags, or empty */
+    char deployed_item[4096];   /* the override from --settings, or empty */
+    const char *more_files[64]; /* the arguments of further --settings flags, then NULL */
 };
 
 /* In the macros below, `at` is the offset of the field that the flag's parser fills. */
@@ -100,6 +101,11 @@ struct settings_flag {
 #define FLAG_SETTINGS(at)                                                                          \
     FLAG_ROW("settings", "FILE", "read the Raft settings from your system's configuration file",   \
              take_settings_file, at, REPEAT_REPLACES)
+#define FLAG_SEVERAL_SETTINGS(at)                                                                  \
+    FLAG_ROW(                                                                                      \
+        "settings", "FILE",                                                                        \
+        "read the cluster from your configuration file or folder; repeat it to add overrides",     \
+        take_settings_files, at, REPEAT_ADDS)
 #define FLAG_BACKEND(at)                                                                           \
     FLAG_ROW("backend", "FILE",                                                                    \
              "run your own Raft implementation, such as ./libmine.so. Write NAME=FILE to run it "  \
@@ -131,8 +137,9 @@ struct settings_flag {
              take_until_failover, at, REPEAT_REPLACES)
 
 /* Every command that simulates a scenario has these flags. */
-#define FLAGS_SCENARIO(at)                                                                         \
-    FLAG_SET(at), FLAG_SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),       \
+#define FLAGS_SCENARIO(at) FLAGS_SCENARIO_WITH(FLAG_SETTINGS, at)
+#define FLAGS_SCENARIO_WITH(SETTINGS, at)                                                          \
+    FLAG_SET(at), SETTINGS(at), FLAG_OBJECTIVE(at), FLAG_BACKEND(at), FLAG_ELECTOR(at),            \
         FLAG_MAX_EVENTS(at)
 /* These flags decide what makes a run fail. --accept lets a run pass despite a safety violation, so
  * use this macro only in a command whose output still lists such violations. */
@@ -192,6 +199,7 @@ bool take_matrix(void *field, const char *argument, struct error *error);
 bool take_setting(void *field, const char *argument, struct error *error);
 bool take_max_events(void *field, const char *argument, struct error *error);
 bool take_settings_file(void *field, const char *argument, struct error *error);
+bool take_settings_files(void *field, const char *argument, struct error *error);
 bool take_strict_flag(void *field, const char *argument, struct error *error);
 bool take_objective(void *field, const char *argument, struct error *error);
 bool take_accepted_rule(void *field, const char *argument, struct error *error);

@@ -4,15 +4,12 @@
 #include <string.h>
 
 #include "sim/base/paths.h"
-#include "sim/config/lookup/lookup.h"
-#include "sim/config/syntax/saved.h"
+#include "sim/config/lookup/gather.h"
 #include "sim/scenario/bind.h"
 #include "sim/scenario/deployed_shape.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/system_rows.h"
 #include "sim/scenario/system_tools.h"
-
-enum { FILE_MAX = 1 << 20 };
 
 /* Describes a broker setting that raftsim simulates. If the file sets two settings that map to the
  * same scenario key, the later one in this table wins. */
@@ -35,6 +32,11 @@ static const struct broker_setting {
 /* The keys of configuration files that give a cluster's size, such as its number of voters. */
 static const struct shape_key shape_keys[] = {
 #define SHAPE(whose, ...) {.systems = whose, .name = __VA_ARGS__},
+#include "sim/scenario/systems/systems.def"
+};
+
+static const struct danger dangers[] = {
+#define DANGER(whose, ...) {.systems = whose, .name = __VA_ARGS__},
 #include "sim/scenario/systems/systems.def"
 };
 
@@ -69,6 +71,7 @@ struct deployment {
     size_t original_value_count;
     struct json_mark mark; /* source position for new values: the "settings" key or a --set */
     struct lookup lookup;
+    const char *const *more_files;
     struct wanted wanted[WANTED_MAX];
     const struct shape_key *shape_keys[countof(shape_keys)];
     /* If true, the file's numbers of nodes, zones and replicas are only reported. The caller
@@ -137,6 +140,11 @@ static void list_settings_to_search(struct deployment *deployment)
     for (size_t i = 0; lookup->program && i < countof(shape_keys); i++)
         if (preset_has_row(shape_keys[i].systems, lookup->preset, INHERITS_SETTINGS))
             deployment->shape_keys[lookup->shape_key_count++] = &shape_keys[i];
+    for (size_t i = 0; i < countof(dangers); i++)
+        if (preset_has_row(dangers[i].systems, lookup->preset, INHERITS_SETTINGS)) {
+            must(lookup->danger_count < DANGERS_MAX);
+            lookup->dangers[lookup->danger_count++] = &dangers[i];
+        }
     for (size_t i = 0; i < system_setting_count(); i++) {
         const char *name = system_setting_name(lookup->preset, i);
         if (!name)
@@ -192,12 +200,13 @@ static struct hit *slot_for_found_setting(struct deployment *deployment,
     for (size_t i = 0; fits && i < deployment->topic_count; i++)
         if (strcmp(deployment->topics[i].name, finding->topic) == 0)
             return &deployment->topics[i].hits[definition->broker - broker_settings];
+    /* The standard faults take this value from the declared topics. */
+    if (fits && deployment->caller_sizes_cluster && deployment->lookup.shape.topic_count &&
+        strcmp(definition->name, "min.insync.replicas") == 0)
+        return NULL;
     struct text why = {0};
     if (finding->topic)
         text_add(&why, "belongs to topic %.60s", finding->topic);
-    if (finding->topic)
-        shape_add_unsimulated(&deployment->lookup.shape, definition->name, finding->value,
-                              finding->line);
     lookup_add_unused(&deployment->lookup, definition->name, finding->line,
                       finding->topic ? text_of(&why) : "applies only to topics");
     text_close(&why);
@@ -210,20 +219,21 @@ static bool store_found_value(struct deployment *deployment, const struct found_
                               struct error *error)
 {
     const struct setting_definition *definition = &deployment->definitions[finding->setting];
-    const char *file = deployment->lookup.file;
+    const struct outline *outline = &deployment->lookup.outline;
     struct hit *hit = slot_for_found_setting(deployment, finding);
     struct system_value value = {0};
     if (!hit)
         return true;
     if (definition->broker ? !parse_broker_value(definition->broker, finding->value, &value.number)
                            : !system_value_parse(definition->position, finding->value, &value))
-        return refuse(error, "%.200s:%u: invalid value for %s: %s", file, finding->line,
-                      definition->name, text_shown(finding->value).text);
+        return refuse(error, "%s: invalid value for %s: %s",
+                      outline_place(outline, finding->line).text, definition->name,
+                      text_shown(finding->value).text);
     if (hit->finding)
         return hit->number == value.number ||
-               refuse(error, "%.200s:%u: %s is %.40s here, but %.40s on line %u", file,
-                      finding->line, definition->name, finding->value, hit->finding->value,
-                      hit->finding->line);
+               refuse(error, "%s: %s is %.40s here, but %.40s on %s",
+                      outline_place(outline, finding->line).text, definition->name, finding->value,
+                      hit->finding->value, outline_line(outline, hit->finding->line).text);
     *hit = (struct hit){finding, value.number};
     if (finding->converted)
         value.given = GIVEN;
@@ -244,7 +254,8 @@ static bool compute_options(const struct deployment *deployment, struct system_s
     for (size_t i = 0; i < lookup->wanted_count; i++)
         if (deployment->hits[i].finding && !deployment->definitions[i].broker &&
             deployment->definitions[i].position == setup->blamed)
-            return refuse(error, "%.200s:%u: %s", lookup->file, deployment->hits[i].finding->line,
+            return refuse(error, "%s: %s",
+                          outline_place(&lookup->outline, deployment->hits[i].finding->line).text,
                           why.text);
     return refuse(error, "%.200s: %s", lookup->file, why.text);
 }
@@ -364,13 +375,13 @@ static void apply_broker_settings(struct deployment *deployment)
 
 /* ---- what was read ---- */
 
-static void describe_found_setting(const char *name, const struct found_setting *finding,
-                                   struct text *text)
+static void describe_found_setting(const struct lookup *lookup, const char *name,
+                                   const struct found_setting *finding, struct text *text)
 {
     if (!finding)
         return;
-    text_add(text, "%s%s = %s (line %u", text->count ? ", " : "", name, finding->value,
-             finding->line);
+    text_add(text, "%s%s = %s (%s", text->count ? ", " : "", name, finding->value,
+             outline_line(&lookup->outline, finding->line).text);
     if (finding->topic || finding->program) {
         text_add(text, finding->topic ? ": for topic " : ": given to ");
         text_escape(text, finding->topic ? finding->topic : finding->program);
@@ -378,30 +389,51 @@ static void describe_found_setting(const char *name, const struct found_setting 
     text_add(text, ")");
 }
 
-/* Appends a summary of the settings found. Returns false if the file has neither a known setting
- * nor a comment saying that it uses the defaults. */
+/* Appends a summary of the settings found. Returns false if the file is not recognised as the
+ * system's, and has no comment saying that it uses the defaults. */
 static bool summarise_found_settings(const struct deployment *deployment, struct text *text)
 {
     const struct lookup *lookup = &deployment->lookup;
     for (size_t i = 0; i < lookup->wanted_count; i++)
-        describe_found_setting(deployment->definitions[i].name, deployment->hits[i].finding, text);
+        describe_found_setting(lookup, deployment->definitions[i].name, deployment->hits[i].finding,
+                               text);
     for (size_t t = 0; t < deployment->topic_count; t++)
         for (size_t i = 0; i < countof(broker_settings); i++)
-            describe_found_setting(broker_settings[i].name, deployment->topics[t].hits[i].finding,
-                                   text);
+            describe_found_setting(lookup, broker_settings[i].name,
+                                   deployment->topics[t].hits[i].finding, text);
     if (!text->count && lookup->defaults_line)
-        text_add(text, "the defaults of %s (line %u)", lookup->preset, lookup->defaults_line);
+        text_add(text, "the defaults of %s (%s)", lookup->preset,
+                 outline_line(&lookup->outline, lookup->defaults_line).text);
     for (size_t part = 0; part < SHAPE_PARTS && !text->count; part++)
-        if (lookup->shape.facts[part].state)
+        if (lookup->shape.facts[part].state || lookup->relevance >= FILE_PLAUSIBLE)
             text_add(text, "default timers");
     shape_describe_sizes(&lookup->shape, text);
-    if (text->count)
+    if (text->count) {
+        shape_describe_topics_and_pods(&lookup->shape, text);
         return true;
+    }
     text_add(text, "no setting of %s found", lookup->preset);
     if (!lookup->wanted_count)
         text_add(text, ", because the system has no configurable settings that raftsim simulates");
     text_add(text, " (if it runs on defaults, add the comment \"" DEFAULTS_MARK "\")");
     return false;
+}
+
+/* Appends the path that the user gave, and the files that were read in the order of merging. */
+static void describe_files(const struct lookup *lookup, struct text *text)
+{
+    enum { SHOWN = 6 };
+    const struct outline *outline = &lookup->outline;
+    text_escape(text, lookup->file);
+    if (!outline_names_files(outline))
+        return;
+    for (size_t i = 0; i < outline->source_count && i < SHOWN; i++) {
+        text_add(text, "%s", i ? ", " : " (read ");
+        text_escape(text, outline->sources[i].name);
+    }
+    if (outline->source_count > SHOWN)
+        text_add(text, " and %zu more", outline->source_count - SHOWN);
+    text_add(text, ")");
 }
 
 /* Reads the real system's configuration file, applies its settings to the scenario, and summarises
@@ -412,11 +444,14 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
 {
     struct lookup *lookup = &deployment->lookup;
     struct system_setup setup;
-    struct text text = {0}, summary = {0};
+    struct text summary = {0};
+    struct gathered_files files = {0};
     bool any = false;
     list_settings_to_search(deployment);
-    bool ok = read_and_decode_text_file(lookup->file, FILE_MAX, &text, error) &&
-              lookup_find_settings(lookup, text_of(&text), error);
+    bool ok = gather_files(&files, lookup, lookup->file, error);
+    for (const char *const *more = deployment->more_files; ok && more && *more; more++)
+        ok = gather_files(&files, lookup, *more, error);
+    ok = ok && lookup_find_settings(lookup, files.items, files.count, error);
     for (size_t i = 0; ok && i < lookup->found_count; i++)
         ok = store_found_value(deployment, &lookup->found[i], error);
     ok = ok && compute_options(deployment, &setup, error);
@@ -444,11 +479,11 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     if (ok && found) {
         found->is_empty = !any;
         found->shape = lookup->shape;
-        text_escape(&found->summary, lookup->file);
+        describe_files(lookup, &found->summary);
         text_add(&found->summary, ": %s", text_of(&summary));
     }
     text_close(&summary);
-    text_close(&text);
+    gathered_files_close(&files);
     return ok;
 }
 
@@ -462,10 +497,10 @@ bool check_preset_is_known(struct json *json, struct error *error)
 
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error)
 {
-    return settings_file_apply_and_extract(json, NULL, found, error);
+    return settings_file_apply_and_extract(json, NULL, NULL, found, error);
 }
 
-bool settings_file_apply_and_extract(struct json *json,
+bool settings_file_apply_and_extract(struct json *json, const char *const *more_files,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
                                      struct deployed_file *found, struct error *error)
 {
@@ -488,6 +523,7 @@ bool settings_file_apply_and_extract(struct json *json,
     *deployment = (struct deployment){.json = json,
                                       .raft = raft,
                                       .settings = settings,
+                                      .more_files = more_files,
                                       .caller_sizes_cluster = values != NULL,
                                       .original_value_count = json->mark_count,
                                       .mark = json->marks[settings->valueint],

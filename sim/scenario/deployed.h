@@ -17,7 +17,7 @@
 
 struct deployed_file {
     struct text summary; /* such as "etcd.yaml: election-timeout = 5000 (line 3)" */
-    /* The file has no known setting. This is allowed only if the command line names the file. */
+    /* The file is not the system's. This is allowed only if the command line names the file. */
     bool is_empty;
     struct cluster_shape shape;
 };
@@ -28,8 +28,9 @@ struct deployed_file {
  * `error` if the file is invalid. */
 bool settings_file_apply(struct json *json, struct deployed_file *found, struct error *error);
 /* Replaces cluster.raft.settings with the Raft options that the file sets. Also copies the file's
- * values to the entries of `values` that are not given yet; `values` may be NULL. */
-bool settings_file_apply_and_extract(struct json *json,
+ * values to the entries of `values` that are not given yet; `values` may be NULL. `more_files` is
+ * NULL, or a NULL-terminated list of paths that override the first. */
+bool settings_file_apply_and_extract(struct json *json, const char *const *more_files,
                                      struct system_value values[SYSTEM_SETTINGS_MAX],
                                      struct deployed_file *found, struct error *error);
 

@@ -113,11 +113,29 @@ static void add_replication_factors(struct json *json, struct json_mark mark, ui
         mark_if_overridden(factor, 0);
 }
 
+/* A scenario has its own topics. Records the declared ones that tolerate less than the usual three
+ * replicas with min ISR 2, so that a comparison notices a new one. */
+static void override_fragile_topics(struct cluster_shape *shape)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < shape->topic_count; i++) {
+        const struct shape_topic *topic = &shape->topics[i];
+        uint32_t replicas = topic->replicas.value ? topic->replicas.value : DEFAULT_FACTOR;
+        if (replicas < DEFAULT_FACTOR || topic->min_isr == 1 || topic->min_isr >= replicas)
+            count += topic->count;
+    }
+    if (count)
+        shape_add_unsimulated(shape, "topics without redundancy", short_count(count).text, 0);
+}
+
 void apply_topology_to_scenario(struct json *json, struct json_mark mark,
                                 struct cluster_shape *shape)
 {
     struct shape_count *file_counts = shape->facts;
     cJSON *cluster = json_member(json->root, "cluster");
+    shape_override_disks(shape);
+    shape_override_together(shape);
+    override_fragile_topics(shape);
     if (!json_member(cluster, "nodes") && shape_count_is_known(&file_counts[SHAPE_VOTERS]))
         add_node_and_zone_counts(json, mark, cluster, file_counts);
     uint32_t nodes = read_count(cluster, "nodes", 0);

@@ -115,9 +115,9 @@ check_compare_of_contents "a file on the command line wins over the scenario's t
 check_compare_of_contents "  and over its switches" 0 scenarios/leader-crash-no-pre-vote.json 'pre-vote: true' 'pre-vote: true'
 holds "  also where the preset has the same" said 'pre-vote,'
 check_compare_of_contents "a setting that is removed takes its default" 1 "$folder/consul.json" 'raft_multiplier = 1' 'server = true'
-check_compare_of_contents "two files without a setting are refused" 2 "$folder/consul.json" 'server = true' 'server = true'
+check_compare_of_contents "two unrelated files are refused" 2 "$folder/consul.json" 'colour = 1' 'colour = 1'
 holds "  with the way to pass" complained 'add the comment "raftsim: defaults"'
-check_compare_of_contents "  which is a comment in the file" 0 "$folder/consul.json" 'server = true' 'server = true # raftsim: defaults'
+check_compare_of_contents "  which is a comment in the file" 0 "$folder/consul.json" 'colour = 1' 'colour = 1 # raftsim: defaults'
 check_compare_of_contents "an empty file is no return to the defaults" 2 "$folder/consul.json" 'raft_multiplier = 9' ''
 check_compare_of_contents "a longer timeout on the next line of a list is worse" 1 scenarios/leader-crash.json \
     'election-timeout: 1500' 'args:\n- --heartbeat-interval=100\n- --election-timeout\n- "3000"'

@@ -29,10 +29,10 @@ plan offsets '{"duration": "9s", "cluster": {"nodes": 3, "raft": {"preset": "kra
 expect "the offsets topic may be declared without a consumer" 0 "$program" run offsets.json -v
 tells "and is simulated" "__consumer_offsets (50 partitions, RF 2"
 
-for i in {1..30}; do echo "replica.unknown$i.setting=1"; done >long.properties
+for i in {1..30}; do echo "app$i.min.insync.replicas=1"; done >long.properties
 sed -i s/values.yaml/long.properties/ kafka.json
 expect "a file without known settings is refused" 2 "$program" run kafka.json
-holds "the long refusal ends between two words" grep -qE '(setting|\(line|\),) \.\.\.$' err
+holds "the long refusal ends between two words" grep -qE '(replicas|\(line|\),) \.\.\.$' err
 
 echo offsets.topic.replication.factor=2 >offsets.properties
 expect "new reads the factor of the offsets topic" 0 "$program" new --preset kraft --settings offsets.properties

@@ -34,7 +34,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                             .program = row < programs.count ? &programs.rows[row] : NULL,
                             .wanted = wanted,
                             .wanted_count = countof(wanted)};
-    if (!lookup_find_settings(&lookup, text, &error))
+    struct source_file file = {lookup.file, lookup.file, .text = text};
+    if (!lookup_find_settings(&lookup, &file, 1, &error))
         check_error_is_one_line(&error);
     lookup_close(&lookup);
 

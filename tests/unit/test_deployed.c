@@ -315,7 +315,8 @@ TEST(a_typo_in_a_file_never_makes_a_setting_be_ignored_silently)
         read += outcome.read && output_contains(&outcome, text_of(&expected));
         refused += !outcome.read;
         if (outcome.read && !output_contains(&outcome, text_of(&expected)) &&
-            !(output_contains(&outcome, "no setting of ") &&
+            !((output_contains(&outcome, "no setting of ") ||
+               output_contains(&outcome, "default timers")) &&
               output_contains(&outcome, "not used: ")))
             ck_abort_msg("seed %u:\n%s%s", (unsigned)seed, with_typo.data,
                          text_of(&outcome.output));

@@ -261,7 +261,7 @@ struct differences find_untested_settings(const struct runs *runs, uint32_t befo
     struct differences found = find_untested_keys(runs, before, after, exercised);
     add_untested_give_ups(runs, before, after, exercised, &found);
     add_unsimulated_settings(&found, runs->sides[before].plan->deployed_shape,
-                             runs->sides[after].plan->deployed_shape, SHAPE_ANY_DIFFERENCE);
+                             runs->sides[after].plan->deployed_shape, SHAPE_RISKS_ONLY);
     paths_close(&own);
     return found;
 }

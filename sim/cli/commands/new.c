@@ -22,7 +22,7 @@ static const struct flag flags[] = {
      .offset = AT(fault)},
     FLAGS_CLUSTER(AT(cluster)),
     FLAG_CLUSTER_METRICS(AT(cluster)),
-    FLAG_SETTINGS(AT(settings)),
+    FLAG_SEVERAL_SETTINGS(AT(settings)),
     {"follow", NULL,
      "make the scenario read the --settings file on every run, instead of copying its values",
      take_switch, .offset = AT(follow)},
@@ -127,6 +127,8 @@ static void print_settings_note(const struct cluster_spec *cluster_spec,
                                 const struct cluster_fault *row)
 {
     fprintf(stderr, "raftsim new: settings from %s\n", cluster_spec->settings_summary);
+    if (cluster_spec->contradiction)
+        fprintf(stderr, "raftsim new: %s\n", cluster_spec->contradiction);
     if (!cluster_spec->follows) {
         fputs("The values were copied: the scenario does not read that file again.\n"
               "To refer to the file instead, add --follow.\n",
@@ -193,10 +195,13 @@ static int make_new(int argc, char **argv)
         return flags_status(end);
     given.cluster.needs_zones = given.fault && starts_with(given.fault, "zone");
     given.cluster.has_two_files = given.also_for != NULL;
+    given.cluster.more_files = given.settings.more_files;
     struct resolved_cluster cluster;
     bool ok =
         cluster_resolve_from_flags(&cluster, &given.cluster, settings_flag_file(&given.settings),
                                    &given.settings.settings, &error);
+    if (ok && given.follow && *given.settings.more_files)
+        ok = refuse(&error, "--follow takes one --settings; put the files into a folder");
     ok = ok && (!given.follow || follow_file(&cluster.cluster_spec, &error)) &&
          print_scenario(&given, &cluster.cluster_spec, &error);
     if (!ok)

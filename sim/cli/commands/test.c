@@ -83,7 +83,7 @@ static const struct flag flags[] = {
     {"format", "NAME", "text (the default), or table, json or csv with one row per scenario",
      take_format, .offset = AT(format)},
     FLAG_VERBOSE(AT(verbose)),
-    FLAGS_SCENARIO(AT(settings)),
+    FLAGS_SCENARIO_WITH(FLAG_SEVERAL_SETTINGS, AT(settings)),
     {0},
 };
 
@@ -453,6 +453,7 @@ static int command(int argc, char **argv)
     if (!cluster_flags_extract_system_flags(&given.cluster, &argc, argv, &error))
         return fault(&error, STATUS_USAGE);
     enum flags_end end = flags_read(&usage, argc, argv, &given, &operands);
+    given.cluster.more_files = given.settings.more_files;
     if (end != FLAGS_GO || !check_cluster_flags_have_preset(&given.cluster, &error)) {
         selection_close(&given.selection);
         return end != FLAGS_GO ? flags_status(end) : fault(&error, STATUS_USAGE);

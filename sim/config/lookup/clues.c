@@ -84,6 +84,12 @@ unsigned kafka_roles_in_setting(const struct occurrence *occurrence)
     return roles;
 }
 
+static bool is_set_and_on(const struct occurrence *occurrence)
+{
+    return !occurrence->value ||
+           (*occurrence->value && !is_one_of("false 0 null", occurrence->value));
+}
+
 /* ---- lists ---- */
 
 /* Adds the member names in "a=URL,b=URL" or "1@HOST,2@HOST" to a set, so that a member with two
@@ -146,23 +152,26 @@ static struct shape_count count_listed_members(const struct outline_walk *walk,
 /* ---- combining several keys ---- */
 
 /* Returns `a` marked as unreadable, with a reason that cites the different value of `b`. */
-static struct shape_count contradiction_between(struct shape_count a, struct shape_count b)
+static struct shape_count contradiction_between(const struct outline_walk *walk,
+                                                struct shape_count a, struct shape_count b)
 {
     a.hash += b.value;
-    return mark_value_unreadable(a, "gives %u, but %s on line %u gives %u", a.value, b.key, b.line,
-                                 b.value);
+    a.is_contradiction = true;
+    return mark_value_unreadable(a, "gives %u, but %s on %s gives %u", a.value, b.key,
+                                 outline_line(walk->outline, b.line).text, b.value);
 }
 
 /* Merges `next` into `count`, when a file states one quantity (such as the number of voters) more
  * than once. If the two values differ, `count` loses its value and records the contradiction. */
-static void merge_stated_value(struct shape_count *count, struct shape_count next)
+static void merge_stated_value(const struct outline_walk *walk, struct shape_count *count,
+                               struct shape_count next)
 {
     if (count->state == SHAPE_UNREADABLE)
         count->hash += next.hash;
     else if (next.state == SHAPE_UNREADABLE || (next.value && !count->state))
         *count = next;
     else if (next.value && next.value != count->value)
-        *count = contradiction_between(*count, next);
+        *count = contradiction_between(walk, *count, next);
 }
 
 enum { ALL_SERVERS, ONLY_VOTERS };
@@ -191,7 +200,7 @@ static void merge_member_list_count(const struct outline_walk *walk, const struc
         snprintf(count.why, sizeof count.why, "%s", clue->key->note);
     evidence->lists_differ |=
         count.value && evidence->members.value && count.value != evidence->members.value;
-    merge_stated_value(&evidence->members, count);
+    merge_stated_value(walk, &evidence->members, count);
     map_close(&members);
 }
 
@@ -232,14 +241,13 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
                                      struct evidence *evidence, struct cluster_shape *shape)
 {
     const struct occurrence *occurrence = &clue->occurrence;
-    bool is_on =
-        occurrence->value ? *occurrence->value && !is_one_of("false 0", occurrence->value) : true;
+    bool is_on = is_set_and_on(occurrence);
     switch (clue->key->kind) {
     case CLUE_MEMBERS:
         merge_member_list_count(walk, clue, evidence);
         break;
     case CLUE_EXPECTED:
-        merge_stated_value(&evidence->expected, parse_setting_as_count(walk, occurrence));
+        merge_stated_value(walk, &evidence->expected, parse_setting_as_count(walk, occurrence));
         break;
     case CLUE_JOIN:
         evidence->join = count_listed_members(walk, clue, &evidence->joined);
@@ -249,11 +257,11 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
             evidence->join = count_with_source(occurrence, 1);
         break;
     case CLUE_NUMBER:
-        merge_stated_value(&shape->facts[clue->key->part],
+        merge_stated_value(walk, &shape->facts[clue->key->part],
                            parse_setting_as_count(walk, occurrence));
         break;
     case CLUE_ROLES:
-        merge_stated_value(&evidence->roles,
+        merge_stated_value(walk, &evidence->roles,
                            count_with_source(occurrence, kafka_roles_in_setting(occurrence)));
         break;
     case CLUE_ZONE:
@@ -267,16 +275,12 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
             evidence->doubt =
                 mark_value_unreadable(count_with_source(occurrence, 0), "names a second cluster");
         break;
-    case CLUE_DOUBT:
-        if (clue->key->needs ? occurrence->items && occurrence->items->kind == ENTRY_MAP &&
-                                   !is_one_of(clue->key->needs, occurrence->items->key)
-                             : is_on)
-            evidence->doubt =
-                mark_value_unreadable(count_with_source(occurrence, 0), "%s", clue->key->note);
-        break;
     case CLUE_SERVER:
         evidence->has_server |= is_on;
         break;
+    case CLUE_NO_RAFT:
+    case CLUE_DATA:
+    case CLUE_HA_CHART:
     case CLUE_REPLICAS:
         break;
     }
@@ -291,7 +295,8 @@ static struct shape_count as_lower_bound(struct shape_count count)
 /* Reconciles the voters that the settings state with the servers that the file deploys. The result
  * is unreadable if they contradict each other, and a lower bound if it comes from addresses to
  * join. */
-static struct shape_count derive_voter_count(const struct evidence *evidence,
+static struct shape_count derive_voter_count(const struct outline_walk *walk,
+                                             const struct evidence *evidence,
                                              const struct server_count *servers)
 {
     struct shape_count stated = evidence->members.state ? evidence->members : evidence->expected;
@@ -301,7 +306,7 @@ static struct shape_count derive_voter_count(const struct evidence *evidence,
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
         if (stated.value > counted.value ||
             (evidence->members.value && stated.value != counted.value))
-            return contradiction_between(stated, counted);
+            return contradiction_between(walk, stated, counted);
         return evidence->lists_differ || stated.value == counted.value ? stated : counted;
     }
     if (!evidence->members.state && stated.state &&
@@ -370,13 +375,20 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
         if (!walk->clues[i].is_ignored)
             add_key_to_size_evidence(walk, &walk->clues[i], &evidence, shape);
     struct server_count servers = count_deployed_servers(walk);
+    read_pod_failures(walk, &servers, shape);
+    free(servers.groups);
+    if (servers.counts_files) /* The files of some servers may be missing. */
+        servers.may_be_one_host =
+            servers.voters.value <
+            max_u64(evidence.members.value, max_u64(evidence.expected.value, evidence.join.value));
     if (!facts[SHAPE_VOTERS].state)
-        facts[SHAPE_VOTERS] = derive_voter_count(&evidence, &servers);
+        facts[SHAPE_VOTERS] = derive_voter_count(walk, &evidence, &servers);
     derive_broker_count(&evidence, &servers, facts);
     facts[SHAPE_ZONES] = derive_zone_count(&evidence, facts);
     /* Do not assume defaults for a dedicated controller's file: the brokers' files may set these
      * keys. */
-    is_whole = is_whole && evidence.has_server && evidence.roles.value != SERVER_VOTES;
+    is_whole = is_whole && (evidence.has_server || servers.brokers.value) &&
+               evidence.roles.value != SERVER_VOTES;
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
         const struct shape_key *key = walk->shape_keys[i];
         if (key->by_default && !facts[key->part].state) {
@@ -388,4 +400,47 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
     map_close(&evidence.joined);
     map_close(&evidence.voting);
     map_close(&evidence.zone_sizes);
+}
+
+/* ---- servers without Raft ---- */
+
+/* Returns the section of Vault's chart that selects another storage than Raft, or NULL. */
+static const struct entry *chart_mode_without_raft(const struct entry *server)
+{
+    const struct entry *mode = entry_member(server, "ha");
+    bool is_ha = is_one_of("true", entry_text(mode, "enabled"));
+    bool is_raft = is_ha && is_one_of("true", entry_text(entry_member(mode, "raft"), "enabled"));
+    mode = is_raft ? entry_member(mode, "raft") : is_ha ? mode : entry_member(server, "standalone");
+    const char *config = word_of(entry_member(mode, "config"));
+    if (strstr(config, "storage \""))
+        return strstr(config, "storage \"raft\"") ? NULL : mode;
+    return is_ha && !is_raft && !strstr(config, "raft") ? mode : NULL;
+}
+
+bool check_servers_use_raft(const struct outline_walk *walk, struct error *error)
+{
+    struct occurrence other = {0};
+    const char *note = NULL;
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct shape_key *key = walk->clues[i].key;
+        const struct occurrence *occurrence = &walk->clues[i].occurrence;
+        const struct entry *choice = occurrence->items;
+        if (walk->clues[i].is_ignored)
+            continue;
+        /* Servers with Raft may run beside others, as during a migration. */
+        if ((key->kind == CLUE_ROLES && kafka_roles_in_setting(occurrence)) ||
+            (key->kind == CLUE_NO_RAFT && choice && is_one_of(key->needs, choice->key)))
+            return true;
+        const struct entry *section = walk->scopes.items[occurrence->scope].entry;
+        const struct entry *mode = key->kind == CLUE_HA_CHART
+                                       ? chart_mode_without_raft(entry_member(section, "server"))
+                                       : NULL;
+        bool selects = key->needs ? choice && choice->kind == ENTRY_MAP : is_set_and_on(occurrence);
+        if (mode || (key->kind == CLUE_NO_RAFT && selects)) {
+            other = mode ? (struct occurrence){.word = mode->key, .line = mode->line} : *occurrence;
+            note = key->note;
+        }
+    }
+    return !note || refuse(error, "%s: %.60s %s", outline_place(walk->outline, other.line).text,
+                           other.word, note);
 }

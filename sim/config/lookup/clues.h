@@ -6,11 +6,46 @@
 
 #include "sim/config/lookup/walk.h"
 
+/* Servers that share the description of their pods. */
+struct server_group {
+    const struct entry *section; /* a workload, a service, or a section of a chart or resource */
+    const struct config_scope *container; /* NULL for a chart or an operator's resource */
+    unsigned roles;
+    uint32_t size;  /* SHAPE_ALL if unknown */
+    bool has_pools; /* other groups describe the storage of these servers */
+};
+
 /* The servers that a file deploys. */
 struct server_count {
     struct shape_count voters, brokers, combined;
-    bool may_be_one_host; /* the file may start only this host's share of a larger cluster */
+    bool may_be_one_host;        /* the file may start only this host's share of a larger cluster */
+    bool counts_files;           /* each server was counted by its configuration file */
+    struct server_group *groups; /* the caller frees them */
+    size_t group_count, group_room;
 };
+
+/* How surely a file belongs to the simulated system, in ascending order. */
+enum file_relevance {
+    FILE_UNPARSED,
+    FILE_OF_OTHERS, /* a client's configuration, or the values of another chart */
+    FILE_UNKNOWN,
+    FILE_PLAUSIBLE, /* has keys that other software has too, such as replicaCount */
+    FILE_OF_SYSTEM
+};
+enum file_relevance rate_file_relevance(const struct outline_walk *walk);
+bool is_other_chart(const struct outline_walk *walk, const struct entry *values);
+bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind);
+/* Fails if the files configure servers that do not use Raft. */
+bool check_servers_use_raft(const struct outline_walk *walk, struct error *error);
+/* Fills in shape->topics. Fails if there are too many kinds of topic. */
+bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape *shape,
+                          struct error *error);
+/* Fills in shape->lose_disks and shape->together. */
+void read_pod_failures(const struct outline_walk *walk, const struct server_count *servers,
+                       struct cluster_shape *shape);
+
+/* Decides which containers are servers. Sizes, settings and disks all follow this decision. */
+void mark_server_containers(struct outline_walk *walk);
 
 struct server_count count_deployed_servers(const struct outline_walk *walk);
 /* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`

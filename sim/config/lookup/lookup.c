@@ -6,14 +6,16 @@
 #include <string.h>
 #include <strings.h>
 
-#include "sim/base/escape.h"
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
-#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/words.h"
 
 enum { UNUSED_SHOWN = 20 };
+
+/* Keys that bring settings from other files. */
+#define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
 
 /* The state used to decide which occurrences of settings in the file take effect. */
 struct resolver {
@@ -51,7 +53,7 @@ void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, c
     }
     text_add(text, "%s", text->count ? ", " : "");
     text_escape(text, name);
-    text_add(text, " (line %u%s", line, *why ? ": " : "");
+    text_add(text, " (%s%s", outline_line(&lookup->outline, line).text, *why ? ": " : "");
     text_escape(text, why);
     text_add(text, ")");
 }
@@ -194,27 +196,27 @@ static bool check_setting_is_usable(const struct resolver *resolver,
 {
     const struct lookup *lookup = resolver->lookup;
     const struct wanted *wanted = &lookup->wanted[occurrence->setting];
-    const char *file = lookup->file, *name = wanted->name;
+    const char *name = wanted->name;
     uint32_t line = occurrence->line;
+    const struct line_name place = outline_place(&lookup->outline, line);
     if (!occurrence->value && occurrence->form == FORM_FLAG && wanted->is_switch)
         return refuse(resolver->error,
-                      "%.200s:%u: a boolean flag needs \"=\" before its value; write --%s=false",
-                      file, line, name);
+                      "%s: a boolean flag needs \"=\" before its value; write --%s=false",
+                      place.text, name);
     if (occurrence->form == FORM_TEXT)
         return refuse(resolver->error,
-                      "%.200s:%u: %s appears here, but raftsim cannot determine its value", file,
-                      line, name);
-    if (!occurrence->value)
-        return refuse(resolver->error, "%.200s:%u: the value of %s is not in this file", file, line,
+                      "%s: %s appears here, but raftsim cannot determine its value", place.text,
                       name);
+    if (!occurrence->value)
+        return refuse(resolver->error, "%s: the value of %s is not in this file", place.text, name);
     if (strstr(occurrence->value, TEMPLATE_EXPRESSION) || lookup->outline.conditional[line])
         return refuse(resolver->error,
-                      "%.200s:%u: the value of %s depends on a template; use the rendered file",
-                      file, line, name);
+                      "%s: the value of %s depends on a template; use the rendered file",
+                      place.text, name);
     if (occurrence->form == FORM_FLAG && lookup->program && lookup->program->exact_flags &&
         strcmp(occurrence->word, name) != 0)
-        return refuse(resolver->error, "%.200s:%u: %s has no flag --%.60s; did you mean --%s?",
-                      file, line, lookup->preset, occurrence->word, name);
+        return refuse(resolver->error, "%s: %s has no flag --%.60s; did you mean --%s?", place.text,
+                      lookup->preset, occurrence->word, name);
     return true;
 }
 
@@ -235,10 +237,11 @@ static bool check_flag_variable_conflict(struct resolver *resolver,
     map_put(&resolver->lines, index, occurrence->setting * 2 + flag, occurrence->line);
     const uint64_t *other = map_find(&resolver->lines, index, occurrence->setting * 2 + !flag);
     return !other || refuse(resolver->error,
-                            "%.200s:%u: %s refuses to start if %s is set as both a flag and a "
-                            "variable (line %u)",
-                            lookup->file, occurrence->line, lookup->preset,
-                            lookup->wanted[occurrence->setting].name, (unsigned)*other);
+                            "%s: %s refuses to start if %s is set as both a flag and a "
+                            "variable (%s)",
+                            outline_place(&lookup->outline, occurrence->line).text, lookup->preset,
+                            lookup->wanted[occurrence->setting].name,
+                            outline_line(&lookup->outline, (uint32_t)*other).text);
 }
 
 /* Returns true if the key is a field of a Kubernetes resource, whose value a tool such as kOps
@@ -268,14 +271,15 @@ static bool check_and_store_setting(struct resolver *resolver, const struct occu
         !check_flag_variable_conflict(resolver, occurrence))
         return false;
     if (topic && (!topic->name || !*topic->name || strchr(topic->name, '$')))
-        return refuse(resolver->error, "%.200s:%u: cannot determine which topic %s applies to",
-                      lookup->file, occurrence->line, lookup->wanted[occurrence->setting].name);
+        return refuse(resolver->error, "%s: cannot determine which topic %s applies to",
+                      outline_place(&lookup->outline, occurrence->line).text,
+                      lookup->wanted[occurrence->setting].name);
     if (broker)
         return refuse(resolver->error,
-                      "%.200s:%u: %s is set only for broker %.40s, but raftsim gives all brokers "
+                      "%s: %s is set only for broker %.40s, but raftsim gives all brokers "
                       "the same settings; use --entity-default, or remove the line",
-                      lookup->file, occurrence->line, lookup->wanted[occurrence->setting].name,
-                      broker->name);
+                      outline_place(&lookup->outline, occurrence->line).text,
+                      lookup->wanted[occurrence->setting].name, broker->name);
     if (!topic)
         scopes_record_node_settings(scopes, occurrence->scope, UINT64_C(1) << occurrence->setting,
                                     0);
@@ -316,15 +320,16 @@ static void record_role_or_config_flag(struct resolver *resolver,
     }
 }
 
-static struct reason format_node_name_and_line(const struct config_scopes *scopes,
+static struct reason format_node_name_and_line(const struct outline_walk *walk,
                                                const struct config_scope *node)
 {
+    const struct config_scopes *scopes = &walk->scopes;
     const struct config_scope *container =
         scopes_find_enclosing(scopes, (uint32_t)(node - scopes->items), SCOPE_PROGRAM);
     const char *name = container && container->name ? container->name : node->name;
     struct reason shown;
-    snprintf(shown.text, sizeof shown.text, "%.40s (line %u)", name ? name : "one node",
-             node->line);
+    snprintf(shown.text, sizeof shown.text, "%.40s (%.100s)", name ? name : "one node",
+             outline_line(walk->outline, node->line).text);
     return shown;
 }
 
@@ -339,13 +344,13 @@ static bool check_nodes_agree(const struct resolver *resolver)
         return true;
     return refuse(
         resolver->error,
-        "%.150s:%u: %s is set for %s, but not for %s; use one node's file, and put the differences "
+        "%s: %s is set for %s, but not for %s; use one node's file, and put the differences "
         "in cluster.overrides",
-        lookup->file, difference.with->line,
+        outline_place(&lookup->outline, difference.with->line).text,
         difference.setting == OCCURRENCE_CONFIG_FILE ? lookup->program->config_flag
                                                      : lookup->wanted[difference.setting].name,
-        format_node_name_and_line(scopes, difference.with).text,
-        format_node_name_and_line(scopes, difference.without).text);
+        format_node_name_and_line(resolver->walk, difference.with).text,
+        format_node_name_and_line(resolver->walk, difference.without).text);
 }
 
 /* Returns true if a key that gives the cluster's size, such as initial-cluster, has no effect where
@@ -370,58 +375,123 @@ static bool is_cluster_size_key_ignored(const struct resolver *resolver, const s
            scopes_find_enclosing(&walk->scopes, occurrence->scope, SCOPE_TOPIC);
 }
 
-/* Collects the keys that are already reported as the cluster's numbers of servers, zones or
- * replicas, so that they are not also listed as unsimulated settings. */
-static void collect_cluster_size_keys(const struct outline_walk *walk, struct map *keys)
+static void mark_ignored_clues(const struct resolver *resolver)
 {
-    for (size_t i = 0; i < walk->clue_count; i++) {
-        const struct clue *clue = &walk->clues[i];
-        if (!clue->is_ignored && clue->key->part <= SHAPE_REPLICAS)
-            map_put(keys, name_hash(clue->occurrence.word), clue->occurrence.scope, 0);
+    const struct outline_walk *walk = resolver->walk;
+    for (size_t i = 0; i < walk->clue_count; i++)
+        walk->clues[i].is_ignored = is_cluster_size_key_ignored(resolver, &walk->clues[i]);
+}
+
+/* ---- settings that are not simulated ---- */
+
+static bool is_danger_in_effect(const struct resolver *resolver, const struct danger *danger,
+                                const struct occurrence *occurrence)
+{
+    const struct config_scopes *scopes = &resolver->walk->scopes;
+    if (scopes_is_switched_off(scopes, occurrence->scope) ||
+        danger->of_topics !=
+            (scopes_find_enclosing(scopes, occurrence->scope, SCOPE_TOPIC) != NULL))
+        return false;
+    return danger->of_pods ? !scopes_find_other_software(scopes, occurrence->scope, true)
+                           : !why_setting_is_for_other_program(resolver, occurrence).given;
+}
+
+/* Records the occurrence and returns true if it is one of the system's dangerous settings. */
+static bool record_danger(const struct resolver *resolver, struct occurrence occurrence)
+{
+    struct lookup *lookup = resolver->lookup;
+    const struct shape_count *brokers = &lookup->shape.facts[SHAPE_BROKERS];
+    for (uint32_t i = 0; i < lookup->danger_count; i++) {
+        struct danger_state *state = &lookup->shape.dangers[i];
+        const struct danger *danger = state->danger;
+        if (!danger_matches(danger, &occurrence) ||
+            !is_danger_in_effect(resolver, danger, &occurrence))
+            continue;
+        if (danger_add_occurrence(state, &occurrence,
+                                  shape_count_is_known(brokers) ? brokers->value : 0) &&
+            !*state->place) {
+            snprintf(state->place, sizeof state->place, "%.79s",
+                     outline_line(&lookup->outline, occurrence.line).text);
+            lookup_add_unused(lookup, occurrence.word, occurrence.line, danger->why);
+        }
+        if (!danger->of_pods && strpbrk(danger->name, "-_.") && lookup->relevance >= FILE_UNKNOWN)
+            lookup->relevance = FILE_OF_SYSTEM;
+        return true;
     }
+    return false;
 }
 
 static bool is_source_of_cluster_size(const struct cluster_shape *shape,
                                       const struct occurrence *occurrence)
 {
-    for (size_t part = 0; part <= SHAPE_REPLICAS; part++)
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
         if (shape->facts[part].line == occurrence->line &&
             strcmp(shape->facts[part].key, occurrence->word) == 0)
             return true;
     return false;
 }
 
-/* Returns true for settings that only limit what is kept on disk. They do not affect availability,
- * so changing them must not fail a comparison of two files. */
-static bool is_retention_setting(const char *name)
+/* Returns a hash of the key's value, or 0 if the value consists of keys that are hashed too. */
+static uint64_t hash_of_own_value(const struct occurrence *occurrence)
 {
-    size_t prefix;
-    return has_word(name, "retention history token") ||
-           ends_in_name(name, strlen(name), "max-snapshots", &prefix);
+    const char *value = occurrence->value ? occurrence->value : "";
+    if (occurrence->form != FORM_KEY && occurrence->value && strchr("=", *value))
+        return 0; /* may be Base64 with its padding, not an assignment */
+    uint64_t hash = occurrence->items ? 0 : name_hash(value);
+    for (const struct entry *item = occurrence->items; item; item = item->next)
+        if (!item->key && *word_of(item) && !is_flag(word_of(item)) &&
+            !is_assignment(word_of(item)))
+            hash += name_hash(word_of(item));
+    return hash;
 }
 
-/* Records the system's settings that raftsim does not simulate. Each name goes into lookup->unused
- * once, for display. All but retention settings also go into lookup->shape, for comparing two
- * files. */
-static void record_unsimulated_settings(struct lookup *lookup, const struct outline_walk *walk)
+/* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values and
+ * references to other files also go into lookup->unused, for display. */
+static void record_unsimulated_settings(const struct resolver *resolver)
 {
-    struct map listed = {0}, of_shape = {0};
-    collect_cluster_size_keys(walk, &of_shape);
+    struct lookup *lookup = resolver->lookup;
+    const struct outline_walk *walk = resolver->walk;
+    struct map seen = {0};
+    for (uint32_t i = 0; i < lookup->danger_count; i++)
+        lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *occurrence = &walk->occurrences[i];
-        if (occurrence->setting != OCCURRENCE_UNKNOWN ||
-            scopes_find_other_software(&walk->scopes, occurrence->scope, false) ||
-            map_find(&of_shape, name_hash(occurrence->word), occurrence->scope) ||
+        if (record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX ||
             is_source_of_cluster_size(&lookup->shape, occurrence))
             continue;
-        if (!is_retention_setting(occurrence->word))
-            shape_add_unsimulated(&lookup->shape, occurrence->word, occurrence->value,
-                                  occurrence->line);
-        if (*map_put(&listed, name_hash(occurrence->word), 0, i) == i)
+        uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
+        if (value && !occurrence->in_value)
+            shape_add_other_key(&lookup->shape, occurrence->word, value);
+        if (is_one_of(INCLUDE_KEYS, occurrence->word) &&
+            !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&
+            *map_put(&seen, key, 0, i) == i)
             lookup_add_unused(lookup, occurrence->word, occurrence->line, "");
     }
-    map_close(&listed);
-    map_close(&of_shape);
+    map_close(&seen);
+}
+
+/* ---- all files together ---- */
+
+/* Replaces the line number in the outline with a file and a line in it. */
+static void locate_count(const struct outline *outline, struct shape_count *count)
+{
+    if (!count->line || !outline_names_files(outline))
+        return;
+    const struct source_file *source = outline_source(outline, count->line);
+    snprintf(count->file, sizeof count->file, "%s", source->path);
+    count->line -= source->lines_before;
+}
+
+static void locate_counts(const struct outline *outline, struct cluster_shape *shape)
+{
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
+        locate_count(outline, &shape->facts[part]);
+    for (size_t role = 0; role < SHAPE_ROLES; role++) {
+        locate_count(outline, &shape->lose_disks[role]);
+        locate_count(outline, &shape->together[role]);
+    }
+    for (uint32_t i = 0; i < shape->topic_count; i++)
+        locate_count(outline, &shape->topics[i].replicas);
 }
 
 /* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
@@ -433,6 +503,9 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
     mark_sections_with_settings(resolver);
     guess_system_containers(resolver, true);
     guess_system_containers(resolver, false);
+    mark_ignored_clues(resolver);
+    mark_server_containers(resolver->walk);
+    lookup->relevance = rate_file_relevance(walk);
     for (size_t i = 0; i < walk->occurrence_count; i++)
         if (walk->occurrences[i].setting == OCCURRENCE_CONFIG_FILE ||
             walk->occurrences[i].setting == OCCURRENCE_ROLE)
@@ -443,22 +516,29 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
             continue;
         struct reason reason =
             why_setting_is_ignored(resolver, occurrence, &lookup->wanted[occurrence->setting]);
+        if (!reason.given && lookup->relevance != FILE_OF_OTHERS)
+            lookup->relevance = FILE_OF_SYSTEM;
         if (reason.given)
             lookup_add_unused(lookup, occurrence->word, occurrence->line, reason.text);
         else if (!check_and_store_setting(resolver, occurrence))
             return false;
     }
-    for (size_t i = 0; i < walk->clue_count; i++)
-        walk->clues[i].is_ignored = is_cluster_size_key_ignored(resolver, &walk->clues[i]);
+    mark_ignored_clues(resolver); /* again, now that clients and --config-file are known */
+    if (!check_servers_use_raft(walk, resolver->error) ||
+        (system_has_key_of_kind(walk, CLUE_ROLES) &&
+         !read_declared_topics(walk, &lookup->shape, resolver->error)))
+        return false;
+    if (lookup->shape.topic_count)
+        lookup->relevance = FILE_OF_SYSTEM;
     derive_cluster_shape(walk, is_whole_config, &lookup->shape);
-    record_unsimulated_settings(lookup, walk);
+    record_unsimulated_settings(resolver);
+    locate_counts(&lookup->outline, &lookup->shape);
     const struct occurrence *flag = resolver->config_file;
     if (flag && !lookup->found_count && !walk->any_own_file && !lookup->defaults_line)
-        return refuse(
-            resolver->error,
-            "%.200s:%u: with --%s, %s ignores all other flags and variables; use %s instead",
-            lookup->file, flag->line, lookup->program->config_flag, lookup->preset,
-            text_shown(flag->value).text);
+        return refuse(resolver->error,
+                      "%s: with --%s, %s ignores all other flags and variables; use %s instead",
+                      outline_place(&lookup->outline, flag->line).text,
+                      lookup->program->config_flag, lookup->preset, text_shown(flag->value).text);
     return check_nodes_agree(resolver);
 }
 
@@ -479,18 +559,34 @@ static uint32_t find_defaults_mark(struct excerpt file)
     return 0;
 }
 
+static bool any_file_contains(const struct outline *outline, const char *text)
+{
+    for (size_t i = 0; i < outline->source_count; i++)
+        if (strstr(outline->sources[i].text, text))
+            return true;
+    return false;
+}
+
 /* Returns true if the file holds all settings of its servers. That is true of the system's own
- * configuration file. It is also true of a file that configures containers by variables and refers
- * to no other source. */
-static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax, const char *text)
+ * configuration file and of Strimzi's resource. It is also true of a file that configures
+ * containers by variables and refers to no other source. */
+static bool is_whole_config(const struct outline_walk *walk)
 {
     static const char *const references[] = {"env_file", "envFrom", "extends", ".properties"};
-    if (strstr(text, "{{"))
+    if (any_file_contains(walk->outline, "{{"))
         return false;
+    for (size_t i = 0; walk->program && i < walk->layers.count; i++) {
+        const struct layer *layer = &walk->layers.items[i];
+        const struct entry *kafka = entry_member(entry_member(layer->document, "spec"), "kafka");
+        if (entry_member(kafka, "listeners") ||
+            (layer->syntax == walk->program->syntax &&
+             entry_member(layer->document, walk->program->marks)))
+            return true;
+    }
     if (walk->any_own_file)
-        return syntax == walk->program->syntax;
+        return walk->scopes.items->has_our_program && !any_file_contains(walk->outline, "envFrom");
     for (size_t i = 0; i < countof(references); i++)
-        if (strstr(text, references[i]))
+        if (any_file_contains(walk->outline, references[i]))
             return false;
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
@@ -501,15 +597,17 @@ static bool is_whole_config(const struct outline_walk *walk, enum syntax syntax,
     return false;
 }
 
-bool lookup_find_settings(struct lookup *lookup, const char *text, struct error *error)
+bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size_t count,
+                          struct error *error)
 {
     must(lookup->wanted_count <= WANTED_MAX);
-    lookup->outline.file = lookup->file;
-    escape_into(lookup->shape.file, sizeof lookup->shape.file, lookup->file);
-    lookup->shape.digest = name_hash(text);
-    struct parse parse = {.outline = &lookup->outline,
-                          .source = excerpt_of_file(&lookup->outline, text),
-                          .error = error};
+    outline_open(&lookup->outline, files, count);
+    for (size_t i = 0; i < count; i++) {
+        lookup->shape.digest = lookup->shape.digest * 31 + name_hash(files[i].text);
+        if (!lookup->defaults_line)
+            lookup->defaults_line =
+                find_defaults_mark(excerpt_of_source(&lookup->outline, &files[i]));
+    }
     struct outline_walk walk = {.outline = &lookup->outline,
                                 .programs = lookup->programs,
                                 .program = lookup->program,
@@ -517,14 +615,12 @@ bool lookup_find_settings(struct lookup *lookup, const char *text, struct error 
                                 .wanted_count = lookup->wanted_count,
                                 .shape_keys = lookup->shape_keys,
                                 .shape_key_count = lookup->shape_key_count};
-    lookup->defaults_line = find_defaults_mark(parse.source);
-    enum syntax syntax = syntax_parse_file(&parse);
-    bool ok = syntax != SYNTAX_UNKNOWN;
-    if (ok && !walk_file(&walk, parse.documents, syntax))
+    bool ok = layers_parse(&walk.layers, &lookup->outline, lookup->program, error);
+    if (ok && !walk_file(&walk))
         ok = refuse(error, "%.200s: the file is nested too deeply, or has too many aliases",
                     lookup->file);
     struct resolver resolver = {.lookup = lookup, .walk = &walk, .error = error};
-    ok = ok && resolve_settings_and_size(&resolver, is_whole_config(&walk, syntax, text));
+    ok = ok && resolve_settings_and_size(&resolver, is_whole_config(&walk));
     map_close(&resolver.lines);
     if (ok && !walk.any_content && !lookup->defaults_line)
         ok = refuse(error,
@@ -533,6 +629,7 @@ bool lookup_find_settings(struct lookup *lookup, const char *text, struct error 
                     lookup->file);
     free(walk.occurrences);
     free(walk.clues);
+    free(walk.layers.items);
     free(walk.scopes.items);
     return ok;
 }

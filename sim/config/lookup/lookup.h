@@ -5,8 +5,7 @@
 #ifndef SIM_CONFIG_LOOKUP_LOOKUP_H
 #define SIM_CONFIG_LOOKUP_LOOKUP_H
 
-#include "sim/config/lookup/shape.h"
-#include "sim/config/lookup/walk.h"
+#include "sim/config/lookup/clues.h"
 
 /* A file that contains this text is accepted even if it sets nothing. */
 #define DEFAULTS_MARK "raftsim: defaults"
@@ -34,7 +33,10 @@ struct lookup {
     size_t wanted_count; /* at most WANTED_MAX */
     const struct shape_key *const *shape_keys;
     size_t shape_key_count;
+    const struct danger *dangers[DANGERS_MAX];
+    uint32_t danger_count;
     /* Results: */
+    enum file_relevance relevance; /* set even if the file is refused */
     struct found_setting *found;
     size_t found_count, found_room;
     /* The ignored settings, as in "snapshot-count (line 2), heartbeat-interval (line 7)". */
@@ -45,9 +47,10 @@ struct lookup {
     struct outline outline;
 };
 
-/* Parses `text` and fills the results. Returns false, with the line and the problem in `error`, if
- * the file is refused. Call lookup_close in either case. */
-bool lookup_find_settings(struct lookup *lookup, const char *text, struct error *error);
+/* Parses the files, which must outlive `lookup`, and fills the results. Returns false, with the
+ * line and the problem in `error`, if the file is refused. Call lookup_close in either case. */
+bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size_t count,
+                          struct error *error);
 /* Adds a setting to the `unused` list. `why` may be "". */
 void lookup_add_unused(struct lookup *lookup, const char *name, uint32_t line, const char *why);
 void lookup_close(struct lookup *lookup);

@@ -26,6 +26,8 @@ struct program {
     /* The section of that file that holds the settings: "" for the top level, NULL for any. */
     const char *section;
     const char *marks; /* keys that identify a node's own config file, such as data-dir */
+    /* Further keys and kinds of resource that only this system, its chart or its operator has. */
+    const char *keys;
 };
 
 /* The programs of all supported systems. Systems other than the simulated one are included so that

@@ -119,6 +119,25 @@ static bool is_section_of_other_software(const struct config_scopes *scopes,
             scopes->items[scope->parent].has_our_children);
 }
 
+bool scopes_is_switched_off(const struct config_scopes *scopes, uint32_t index)
+{
+    const struct config_scope *scope = &scopes->items[index];
+    while (scope && !scope->is_disabled && scope->name_kind != NAME_OF_OTHER_SYSTEM)
+        scope = parent_of(scopes, scope);
+    return scope != NULL;
+}
+
+/* Returns the enclosing container or object that runs beside the servers, or NULL. Any client may
+ * configure a topic. */
+static const struct config_scope *find_non_server(const struct config_scopes *scopes,
+                                                  uint32_t index)
+{
+    const struct config_scope *scope = scopes->has_server ? &scopes->items[index] : NULL;
+    while (scope && !scope->server && scope->kind != SCOPE_TOPIC)
+        scope = parent_of(scopes, scope);
+    return scope && scope->server == NO_SERVER ? scope : NULL;
+}
+
 const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
                                                       uint32_t index, bool prefixed)
 {
@@ -139,7 +158,7 @@ const struct config_scope *scopes_find_other_software(const struct config_scopes
         ignore_outer_sections = ignore_outer_sections || section || scope->kind == SCOPE_PROGRAM ||
                                 scope->name_kind == NAME_OF_SYSTEM;
     }
-    return section;
+    return section ? section : find_non_server(scopes, index);
 }
 
 /* ---- settings per node ---- */

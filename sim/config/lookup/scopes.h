@@ -21,6 +21,8 @@ enum config_scope_kind {
     SCOPE_PROSE   /* descriptions and labels, which set nothing */
 };
 
+enum server_verdict { SERVER_NOT_RATED, NO_SERVER, MAYBE_SERVER, SERVER };
+
 struct config_scope {
     enum config_scope_kind kind;
     enum name_kind name_kind;
@@ -35,8 +37,11 @@ struct config_scope {
     uint64_t node_group;
     uint64_t role;     /* a hash of the node's role, such as the value of Kafka's process.roles */
     uint64_t settings; /* one bit for each setting that takes effect here */
+    bool is_disabled;  /* has "enabled: false" */
     bool assumed;      /* assumed to run the simulated system, although it has another name */
     bool has_prefixed; /* a direct child is a setting prefixed with the system's name */
+    /* Set by mark_server_containers, for containers and the objects that belong to them. */
+    enum server_verdict server;
     /* Set by scopes_mark_system_parts: */
     bool holds_ours;       /* this scope, or one inside it, is named after the system */
     bool has_our_program;  /* this scope contains one of the system's programs */
@@ -48,6 +53,7 @@ struct config_scope {
 struct config_scopes {
     struct config_scope *items;
     size_t count, room;
+    bool has_server; /* a container is a server, or may be one */
 };
 
 uint32_t scopes_add(struct config_scopes *scopes, struct config_scope scope);
@@ -66,6 +72,8 @@ void scopes_treat_assumed_as_system(struct config_scopes *scopes);
  * ETCD_; enclosing sections then do not matter. */
 const struct config_scope *scopes_find_other_software(const struct config_scopes *scopes,
                                                       uint32_t index, bool prefixed);
+/* Returns true if a section around scope `index` has "enabled: false", or is another system's. */
+bool scopes_is_switched_off(const struct config_scopes *scopes, uint32_t index);
 /* Returns the innermost scope of this kind that is or encloses scope `index`, or NULL. */
 struct config_scope *scopes_find_enclosing(const struct config_scopes *scopes, uint32_t index,
                                            enum config_scope_kind kind);

@@ -3,13 +3,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/map.h"
+#include "sim/base/quantity.h"
 #include "sim/config/lookup/clues.h"
 #include "sim/config/lookup/words.h"
 
 #define HELM_KINDS "HelmRelease HelmChart Application"
 #define HELM_KEYS "spec values valuesObject valuesContent helm source sources"
 #define TOOL_WORDS                                                                                 \
-    "backup cli client clients consumer create defrag exporter gateway init injector operator "    \
+    "backup box cli client clients consumer create defrag exporter gateway init injector "         \
+    "operator "                                                                                    \
     "producer proxy setup sidecar tools topics transit ui unseal unsealer worker"
 
 static const struct config_scope *parent_of(const struct outline_walk *walk,
@@ -38,7 +41,7 @@ static struct occurrence occurrence_from_entry(const struct entry *member)
 /* Returns true if the top level of these Helm values configures an application other than the
  * simulated system. A top-level image decides that. Without an image, a key such as "etcd:" shows
  * that the system is only a subchart of another application. */
-static bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
+bool is_other_chart(const struct outline_walk *walk, const struct entry *values)
 {
     const struct entry *image = entry_member(values, "image");
     const char *name = *word_of(image) ? word_of(image) : entry_text(image, "repository name");
@@ -101,7 +104,7 @@ static void add_count_or_mark_unreadable(struct shape_count *sum, struct shape_c
         sum->value = (uint32_t)min_u64(sum->value + count.value, SUM_MAX);
 }
 
-static bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind)
+bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind)
 {
     for (size_t i = 0; i < walk->shape_key_count; i++)
         if (walk->shape_keys[i]->kind == kind)
@@ -134,11 +137,87 @@ static void add_servers(const struct outline_walk *walk, struct server_count *se
             mark_value_unreadable(count, "mixes combined and dedicated controllers");
 }
 
+static void add_group(struct server_count *servers, struct server_group group)
+{
+    enum { GROUPS_MAX = 256 }; /* more servers than raftsim can simulate */
+    group.size = group.size ? group.size : SHAPE_ALL;
+    servers->groups =
+        make_room(servers->groups, &servers->group_room, servers->group_count + 1, sizeof group);
+    if (servers->group_count < GROUPS_MAX)
+        servers->groups[servers->group_count++] = group;
+}
+
 /* ---- charts and operators ---- */
 
 static bool is_enabled(const struct entry *section)
 {
     return is_one_of("true", entry_text(section, "enabled"));
+}
+
+static unsigned roles_of_section(const struct shape_key *key, const struct entry *section)
+{
+    const struct entry *listed = entry_member(section, "roles");
+    if (!key->roles || is_one_of("true", entry_text(section, "controllerOnly")))
+        return SERVER_VOTES;
+    return listed ? kafka_roles_in_setting(&(struct occurrence){.items = listed->first})
+                  : key->roles;
+}
+
+/* Adds a group if the section is one in which a chart or an operator describes servers. */
+static void add_group_of_section(const struct outline_walk *walk, const struct entry *section,
+                                 const char *path, struct server_count *servers)
+{
+    for (size_t k = 0; k < walk->shape_key_count; k++) {
+        const struct shape_key *key = walk->shape_keys[k];
+        if (key->kind != CLUE_REPLICAS || !is_one_of(key->paths, path))
+            continue;
+        const char *replicas = entry_text(section, key->name);
+        struct server_group group = {.section = section, .roles = roles_of_section(key, section)};
+        group.size =
+            parse_setting_as_count(walk, &(struct occurrence){.word = key->name, .value = replicas})
+                .value;
+        if (key->is_fallback && key->roles) {
+            group.has_pools = servers->combined.state != SHAPE_NOT_STATED;
+            group.roles = servers->voters.state && !group.has_pools ? key->roles : SERVER_IS_BOTH;
+        } else if (replicas ? is_one_of("0", replicas) : group.roles == SERVER_IS_BROKER) {
+            return;
+        }
+        if (!key->roles)
+            group.size = servers->voters.value;
+        add_group(servers, group);
+        return;
+    }
+}
+
+static void add_groups_of_charts(const struct outline_walk *walk, struct server_count *servers)
+{
+    struct text path = {0};
+    for (size_t i = 1; i < walk->scopes.count; i++) {
+        const struct config_scope *scope = &walk->scopes.items[i];
+        text_clear(&path);
+        if (scope->entry && !scope->is_disabled && build_section_path(walk, scope, false, &path))
+            add_group_of_section(walk, scope->entry, path.count ? text_of(&path) : "/", servers);
+    }
+    text_close(&path);
+}
+
+/* Counts one server if Vault's chart is in dev or standalone mode. */
+static void count_standalone_server(const struct outline_walk *walk, struct server_count *servers)
+{
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        if (clue->is_ignored || clue->key->kind != CLUE_HA_CHART)
+            continue;
+        const struct entry *server =
+            entry_member(walk->scopes.items[clue->occurrence.scope].entry, "server");
+        const struct entry *ha = entry_member(server, "ha"), *mode = entry_member(server, "dev");
+        if (!is_enabled(mode))
+            mode = is_enabled(ha) ? NULL : ha ? ha : entry_member(server, "standalone dataStorage");
+        if (mode) {
+            struct occurrence occurrence = occurrence_from_entry(mode);
+            servers->voters = count_with_source(&occurrence, 1);
+        }
+    }
 }
 
 /* Adds the servers that a Helm chart or an operator starts for a key such as "replicaCount: 3".
@@ -150,20 +229,12 @@ static void add_servers_from_replica_count(const struct outline_walk *walk, cons
     const struct entry *section = walk->scopes.items[clue->occurrence.scope].entry;
     const struct entry *listed = key->roles ? entry_member(section, "roles") : NULL;
     struct shape_count count = parse_setting_as_count(walk, &clue->occurrence);
-    unsigned roles = key->roles ? key->roles : SERVER_VOTES;
-    if (listed)
-        roles = kafka_roles_in_setting(&(struct occurrence){.items = listed->first});
-    else if (is_repeated)
+    if (is_repeated && !listed)
         count = mark_value_unreadable(count_with_source(&clue->occurrence, 0),
                                       "belongs to a second cluster");
-    if (is_one_of("true", entry_text(section, "controllerOnly")))
-        roles = SERVER_VOTES;
-    if (count.state && key->needs && !is_enabled(section))
-        count = mark_value_unreadable(count, "is in a section that is not enabled");
-    else if (count.state && key->needs && *key->needs &&
-             !is_enabled(entry_member(section, key->needs)))
-        count = mark_value_unreadable(count, "counts voters only if %s is enabled", key->needs);
-    add_servers(walk, servers, count, roles);
+    if (key->needs && !is_enabled(section))
+        count = count_with_source(&clue->occurrence, 1);
+    add_servers(walk, servers, count, roles_of_section(key, section));
 }
 
 /* Adds the servers that Helm values and operator resources ask for. A fallback key counts only if
@@ -232,13 +303,11 @@ static bool command_has_word(const struct entry *container, const char *words)
     return false;
 }
 
-enum verdict { NO_SERVER, MAYBE_SERVER, SERVER };
-
 /* Decides whether a container is a server. The image is not enough, because clients and one-off
  * jobs often use it too. */
-static enum verdict classify_container(const struct outline_walk *walk,
-                                       const struct config_scope *scope, const char *name,
-                                       const struct container *settings)
+static enum server_verdict classify_container(const struct outline_walk *walk,
+                                              const struct config_scope *scope, const char *name,
+                                              const struct container *settings)
 {
     const struct entry *entry = scope->entry;
     enum name_kind by_name = classify_name_or_path(walk, name);
@@ -252,6 +321,11 @@ static enum verdict classify_container(const struct outline_walk *walk,
         has_word(name, "agent"))
         return NO_SERVER;
     if (is_one_of("server", walk->program->role)) {
+        const struct config_scope *object =
+            scopes_find_enclosing(&walk->scopes, scope->parent, SCOPE_OBJECT);
+        if (object && is_one_of("DaemonSet", entry_text(object->entry, "kind")) &&
+            !has_word(name, "server"))
+            return NO_SERVER;
         if (command_has_word(entry, "server -dev") || (is_plain && has_word(name, "server")))
             return SERVER;
         return entry_member(entry, "volumes volumeMounts env_file build extends") ||
@@ -261,7 +335,7 @@ static enum verdict classify_container(const struct outline_walk *walk,
     }
     if (is_plain)
         return SERVER;
-    return scope->has_our_program || command_has_word(entry, "server start") ||
+    return scope->has_our_program || scope->assumed || command_has_word(entry, "server start") ||
                    !entry_member(entry, "command entrypoint args")
                ? MAYBE_SERVER
                : NO_SERVER;
@@ -283,7 +357,7 @@ static struct container *settings_of_containers(const struct outline_walk *walk)
         one->is_client |= kind == CLUE_SERVER && is_one_of("false", clue->occurrence.value);
         one->is_server |= kind == CLUE_SERVER || kind == CLUE_MEMBERS || kind == CLUE_EXPECTED ||
                           kind == CLUE_ROLES;
-        if (kind != CLUE_ROLES && kind != CLUE_DOUBT)
+        if (kind != CLUE_ROLES && kind != CLUE_NO_RAFT)
             continue;
         /* A broker that uses ZooKeeper has no other role. */
         unsigned roles =
@@ -310,9 +384,78 @@ static const struct config_scope *workload_of(const struct outline_walk *walk, u
                    ? scope
                    : NULL;
     return is_one_of("containers", list->name) &&
-                   is_one_of("StatefulSet Deployment", entry_text(object->entry, "kind"))
+                   is_one_of("StatefulSet Deployment DaemonSet", entry_text(object->entry, "kind"))
                ? object
                : NULL;
+}
+
+/* Gives each ConfigMap or Secret the highest verdict of the workloads that use it. */
+static void mark_used_objects(struct config_scopes *scopes)
+{
+    struct map verdicts = {0};
+    for (uint32_t i = 0; i < scopes->count; i++) {
+        const char *name = scopes->items[i].uses;
+        const struct config_scope *user =
+            name ? scopes_find_enclosing(scopes, i, SCOPE_OBJECT) : NULL;
+        if (!user)
+            continue;
+        uint64_t *verdict = map_put(&verdicts, name_hash(name), 0, 0);
+        *verdict = max_u64(*verdict, user->server);
+    }
+    for (struct config_scope *scope = scopes->items; scope < scopes->items + scopes->count; scope++)
+        if (scope->name && is_one_of("ConfigMap Secret", entry_text(scope->entry, "kind")))
+            scope->server =
+                (enum server_verdict)(*map_put(&verdicts, name_hash(scope->name), 0, 0));
+    map_close(&verdicts);
+}
+
+static bool can_count_servers(const struct outline_walk *walk)
+{
+    return system_has_key_of_kind(walk, CLUE_REPLICAS) || system_has_key_of_kind(walk, CLUE_SERVER);
+}
+
+void mark_server_containers(struct outline_walk *walk)
+{
+    if (!can_count_servers(walk))
+        return;
+    struct container *all = settings_of_containers(walk);
+    struct config_scope *scopes = walk->scopes.items;
+    for (uint32_t i = 1; i < walk->scopes.count; i++) {
+        const struct config_scope *workload = workload_of(walk, i);
+        if (!workload)
+            continue;
+        bool stateful = is_one_of("StatefulSet", entry_text(workload->entry, "kind"));
+        enum server_verdict verdict = classify_container(
+            walk, &scopes[i], stateful ? scopes[i].name : workload->name, &all[i]);
+        if (verdict == MAYBE_SERVER && stateful &&
+            (workload->name_kind == NAME_OF_SYSTEM || has_word(workload->name, "server")))
+            verdict = SERVER;
+        scopes[i].server = verdict;
+        if (verdict > workload->server)
+            scopes[workload - scopes].server = verdict;
+        walk->scopes.has_server |= verdict != NO_SERVER;
+    }
+    free(all);
+    mark_used_objects(&walk->scopes);
+}
+
+/* Returns the Kafka roles in the ConfigMaps that a workload uses, or `otherwise`. */
+static unsigned roles_in_used_objects(const struct outline_walk *walk,
+                                      const struct config_scope *workload, unsigned otherwise)
+{
+    const struct config_scopes *scopes = &walk->scopes;
+    for (uint32_t i = (uint32_t)(workload - scopes->items);
+         i < scopes->count && scopes_find_enclosing(scopes, i, SCOPE_OBJECT) == workload; i++)
+        for (size_t k = 0; scopes->items[i].uses && k < walk->clue_count; k++) {
+            const struct clue *clue = &walk->clues[k];
+            if (clue->is_ignored || clue->key->kind != CLUE_ROLES)
+                continue;
+            const struct config_scope *object =
+                scopes_find_enclosing(scopes, clue->occurrence.scope, SCOPE_OBJECT);
+            if (object && is_one_of(scopes->items[i].uses, object->name))
+                return kafka_roles_in_setting(&clue->occurrence);
+        }
+    return otherwise;
 }
 
 /* Returns the replicas of a Compose service or Kubernetes workload, by default 1. The count is
@@ -355,17 +498,20 @@ static void count_servers_from_containers(const struct outline_walk *walk,
             continue;
         const struct config_scope *scope = &walk->scopes.items[i];
         bool stateful = is_one_of("StatefulSet", entry_text(workload->entry, "kind"));
-        enum verdict verdict =
-            classify_container(walk, scope, stateful ? scope->name : workload->name, &all[i]);
-        if (verdict == NO_SERVER)
+        if (scope->server == NO_SERVER || scope->server < workload->server ||
+            is_one_of("DaemonSet", entry_text(workload->entry, "kind")))
             continue;
         struct shape_count count = replica_count_of(walk, workload);
-        if (count.value && verdict == MAYBE_SERVER &&
-            !(stateful && workload->name_kind == NAME_OF_SYSTEM))
+        if (count.value && scope->server == MAYBE_SERVER)
             count = mark_value_unreadable(count, "includes a container that may not be a server");
-        unsigned roles = system_has_key_of_kind(walk, CLUE_ROLES)
-                             ? all[all[i].states_roles ? i : 0].roles
-                             : SERVER_VOTES;
+        unsigned roles = SERVER_VOTES;
+        if (system_has_key_of_kind(walk, CLUE_ROLES))
+            roles = all[i].states_roles ? all[i].roles
+                                        : roles_in_used_objects(walk, workload, all->roles);
+        if (count.value || count.state != SHAPE_STATED)
+            add_group(servers,
+                      (struct server_group){workload->entry, scope, roles ? roles : SERVER_IS_BOTH,
+                                            .size = count.value});
         if (roles & SERVER_VOTES && count.value > 1 && servers->voters.value > 1)
             count = mark_value_unreadable(count, "may belong to a second cluster");
         add_servers(walk, servers, count, roles);
@@ -377,16 +523,45 @@ static void count_servers_from_containers(const struct outline_walk *walk,
     free(all);
 }
 
+/* Counts the servers by their configuration files, if there are several. */
+static void count_servers_from_files(const struct outline_walk *walk, struct server_count *servers)
+{
+    struct server_count files = *servers;
+    struct map seen = {0};
+    files.voters = files.brokers = files.combined = (struct shape_count){0};
+    files.counts_files = true;
+    for (size_t i = 0; i < walk->layers.count; i++) {
+        const struct entry *id = server_identity(walk->program, &walk->layers.items[i]);
+        const struct entry *role =
+            entry_member(walk->layers.items[i].document, walk->program->role);
+        if (!id || (walk->program->role && (!role || is_one_of("false", word_of(role)))) ||
+            *map_put(&seen, name_hash(word_of(id)), 0, i) != i)
+            continue;
+        struct occurrence occurrence = occurrence_from_entry(id);
+        add_servers(walk, &files, count_with_source(&occurrence, 1),
+                    system_has_key_of_kind(walk, CLUE_ROLES)
+                        ? kafka_roles_in_setting(&(struct occurrence){.value = word_of(role)})
+                        : SERVER_VOTES);
+    }
+    if (seen.count > 1)
+        *servers = files;
+    map_close(&seen);
+}
+
 /* Counts voters and brokers from the replica keys of charts and operators, or else from the file's
  * containers. */
 struct server_count count_deployed_servers(const struct outline_walk *walk)
 {
     struct server_count servers = {0};
-    if (!system_has_key_of_kind(walk, CLUE_REPLICAS) && !system_has_key_of_kind(walk, CLUE_SERVER))
+    if (!can_count_servers(walk))
         return servers;
     sum_chart_and_operator_replicas(walk, &servers);
+    count_standalone_server(walk, &servers);
+    add_groups_of_charts(walk, &servers);
     if (!servers.voters.state && !servers.brokers.state)
         count_servers_from_containers(walk, &servers);
+    if (!servers.voters.value && !servers.brokers.value)
+        count_servers_from_files(walk, &servers);
     discard_counts_if_two_clusters(walk, &servers);
     return servers;
 }

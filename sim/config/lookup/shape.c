@@ -1,15 +1,26 @@
 #include "sim/config/lookup/shape.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/escape.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
-#include "sim/config/lookup/names.h"
+#include "sim/base/suggest.h"
 
 static const char *const part_names[SHAPE_PARTS] = {
     "voters", "brokers", "roles", "zones", "replicas", "min ISR", "offsets replicas"};
+
+/* The names that --accept-change takes, beside those of dangerous settings. */
+static const char *const accepted_names[SHAPE_PARTS] = {
+    "voters", "brokers", "roles", "zones", "replicas", "min-isr", "offsets-replicas"};
+#define OVERRIDDEN "overridden"
+
+static void add_line(const struct shape_count *count, struct text *text)
+{
+    text_escape(text, path_basename(count->file));
+    text_add(text, "%s%u", *count->file ? ":" : "line ", count->line);
+}
 
 static void add_count_or_role_mode(size_t part, uint32_t value, struct text *text)
 {
@@ -33,24 +44,68 @@ void shape_describe_sizes(const struct cluster_shape *shape, struct text *text)
     for (size_t part = 0; part <= SHAPE_REPLICAS; part++) {
         const struct shape_count *count = &shape->facts[part];
         const char *name = part_names[part];
-        if (count->state == SHAPE_UNREADABLE)
-            text_add(text, "; cannot tell the %s: %s (line %u) %s", name, count->key, count->line,
-                     count->why);
+        if (count->state == SHAPE_UNREADABLE) {
+            text_add(text, "; cannot tell the %s: %s (", name, count->key);
+            add_line(count, text);
+            text_add(text, ") %s", count->why);
+        }
         if (!count->state || count->state == SHAPE_UNREADABLE)
             continue;
         bool singular = count->value == 1 && part != SHAPE_COMBINED;
         text_add(text, "; ");
         describe_stated_value(part, count, text);
         text_add(text, " %.*s (%s", (int)strlen(name) - singular, name, count->key);
-        if (count->state == SHAPE_DEFAULT)
+        if (count->state == SHAPE_DEFAULT) {
             text_add(text, " is not set)");
-        else
-            text_add(text, ", line %u%s%s)", count->line, *count->why ? ", which " : "",
-                     count->why);
+        } else {
+            text_add(text, ", ");
+            add_line(count, text);
+            text_add(text, "%s%s)", *count->why ? ", which " : "", count->why);
+        }
         if (count->is_overridden) {
             text_add(text, ", but the scenario has ");
             add_count_or_role_mode(part, count->simulated, text);
             text_add(text, "%s", part == SHAPE_COMBINED ? " ones" : "");
+        }
+    }
+}
+
+static void add_key_and_line(const struct shape_count *count, struct text *text)
+{
+    text_add(text, " (%s%s", count->key, *count->key ? ", " : "");
+    add_line(count, text);
+    text_add(text, ")");
+}
+
+static void describe_topic(const struct shape_topic *topic, struct text *text)
+{
+    text_add(text, "; topic ");
+    text_escape(text, topic->name);
+    if (topic->count > 1)
+        text_add(text, " and %u more", topic->count - 1);
+    if (topic->replicas.value)
+        text_add(text, ": %s", short_counted(topic->replicas.value, "replica").text);
+    else
+        text_add(text, ": %s replicas", topic->replicas.state ? "unknown" : "default");
+    if (topic->min_isr)
+        text_add(text, ", min ISR %u", topic->min_isr);
+    add_key_and_line(&topic->replicas, text);
+}
+
+void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text)
+{
+    for (uint32_t i = 0; i < shape->topic_count; i++)
+        describe_topic(&shape->topics[i], text);
+    for (size_t role = 0; role < SHAPE_ROLES; role++) {
+        uint32_t together = shape->together[role].value;
+        if (shape->lose_disks[role].value) {
+            text_add(text, "; replaced %s lose their disks", part_names[role]);
+            add_key_and_line(&shape->lose_disks[role], text);
+        }
+        if (together > 1) {
+            text_add(text, "; %s %s can go down together",
+                     together == SHAPE_ALL ? "all" : short_count(together).text, part_names[role]);
+            add_key_and_line(&shape->together[role], text);
         }
     }
 }
@@ -66,61 +121,83 @@ static const struct unsimulated_setting *find_unsimulated(const struct cluster_s
     return NULL;
 }
 
-/* Returns true if the key names a number of replicas, other than min.insync.replicas, and the value
- * is a plain number. */
-static bool is_replica_count_setting(const char *key, const char *value)
-{
-    enum { DIGITS_MAX = 5 };
-    size_t prefix;
-    size_t size = strlen(key);
-    return value && *value && !value[strspn(value, "0123456789")] && strlen(value) <= DIGITS_MAX &&
-           !ends_in_name(key, size, "min.insync.replicas", &prefix) &&
-           (ends_in_name(key, size, "replicas", &prefix) ||
-            ends_in_name(key, size, "replica.count", &prefix) ||
-            ends_in_name(key, size, "replication.factor", &prefix));
-}
-
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line)
 {
-    enum { SAFE_REPLICAS = 3 };
-    struct unsimulated_setting first = {.line = line, .is_replica_count = true};
-    uint64_t hash = name_hash(value ? value : "");
-    bool is_replica_count = is_replica_count_setting(key, value);
-    escape_into(first.key, sizeof first.key, key);
-    escape_into(first.value, sizeof first.value, value ? value : "set");
-    /* The last slot collects all settings that do not fit. */
-    if (!find_unsimulated(shape, first.key) && shape->unsimulated_count >= UNSIMULATED_MAX - 1) {
-        snprintf(first.key, sizeof first.key, "other settings");
-        *first.value = '\0';
-        hash += name_hash(key);
-        is_replica_count = false;
-    }
-    if (!find_unsimulated(shape, first.key))
-        shape->unsimulated[shape->unsimulated_count++] = first;
-    struct unsimulated_setting *setting =
-        &shape->unsimulated[find_unsimulated(shape, first.key) - shape->unsimulated];
-    uint64_t replicas = is_replica_count && value ? strtoull(value, NULL, 10) : 0;
-    setting->count++;
-    setting->hash += hash;
-    setting->is_replica_count &= is_replica_count;
-    setting->replica_total += replicas;
-    setting->missing_replicas += SAFE_REPLICAS - min_u64(replicas, SAFE_REPLICAS);
+    struct unsimulated_setting setting = {.line = line};
+    escape_into(setting.key, sizeof setting.key, key);
+    escape_into(setting.value, sizeof setting.value, value);
+    const struct unsimulated_setting *known = find_unsimulated(shape, setting.key);
+    if (!known && shape->unsimulated_count < UNSIMULATED_MAX)
+        shape->unsimulated[shape->unsimulated_count++] = setting;
+    /* The last slot also collects the settings that do not fit. */
+    size_t slot = known ? (size_t)(known - shape->unsimulated) : shape->unsimulated_count - 1;
+    shape->unsimulated[slot].hash += name_hash(value);
+}
+
+void shape_override_disks(struct cluster_shape *shape)
+{
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        if (shape->lose_disks[role].value)
+            shape_add_unsimulated(shape, "storage", "ephemeral", 0);
+}
+
+void shape_override_together(struct cluster_shape *shape)
+{
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        if (shape->together[role].value > 1)
+            shape_add_unsimulated(shape, "nodes down together",
+                                  short_count(shape->together[role].value).text, 0);
+}
+
+static const struct other_key *find_other_key(const struct cluster_shape *shape, const char *key)
+{
+    for (uint32_t i = 0; i < shape->other_count; i++)
+        if (strcmp(shape->others[i].key, key) == 0)
+            return &shape->others[i];
+    return NULL;
+}
+
+void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash)
+{
+    struct other_key other = {0};
+    escape_into(other.key, sizeof other.key, key);
+    const struct other_key *known = find_other_key(shape, other.key);
+    if (shape->other_count == OTHER_KEYS_MAX - 1)
+        snprintf(other.key, sizeof other.key, "further keys");
+    if (!known && shape->other_count < OTHER_KEYS_MAX)
+        shape->others[shape->other_count++] = other;
+    shape->others[known ? (size_t)(known - shape->others) : shape->other_count - 1].hash += hash;
 }
 
 /* ---- comparing two files: a is the original, b the changed one ---- */
+
+enum { OTHERS_SHOWN = 8 };
 
 struct shape_pair {
     const struct cluster_shape *a, *b;
     enum shape_comparison comparison;
     struct text *text;
-    uint32_t count;
+    uint32_t risks, others;
 };
 
-static struct text *count_and_separate_difference(struct shape_pair *pair)
+/* Counts a difference if the comparison asks for it. Returns true if it is to be described. */
+static bool begin_difference(struct shape_pair *pair, bool is_risk)
 {
-    text_add(pair->text, "%s", pair->count++ ? ", " : "");
-    return pair->text;
+    if (pair->comparison == (is_risk ? SHAPE_OTHER_DIFFERENCES : SHAPE_RISKS_ONLY))
+        return false;
+    pair->risks += is_risk;
+    pair->others += !is_risk;
+    if (!is_risk && pair->others > OTHERS_SHOWN)
+        return false;
+    if (pair->risks + pair->others > 1)
+        text_add(pair->text, "%s", pair->risks ? "; " : ", ");
+    return true;
+}
+
+static void add_way_to_accept(struct text *text, const char *name)
+{
+    text_add(text, " (if intended, add --accept-change %s)", name);
 }
 
 /* Returns true if the simulation does not use the file's count: the scenario overrides it, or it is
@@ -150,107 +227,129 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
      * cluster has surely grown. N must exceed the old count. N must also exceed 2, because two
      * servers are no safer than one. */
     bool grows = new->state == SHAPE_AT_LEAST && old->value &&max_u64(old->value, 2) < new->value;
+    /* It is no risk either if the new file says more than the old one did. */
+    bool is_clearer = (!old->state && !new->is_overridden && !new->is_contradiction) ||
+                      (new->state && !is_count_unused_in_simulation(new) && !old->is_overridden);
+    bool is_risk = !grows && !is_clearer && !pair->b->accepts_fact[part];
     if (!(is_count_unused_in_simulation(old) || is_count_unused_in_simulation(new) || is_removed) ||
-        !stated_values_differ(old, new) ||
-        pair->comparison == (grows ? SHAPE_RISKS_ONLY : SHAPE_OTHER_DIFFERENCES))
+        !stated_values_differ(old, new) || !begin_difference(pair, is_risk))
         return;
-    struct text *text = count_and_separate_difference(pair);
+    struct text *text = pair->text;
     text_add(text, "%s (%s: ", part_names[part], new->state ? new->key : old->key);
     describe_stated_value(part, old, text);
     text_add(text, " to ");
     describe_stated_value(part, new, text);
     text_add(text, ")");
+    if (is_risk)
+        add_way_to_accept(text, accepted_names[part]);
 }
 
-static uint64_t stated_server_count(const struct cluster_shape *shape, enum shape_part part)
-{
-    return shape->facts[part].state == SHAPE_STATED ? shape->facts[part].value : 0;
-}
-
-/* Returns true if the setting differs between the two files. A file may repeat a setting once per
- * server. So going from 3 to 5 occurrences of the same value is no difference if the cluster also
- * goes from 3 to 5 servers. */
-static bool settings_differ(const struct shape_pair *pair, const struct unsimulated_setting *a,
-                            const struct unsimulated_setting *b)
-{
-    if (!a || !b || a->hash * b->count != b->hash * a->count)
-        return true;
-    bool scales = a->count == b->count;
-    for (enum shape_part part = SHAPE_VOTERS; part <= SHAPE_BROKERS; part++)
-        scales |=
-            stated_server_count(pair->a, part) && a->count * stated_server_count(pair->b, part) ==
-                                                      b->count * stated_server_count(pair->a, part);
-    return !scales;
-}
-
-/* Returns true if the setting is a replica count that is at least as safe in the new file (`b`) as
- * in the old one (`a`). The total must not fall, and the number of replicas missing to reach three
- * must not rise. A newly added setting (`a` is NULL) must be at least three. */
-static bool keeps_or_raises_replica_count(const struct unsimulated_setting *a,
-                                          const struct unsimulated_setting *b)
-{
-    if (!b || !b->is_replica_count || (a && !a->is_replica_count))
-        return false;
-    return a ? b->missing_replicas <= a->missing_replicas && b->replica_total >= a->replica_total
-             : !b->missing_replicas;
-}
-
-/* Returns true if min ISR goes from 1 or unset to 2, and no replica count in the new file is below
- * three. */
-static bool raises_min_isr_safely(const struct shape_pair *pair,
-                                  const struct unsimulated_setting *a,
-                                  const struct unsimulated_setting *b)
-{
-    size_t prefix;
-    for (uint32_t i = 0; i < pair->b->unsimulated_count; i++)
-        if (pair->b->unsimulated[i].is_replica_count && pair->b->unsimulated[i].missing_replicas)
-            return false;
-    return b && ends_in_name(b->key, strlen(b->key), "min.isr", &prefix) &&
-           b->hash == b->count * name_hash("2") && (!a || a->hash == a->count * name_hash("1"));
-}
-
-/* Appends the unsimulated setting `key` if it differs between the files. SHAPE_RISKS_ONLY leaves
- * out safe changes of replica counts and min ISR. */
-static void report_setting_difference(struct shape_pair *pair, const char *key)
+static void report_overridden_difference(struct shape_pair *pair, const char *key)
 {
     const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
     const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
-    bool is_safe = (b && b->is_accepted) || keeps_or_raises_replica_count(a, b) ||
-                   raises_min_isr_safely(pair, a, b);
-    if (!settings_differ(pair, a, b) ||
-        pair->comparison == (is_safe ? SHAPE_RISKS_ONLY : SHAPE_OTHER_DIFFERENCES))
+    if ((a && b && a->hash == b->hash) || !begin_difference(pair, !pair->b->accepts_overridden))
         return;
-    struct text *text = count_and_separate_difference(pair);
-    text_add(text, "%s", key);
+    text_add(pair->text, "%s", key);
     if (!a || !b || strcmp(a->value, b->value) != 0)
-        text_add(text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
-    if (b && b->line && b->count == 1)
-        text_add(text, " on line %u", b->line);
+        text_add(pair->text, " (%s to %s)", a ? a->value : "not set", b ? b->value : "not set");
+    if (b && b->line)
+        text_add(pair->text, " on line %u", b->line);
+    text_add(pair->text, ", which a flag or the scenario overrides");
+    if (!pair->b->accepts_overridden)
+        add_way_to_accept(pair->text, OVERRIDDEN);
+}
+
+static bool is_more_dangerous(const struct shape_pair *pair, const struct danger_state *a,
+                              const struct danger_state *b)
+{
+    /* A file may repeat a setting for each server, so counts mean little if the size changes. */
+    bool same_size = true;
+    for (size_t role = 0; role < SHAPE_ROLES; role++)
+        same_size &= pair->a->facts[role].value == pair->b->facts[role].value;
+    if (b->danger->when == DANGER_REMOVED)
+        return b->count < a->count && (same_size || !b->count);
+    if (b->level == a->level)
+        return same_size && b->count > a->count;
+    return b->level > a->level && (!b->danger->counts_brokers || a->number != b->number);
+}
+
+static void report_danger(struct shape_pair *pair, const struct danger_state *a,
+                          const struct danger_state *b)
+{
+    static const char *const changes[] = {[DANGER_ON] = "turned on",
+                                          [DANGER_OFF] = "turned off",
+                                          [DANGER_REMOVED] = "removed",
+                                          [DANGER_BELOW] = "lowered",
+                                          [DANGER_ABOVE] = "raised"};
+    const struct danger *danger = b->danger;
+    bool is_risk = is_more_dangerous(pair, a, b) && !b->is_accepted;
+    if ((a->count == b->count && a->number == b->number) || !begin_difference(pair, is_risk))
+        return;
+    text_add(pair->text, "%s", danger->name);
+    if (!is_risk)
+        return;
+    if (*b->place)
+        text_add(pair->text, " (%s)", b->place);
+    text_add(pair->text, " is %s, so %s", changes[danger->when], danger->why);
+    add_way_to_accept(pair->text, danger->name);
+}
+
+/* Lists the keys of `own` that `other` lacks, and if `with_changed`, those whose values differ. */
+static void report_other_keys(struct shape_pair *pair, const struct cluster_shape *own,
+                              const struct cluster_shape *other, bool with_changed)
+{
+    for (uint32_t i = 0; i < own->other_count; i++) {
+        const struct other_key *key = &own->others[i], *match = find_other_key(other, key->key);
+        bool differs =
+            match ? with_changed && match->hash != key->hash : other->other_count < OTHER_KEYS_MAX;
+        if (differs && begin_difference(pair, false))
+            text_add(pair->text, "%s", key->key);
+    }
 }
 
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text)
 {
-    struct shape_pair pair = {a, b, comparison, text, 0};
+    struct shape_pair pair = {a, b, comparison, text, 0, 0};
     /* Identical files have no differences, even if a command-line flag overrides a value in one of
      * them. */
     if (a->digest == b->digest)
         return 0;
+    for (uint32_t i = 0; i < b->danger_count; i++)
+        if (a->dangers[i].danger == b->dangers[i].danger)
+            report_danger(&pair, &a->dangers[i], &b->dangers[i]);
     for (size_t part = 0; part < SHAPE_PARTS; part++)
         report_size_difference(&pair, part);
     for (uint32_t i = 0; i < a->unsimulated_count; i++)
-        report_setting_difference(&pair, a->unsimulated[i].key);
+        report_overridden_difference(&pair, a->unsimulated[i].key);
     for (uint32_t i = 0; i < b->unsimulated_count; i++)
         if (!find_unsimulated(a, b->unsimulated[i].key))
-            report_setting_difference(&pair, b->unsimulated[i].key);
-    return pair.count;
+            report_overridden_difference(&pair, b->unsimulated[i].key);
+    report_other_keys(&pair, b, a, true);
+    report_other_keys(&pair, a, b, false);
+    if (pair.others > OTHERS_SHOWN)
+        text_add(text, " and %u more", pair.others - OTHERS_SHOWN);
+    return pair.risks + pair.others;
+}
+
+static bool accept_if_named(struct suggestion *given, const char *name, bool *is_accepted)
+{
+    bool is_named = is_word_of(given->word, name);
+    suggest_try(given, name);
+    *is_accepted |= is_named;
+    return is_named;
 }
 
 bool shape_accept_change(struct cluster_shape *shape, const char *name, struct error *error)
 {
-    const struct unsimulated_setting *setting = find_unsimulated(shape, name);
-    if (!setting)
-        return refuse(error, "unknown setting");
-    shape->unsimulated[setting - shape->unsimulated].is_accepted = true;
-    return true;
+    struct suggestion given = {.word = name};
+    bool known = accept_if_named(&given, OVERRIDDEN, &shape->accepts_overridden);
+    for (uint32_t i = 0; i < shape->danger_count; i++)
+        known |=
+            accept_if_named(&given, shape->dangers[i].danger->name, &shape->dangers[i].is_accepted);
+    for (size_t part = 0; part < SHAPE_PARTS; part++)
+        known |= accept_if_named(&given, accepted_names[part], &shape->accepts_fact[part]);
+    return known || refuse(error, "--accept-change: unknown dangerous setting '%.60s'%s", name,
+                           suggest_hint(&given).text);
 }

@@ -31,37 +31,77 @@ struct shape_count {
     enum shape_state state;
     uint32_t value; /* may be more than raftsim can simulate */
     uint32_t line;
+    char file[200]; /* the unescaped path; empty if the user gave only one file */
     char key[64];
     /* Why the value is unreadable, such as "depends on a variable". Messages print this after the
      * key. For a readable value, this holds a caveat or is empty. */
-    char why[120];
-    uint64_t hash;      /* a hash of the value's text */
-    bool is_overridden; /* the scenario uses `simulated` instead of `value` */
+    char why[160];
+    bool is_contradiction; /* unreadable, because two keys disagree */
+    uint64_t hash;         /* a hash of the value's text */
+    bool is_overridden;    /* the scenario uses `simulated` instead of `value` */
     uint32_t simulated;
 };
 
-enum { UNSIMULATED_MAX = 64 };
+enum {
+    SHAPE_ROLES = 2,     /* for arrays that are indexed by SHAPE_VOTERS and SHAPE_BROKERS */
+    SHAPE_ALL = 1000000, /* all servers, where their number is unknown */
+    SHAPE_TOPICS_MAX = 12,
+    DANGERS_MAX = 12,
+    UNSIMULATED_MAX = 32,
+    OTHER_KEYS_MAX = 400
+};
 
+/* The declared topics that state the same replicas and min ISR. A value of 0 is inherited. */
+struct shape_topic {
+    char name[64]; /* of the first of them, unescaped */
+    struct shape_count replicas;
+    uint32_t min_isr, count;
+};
+
+/* A setting that can take a cluster down or lose its data, but is not simulated. */
+struct danger {
+    const char *systems, *name;
+    enum { DANGER_ON, DANGER_OFF, DANGER_REMOVED, DANGER_BELOW, DANGER_ABOVE } when;
+    const char *why;
+    const char *alias;   /* another name, or NULL */
+    uint64_t limit;      /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
+    bool counts_brokers; /* the limit is at most the number of brokers */
+    bool of_pods;        /* a key of Kubernetes, not of the server */
+    bool of_topics;      /* counts only in a topic's configuration */
+};
+
+struct danger_state {
+    const struct danger *danger;
+    uint64_t level, number; /* how far the worst value is from a safe one, and that value */
+    uint32_t count;         /* the dangerous values; for DANGER_REMOVED, the protections */
+    char place[80];         /* of a dangerous value, such as "line 7" */
+    bool is_accepted;
+};
+
+/* A value that raftsim can simulate, but that a flag or the scenario overrides. */
 struct unsimulated_setting {
     char key[80], value[80]; /* long ones are shortened */
     uint32_t line;
-    bool is_accepted;
-    uint32_t count;        /* how often the file sets the key */
-    uint64_t hash;         /* the sum of the hashes of those values */
-    bool is_replica_count; /* the key gives a number of replicas */
-    /* A file may set such a key several times, such as once per topic, so two files are compared by
-     * totals. `replica_total` adds up the values. `missing_replicas` adds up how far each value is
-     * below three, which raftsim takes as the safe number of replicas. */
-    uint64_t replica_total, missing_replicas;
+    uint64_t hash;
+};
+
+/* Any other key. Only a hash of its values is kept, because they may be secrets. */
+struct other_key {
+    char key[56];
+    uint64_t hash;
 };
 
 struct cluster_shape {
-    char file[256];
-    uint64_t digest; /* a hash of the file's text */
+    uint64_t digest; /* a hash of the files' text */
     struct shape_count facts[SHAPE_PARTS];
-    /* Settings that seem to affect elections or replication, but are not simulated. */
+    struct shape_count lose_disks[SHAPE_ROLES]; /* 1 if a replaced pod has an empty disk */
+    struct shape_count together[SHAPE_ROLES];   /* how many pods can go down at once */
+    struct shape_topic topics[SHAPE_TOPICS_MAX];
+    struct danger_state dangers[DANGERS_MAX]; /* one for each danger of the system */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
-    uint32_t unsimulated_count;
+    struct other_key others[OTHER_KEYS_MAX];
+    uint32_t topic_count, danger_count, unsimulated_count, other_count;
+    bool accepts_fact[SHAPE_PARTS], accepts_overridden;
 };
 
 /* Returns true if the exact count (of voters, for example) is known, from the file or by
@@ -75,20 +115,24 @@ static inline bool shape_count_is_known(const struct shape_count *count)
  * (initial-cluster, line 4)". Leaves out min.insync.replicas and offsets.topic.replication.factor,
  * because they are listed as settings. */
 void shape_describe_sizes(const struct cluster_shape *shape, struct text *text);
-/* Records a setting that is not simulated. `value` may be NULL. */
+/* Appends the declared topics, and what is known about disks and shared failures. */
+void shape_describe_topics_and_pods(const struct cluster_shape *shape, struct text *text);
+void shape_add_other_key(struct cluster_shape *shape, const char *key, uint64_t hash);
+/* Records the lost disks, or the shared failures, as overridden. */
+void shape_override_disks(struct cluster_shape *shape);
+void shape_override_together(struct cluster_shape *shape);
+/* Records a value that a flag or the scenario overrides. Any change to it is a risk. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line);
 
 enum shape_comparison {
     SHAPE_ANY_DIFFERENCE,
-    /* Leaves out safe changes: a new "at least N" servers with N above both the old count and 2, a
-     * higher replica count in a setting that is not simulated, and min.isr raised to 2 while no
-     * such replica count is below three. */
+    /* Changes towards danger, and changes of sizes or settings that the simulation cannot see. */
     SHAPE_RISKS_ONLY,
     SHAPE_OTHER_DIFFERENCES /* the differences that are no risks */
 };
-/* Appends the differences between two files that the simulation does not reflect, as in
- * "replica.fetch.wait.max.ms (500 to 900) on line 7". Returns their number. */
+/* Appends the differences between two files that the simulation does not reflect, and returns their
+ * number. A risk comes with its reason. Of the others, only the first few keys are listed. */
 uint32_t shape_add_differences(const struct cluster_shape *a, const struct cluster_shape *b,
                                enum shape_comparison comparison, struct text *text);
 /* Makes a change to the dangerous setting `name` count as an other difference. Call it on the

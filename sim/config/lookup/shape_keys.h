@@ -15,12 +15,14 @@ enum clue_kind {
     CLUE_ROLES,
     CLUE_SERVER, /* only a server has this key, unless its value is false */
     CLUE_ZONE,
-    CLUE_CLUSTER, /* a name that all servers of one cluster share */
-    /* A key that prevents raftsim from telling the number of voters, such as zookeeper.connect.
-     * `note` gives the reason. If `needs` is set, the key has this effect only if it selects
-     * something else: with `needs` = "raft", Vault's `storage "consul"` does, but `storage "raft"`
-     * does not. */
-    CLUE_DOUBT
+    CLUE_CLUSTER,  /* a name that all servers of one cluster share */
+    CLUE_DATA,     /* the data directory */
+    CLUE_HA_CHART, /* the "server" section of Vault's chart, which selects one of several modes */
+                   /* A key that shows that the server does not use Raft, such as zookeeper.connect.
+                    * `note` gives the reason. If `needs` is set, the key has this effect only if it selects
+                    * something else: with `needs` = "raft", Vault's `storage "consul"` does, but `storage "raft"`
+                    * does not. */
+    CLUE_NO_RAFT
 };
 
 enum { SERVER_VOTES = 1, SERVER_IS_BROKER = 2, SERVER_IS_BOTH = 3 };
@@ -43,9 +45,8 @@ struct shape_key {
     uint32_t by_default;  /* the system's default, or 0 if raftsim assumes none */
     /* For CLUE_REPLICAS only: */
     unsigned roles; /* SERVER_* bits; 0 means SERVER_VOTES */
-    /* For CLUE_REPLICAS, a section beside the key, such as "raft". The replicas are counted only if
-     * both that section and the key's own section have "enabled: true". With "", only the key's own
-     * section must be enabled. For its meaning with CLUE_DOUBT, see above. */
+    /* For CLUE_REPLICAS, "" if there is only one server unless the section has "enabled: true".
+     * For its meaning with CLUE_NO_RAFT, see above. */
     const char *needs;
     bool is_fallback; /* used only if no other key counts servers with these roles */
 };

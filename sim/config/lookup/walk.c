@@ -12,8 +12,6 @@ enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 }
 #define PROSE_KEYS                                                                                 \
     "annotations labels managedFields description documentation comment comments help summary "    \
     "message msg notes status"
-/* Keys that bring settings from other files. */
-#define INCLUDE_KEYS "EnvironmentFile env_file envFrom flagfile"
 
 /* The walk's current position in the tree of the parsed file. */
 struct context {
@@ -99,33 +97,6 @@ static bool identify_setting(const struct outline_walk *walk, const char *word, 
     return false;
 }
 
-/* Returns true if an unknown setting may affect elections. That is so if the setting includes
- * another file, or if it has a suggestive name and its value is a number, duration or boolean. */
-static bool may_affect_elections(const struct occurrence *occurrence)
-{
-    static const char *const stems[] = {
-        "elect",          "heart",   "vote",      "raft",        "quorum",      "snapshot",
-        "broker.session", "replica", "rebalance", "controlled",  "lease",       "offsets",
-        "fsync",          "min.isr", "min_isr",   "new-cluster", "new_cluster", "reconfig"};
-    char lower[WORD_MAX + 1] = "";
-    bool time;
-    double number;
-    if (is_one_of(INCLUDE_KEYS, occurrence->word))
-        return true;
-    if (!occurrence->value || occurrence->word[name_size(occurrence->word)] ||
-        !(measure_parse(occurrence->value, &number, &time) ||
-          is_one_of("true false", occurrence->value)))
-        return false;
-    for (size_t i = 0; i < WORD_MAX && occurrence->word[i]; i++)
-        lower[i] = (char)tolower((unsigned char)occurrence->word[i]);
-    for (size_t i = 0; i < countof(stems); i++) {
-        const char *at = strstr(lower, stems[i]);
-        if (at && !(at - lower >= 2 && strncmp(at - 2, "release", strlen("release")) == 0))
-            return true;
-    }
-    return false;
-}
-
 static void add_occurrence(struct outline_walk *walk, struct occurrence occurrence,
                            const struct context *context)
 {
@@ -180,9 +151,8 @@ static void search_key_for_settings(struct outline_walk *walk, const struct entr
     search_text_for_settings(walk, excerpt_finish(&key, walk->outline, member->line), context);
 }
 
-/* Records a name and its value, which may be NULL, if the name is one of the settings searched for
- * (walk->wanted), or may affect elections or the cluster's size. Returns true only if the name is
- * in walk->wanted. Otherwise the caller should search the value for settings. */
+/* Records a name and its value, which may be NULL. Returns true if the name is in walk->wanted.
+ * Otherwise the caller should search the value for settings. */
 static bool record_and_check_wanted(struct outline_walk *walk, struct occurrence occurrence,
                                     const struct excerpt *value, const struct context *context)
 {
@@ -201,8 +171,9 @@ static bool record_and_check_wanted(struct outline_walk *walk, struct occurrence
         occurrence.line = (uint32_t)max_u64(occurrence.line, trimmed.size ? trimmed.lines[0] : 0);
     }
     add_clue_if_cluster_size_key(walk, occurrence, context);
-    if (occurrence.setting != OCCURRENCE_UNKNOWN || may_affect_elections(&occurrence))
-        add_occurrence(walk, occurrence, context);
+    occurrence.in_value =
+        context->nesting && !(context->in_command && occurrence.form == FORM_FLAG);
+    add_occurrence(walk, occurrence, context);
     return wanted;
 }
 
@@ -636,9 +607,14 @@ static void visit_entry(struct outline_walk *walk, const struct entry *entry,
         walk->work = WORK_MAX + 1;
     if (walk->work > WORK_MAX)
         return;
+    /* A schema names settings, but sets none. */
+    if (is_one_of("CustomResourceDefinition", entry_text(entry, "kind")))
+        return;
     struct config_scope scope = scope_of_entry(walk, entry, &context);
     scope.line = entry->line;
     scope.entry = entry->kind == ENTRY_MAP ? entry : NULL;
+    scope.is_disabled =
+        !is_one_of("global", context.key) && is_one_of("false", entry_text(scope.entry, "enabled"));
     /* Open no scope for a plain value such as `etcd: true`. It holds no settings, and does not show
      * which program its sibling keys belong to. */
     if (entry->kind != ENTRY_TEXT || scope.kind != SCOPE_SECTION ||
@@ -688,32 +664,30 @@ static bool is_native_config_file(const struct outline_walk *walk, const struct 
     return flat || exact;
 }
 
-/* Finds the settings in each document. A server's own configuration file that has a telltale key
+/* Finds the settings in a document. A server's own configuration file that has a telltale key
  * (program->marks) becomes the scope of one node, and sets walk->any_own_file. */
-static void visit_documents(struct outline_walk *walk, const struct entry *documents,
-                            enum syntax syntax, const struct context *outer)
+static void visit_document(struct outline_walk *walk, const struct entry *document,
+                           enum syntax syntax, const struct context *outer)
 {
-    for (const struct entry *document = documents->first; document; document = document->next) {
-        struct context context = {.scope = outer->scope,
-                                  .depth = outer->depth + 1,
-                                  .nesting = outer->nesting,
-                                  .in_command = outer->in_command,
-                                  .syntax = syntax,
-                                  .own_file = is_native_config_file(walk, document, syntax)};
-        for (const struct entry *member = document->first; member; member = member->next)
-            context.has_sections |= member->kind == ENTRY_MAP;
-        if (context.own_file && entry_member(document, walk->program->marks)) {
-            const char *name = entry_text(document, "name");
-            walk->any_own_file = true;
-            enter_scope(walk, &context,
-                        (struct config_scope){.kind = SCOPE_NODE,
-                                              .name_kind = NAME_OF_SYSTEM,
-                                              .line = document->line,
-                                              .name = name ? name : outer->key,
-                                              .node_group = 1});
-        }
-        visit_entry(walk, document, &context);
+    struct context context = {.scope = outer->scope,
+                              .depth = outer->depth + 1,
+                              .nesting = outer->nesting,
+                              .in_command = outer->in_command,
+                              .syntax = syntax,
+                              .own_file = is_native_config_file(walk, document, syntax)};
+    for (const struct entry *member = document->first; member; member = member->next)
+        context.has_sections |= member->kind == ENTRY_MAP;
+    if (context.own_file && entry_member(document, walk->program->marks)) {
+        const char *name = entry_text(document, "name");
+        walk->any_own_file = true;
+        enter_scope(walk, &context,
+                    (struct config_scope){.kind = SCOPE_NODE,
+                                          .name_kind = NAME_OF_SYSTEM,
+                                          .line = document->line,
+                                          .name = name ? name : outer->key,
+                                          .node_group = 1});
     }
+    visit_entry(walk, document, &context);
 }
 
 /* Parses a string as a single word, a command or an embedded file, and finds the settings in it. */
@@ -739,15 +713,18 @@ static void parse_string_for_settings(struct outline_walk *walk, struct excerpt 
         syntax = SYNTAX_SHELL;
     syntax = syntax_parse(&parse, syntax);
     if (syntax)
-        visit_documents(walk, parse.documents, syntax, &context);
+        for (const struct entry *part = parse.documents->first; part; part = part->next)
+            visit_document(walk, part, syntax, &context);
     else
         search_text_for_settings(walk, text, outer);
 }
 
-bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax)
+bool walk_file(struct outline_walk *walk)
 {
     scopes_add(&walk->scopes, (struct config_scope){.name_kind = NAME_GENERIC});
-    visit_documents(walk, documents, syntax, &(struct context){0});
+    for (size_t i = 0; i < walk->layers.count; i++)
+        visit_document(walk, walk->layers.items[i].document, walk->layers.items[i].syntax,
+                       &(struct context){0});
     scopes_mark_system_parts(&walk->scopes);
     return walk->work <= WORK_MAX;
 }

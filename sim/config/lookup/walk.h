@@ -4,6 +4,7 @@
 #ifndef SIM_CONFIG_LOOKUP_WALK_H
 #define SIM_CONFIG_LOOKUP_WALK_H
 
+#include "sim/config/lookup/layers.h"
 #include "sim/config/lookup/scopes.h"
 #include "sim/config/lookup/shape_keys.h"
 
@@ -45,6 +46,7 @@ struct occurrence {
     uint32_t line, scope;
     bool in_own_file; /* in a configuration file that the system reads itself */
     bool misplaced;   /* in that file, but in the wrong section */
+    bool in_value;    /* found inside another key's value, so it may be part of a secret */
 };
 
 /* An occurrence of a key that gives the cluster's numbers of servers, zones or replicas. */
@@ -56,6 +58,7 @@ struct clue {
 
 struct outline_walk {
     struct outline *outline;
+    struct layers layers;
     struct program_table programs;
     const struct program *program; /* NULL for a Raft library, such as raft-rs */
     const struct wanted *wanted;
@@ -77,6 +80,6 @@ struct outline_walk {
 
 /* Collects every occurrence of a setting in the parsed file into `walk`. Returns false if aliases
  * make the file too large or too deep. */
-bool walk_file(struct outline_walk *walk, const struct entry *documents, enum syntax syntax);
+bool walk_file(struct outline_walk *walk);
 
 #endif

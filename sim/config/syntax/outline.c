@@ -1,9 +1,12 @@
 #include "sim/config/syntax/outline.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#include "sim/base/escape.h"
 
 /* ---- memory ---- */
 
@@ -27,6 +30,55 @@ void outline_close(struct outline *outline)
         free(outline->blocks[i]);
     free(outline->blocks);
     *outline = (struct outline){0};
+}
+
+/* ---- files and lines ---- */
+
+void outline_open(struct outline *outline, struct source_file *sources, size_t count)
+{
+    uint32_t lines = 0;
+    for (size_t i = 0; i < count; i++) {
+        sources[i].lines_before = lines++;
+        for (const char *at = sources[i].text; *at; at++)
+            lines += *at == '\n';
+    }
+    *outline = (struct outline){.sources = sources, .source_count = count};
+    outline->conditional = outline_allocate(outline, lines + 1, sizeof *outline->conditional);
+}
+
+const struct source_file *outline_source(const struct outline *outline, uint32_t line)
+{
+    size_t i = outline->source_count - 1;
+    while (i && outline->sources[i].lines_before >= line)
+        i--;
+    return &outline->sources[i];
+}
+
+bool outline_names_files(const struct outline *outline)
+{
+    return outline->source_count > 1 || outline->sources->name != outline->sources->path;
+}
+
+static struct line_name name_line(const char *file, char separator, uint32_t line)
+{
+    struct line_name name;
+    char escaped[201];
+    escape_into(escaped, sizeof escaped, file);
+    snprintf(name.text, sizeof name.text, "%s%c%u", escaped, separator, line);
+    return name;
+}
+
+struct line_name outline_place(const struct outline *outline, uint32_t line)
+{
+    const struct source_file *source = outline_source(outline, line);
+    return name_line(source->path, ':', line - source->lines_before);
+}
+
+struct line_name outline_line(const struct outline *outline, uint32_t line)
+{
+    const struct source_file *source = outline_source(outline, line);
+    return outline_names_files(outline) ? name_line(source->name, ':', line - source->lines_before)
+                                        : name_line("line", ' ', line);
 }
 
 /* ---- entries ---- */
@@ -102,11 +154,12 @@ struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *out
     return (struct excerpt){text, lines, size};
 }
 
-struct excerpt excerpt_of_file(struct outline *outline, const char *text)
+struct excerpt excerpt_of_source(struct outline *outline, const struct source_file *source)
 {
+    const char *text = source->text;
     size_t size = strlen(text);
     uint32_t *lines = outline_allocate(outline, size + 1, sizeof *lines);
-    lines[0] = 1;
+    lines[0] = source->lines_before + 1;
     for (size_t i = 0; i < size; i++)
         lines[i + 1] = lines[i] + (text[i] == '\n');
     return (struct excerpt){text, lines, size};

@@ -39,15 +39,42 @@ struct entry {
     struct entry *first, *last, *next;
 };
 
-/* Owns the entries and strings of one file. Initialise it with only `file` set. */
+/* One of an outline's files. Line numbers run on from one file to the next, so that one number
+ * identifies both the file and the line. */
+struct source_file {
+    const char *path;
+    const char *name; /* the end of `path`: the part below the folder that the user gave */
+    const char *text;
+    size_t rank;     /* a file overrides those of lower rank */
+    uint64_t folder; /* a hash of the subfolder in `name`, or 0 */
+    uint32_t lines_before;
+};
+
+/* Owns the entries and strings of a cluster's files. */
 struct outline {
-    const char *file;
+    const char *file; /* the path of the file that is being parsed */
+    const struct source_file *sources;
+    size_t source_count;
     void **blocks;
     size_t block_count, block_room, entry_count;
     /* For each line number, true if the line is inside a block such as {{ if }} or {{ range }} of a
-     * Helm or Jinja template, and so may not take effect. May be NULL. */
-    const bool *conditional;
+     * Helm or Jinja template, and so may not take effect. */
+    bool *conditional;
 };
+
+/* Borrows at least one source, and numbers their lines. */
+void outline_open(struct outline *outline, struct source_file *sources, size_t count);
+const struct source_file *outline_source(const struct outline *outline, uint32_t line);
+/* Returns true unless the user gave exactly one file. */
+bool outline_names_files(const struct outline *outline);
+
+struct line_name {
+    char text[216];
+};
+/* Returns "PATH:7", escaped. */
+struct line_name outline_place(const struct outline *outline, uint32_t line);
+/* Returns "line 7" if the user gave one file, or else "NAME:7", escaped. */
+struct line_name outline_line(const struct outline *outline, uint32_t line);
 
 void outline_close(struct outline *outline);
 /* Returns zeroed memory that lives as long as the outline. */
@@ -75,9 +102,8 @@ void excerpt_add_range(struct excerpt_builder *draft, struct excerpt from, size_
 struct excerpt excerpt_finish(struct excerpt_builder *draft, struct outline *outline,
                               uint32_t line);
 
-/* excerpt_of_file returns a whole file's text as an excerpt, without copying it, with lines
- * numbered from 1. */
-struct excerpt excerpt_of_file(struct outline *outline, const char *text);
+/* Returns a whole file's text as an excerpt, without copying it. */
+struct excerpt excerpt_of_source(struct outline *outline, const struct source_file *source);
 struct excerpt excerpt_from(struct excerpt excerpt, size_t begin);
 /* Returns a copy of [begin, end) without the white space around it. */
 struct excerpt excerpt_trimmed(struct outline *outline, struct excerpt from, size_t begin,

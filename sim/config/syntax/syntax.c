@@ -19,8 +19,8 @@ static const struct {
 
 bool refuse_syntax(const struct parse *parse, size_t at, const char *why)
 {
-    return refuse(parse->error, "%.200s:%u: %s", parse->outline->file, parse->source.lines[at],
-                  why);
+    return refuse(parse->error, "%s: %s",
+                  outline_place(parse->outline, parse->source.lines[at]).text, why);
 }
 
 /* ---- detecting the syntax ---- */

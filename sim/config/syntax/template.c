@@ -87,8 +87,7 @@ bool strip_template(struct parse *parse)
 {
     struct excerpt source = parse->source;
     struct stripper stripper = {.parse = parse};
-    stripper.conditional = outline_allocate(parse->outline, source.lines[source.size] + 1,
-                                            sizeof *stripper.conditional);
+    stripper.conditional = parse->outline->conditional;
     bool any = false, comment = false;
     for (size_t at = 0; at < source.size;) {
         size_t end = template_action_end(&stripper, at);
@@ -109,7 +108,6 @@ bool strip_template(struct parse *parse)
         }
         excerpt_add_char(&stripper.text, character, source.lines[at++]);
     }
-    parse->source = excerpt_finish(&stripper.text, parse->outline, 1);
-    parse->outline->conditional = stripper.conditional;
+    parse->source = excerpt_finish(&stripper.text, parse->outline, source.lines[0]);
     return any;
 }

@@ -26,3 +26,9 @@ assert_comparison_json()
 {
     python3 -c "import json; d = json.load(open('out')); rows = {row['fault']: row for row in d['faults']}; assert $1"
 }
+# Checks the summary of what `new` reads. Arguments: claim, preset, file or folder, part of the summary, flags.
+reads()
+{
+    "$program" new --preset "$2" --settings "$3" "${@:5}" >out 2>err
+    holds "$1" complained "$4"
+}

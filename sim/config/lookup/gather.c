@@ -1,0 +1,218 @@
+#include "sim/config/lookup/gather.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "sim/base/map.h"
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/config/syntax/saved.h"
+
+enum { FILE_MAX = 1 << 20 };
+
+#define CONFIG_ENDINGS "yaml yml json hcl properties toml xml conf cfg env service"
+/* Documents, backups and source code may quote settings, but no server reads them. */
+#define SKIPPED_ENDINGS                                                                            \
+    "md mdx rst adoc html log bak orig old example sample disabled rpmnew rpmsave dpkg-old "       \
+    "dpkg-dist diff lock go java py rb rs ts c h"
+
+/* ---- listing ---- */
+
+enum { FOLDER_NEW, FOLDER_OPEN, FOLDER_LISTED };
+
+/* Lists the files at or below `path`, following links. `folders` has the state of each inode. */
+static bool list_files(struct paths *files, const char *path, struct map *folders,
+                       struct error *error)
+{
+    struct stat status;
+    bool exists = stat(path, &status) == 0;
+    uint64_t state = exists ? *map_put(folders, status.st_dev, status.st_ino, FOLDER_NEW) : 0;
+    if (exists ? state == FOLDER_OPEN : errno == ELOOP)
+        return refuse(error, "%.300s: the symbolic links form a loop", path);
+    if (!exists || S_ISREG(status.st_mode))
+        paths_add(files, path);
+    if (!exists || !S_ISDIR(status.st_mode) || state == FOLDER_LISTED)
+        return true;
+    struct paths entries = {0};
+    *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_OPEN;
+    bool ok = paths_add_entries(&entries, path, error);
+    for (size_t i = 0; ok && i < entries.count; i++)
+        ok = list_files(files, entries.items[i], folders, error);
+    *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_LISTED;
+    paths_close(&entries);
+    return ok;
+}
+
+/* ---- which files belong to the system ---- */
+
+static bool has_ending(const char *path, const char *endings)
+{
+    const char *dot = strrchr(path_basename(path), '.');
+    return dot && is_one_of(endings, dot + 1);
+}
+
+static bool is_named_as_override(const char *name)
+{
+    return has_word(name, "override overrides overlay overlays patch patches");
+}
+
+static bool mentions_system(const struct lookup *lookup, const char *text, bool by_name)
+{
+    for (size_t size, prefix; *text; text += size ? size : 1) {
+        size = name_size(text);
+        for (size_t i = 0; size && i < lookup->wanted_count; i++)
+            if (ends_in_name(text, size, lookup->wanted[i].name, &prefix))
+                return true;
+        if (size && by_name && lookup->program &&
+            (is_among(lookup->program->words, text, size) ||
+             is_among(lookup->program->marks, text, size) ||
+             is_among(lookup->program->keys, text, size)))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the name or the text of a file that cannot be parsed suggests a server's file. */
+static bool may_be_servers_file(const struct lookup *lookup, const struct source_file *file)
+{
+    const struct program *program = lookup->program;
+    bool is_config = has_ending(file->path, CONFIG_ENDINGS);
+    if (mentions_system(lookup, file->text, is_config))
+        return true;
+    return is_config && program &&
+           (has_word(file->name, program->words) ||
+            has_word(path_basename(file->path), "server broker controller values") ||
+            (program->syntax != SYNTAX_YAML && syntax_of(file->path, "") == program->syntax));
+}
+
+/* Returns what the file is on its own. Sets `error` if the result is FILE_UNPARSED. */
+static enum file_relevance examine_file(const struct lookup *inputs, struct source_file *file,
+                                        struct error *error)
+{
+    struct lookup *lookup = allocate(1, sizeof *lookup);
+    *lookup = *inputs;
+    lookup->file = file->path;
+    lookup_find_settings(lookup, file, 1, error);
+    enum file_relevance relevance = lookup->relevance;
+    lookup_close(lookup);
+    free(lookup);
+    return relevance;
+}
+
+/* Returns true if a file that does not name the system may still add to the system's files. */
+static bool is_supplement(const struct lookup *lookup, const struct source_file *file,
+                          enum file_relevance relevance)
+{
+    const struct program *program = lookup->program;
+    if (!program || relevance == FILE_OF_OTHERS || relevance == FILE_UNPARSED)
+        return false;
+    if (strstr(file->text, "apiVersion"))
+        return relevance == FILE_PLAUSIBLE || strstr(file->text, "PodDisruptionBudget");
+    if (strchr(file->name, '/') && !has_word(file->name, program->words) &&
+        !is_named_as_override(file->name))
+        return false;
+    return relevance == FILE_PLAUSIBLE || has_word(file->name, "values") ||
+           is_named_as_override(file->name) ||
+           (program->syntax == SYNTAX_HCL && has_ending(file->path, "hcl"));
+}
+
+/* ---- the order ---- */
+
+enum rank { RANK_BASE, RANK_PLAIN, RANK_OVERRIDE, RANKS };
+
+/* Servers read their own files in lexical order. Deployment tools are given an order, which in a
+ * folder only the names can show. */
+static enum rank rank_of_file(const char *name)
+{
+    const char *base = path_basename(name);
+    if (!has_ending(name, "yaml yml") || isdigit((unsigned char)*base))
+        return RANK_PLAIN;
+    if (is_named_as_override(name))
+        return RANK_OVERRIDE;
+    return is_among("values compose docker-compose", base, (size_t)(strrchr(base, '.') - base)) ||
+                   has_word(name, "base common")
+               ? RANK_BASE
+               : RANK_PLAIN;
+}
+
+static const char *keep_copy(struct gathered_files *files, const char *string)
+{
+    paths_add(&files->strings, string);
+    return files->strings.items[files->strings.count - 1];
+}
+
+static void add_file(struct gathered_files *files, struct source_file file)
+{
+    size_t name = (size_t)(file.name - file.path);
+    file.path = keep_copy(files, file.path);
+    file.name = file.path + name;
+    file.text = keep_copy(files, file.text);
+    files->items = make_room(files->items, &files->room, files->count + 1, sizeof file);
+    files->items[files->count++] = file;
+}
+
+/* Reads a file of a folder, and adds it if it belongs to the system. */
+static bool add_file_if_relevant(struct gathered_files *files, const struct lookup *lookup,
+                                 struct source_file file, struct error *error)
+{
+    if (has_ending(file.path, SKIPPED_ENDINGS) || ends_with(file.path, "~"))
+        return true;
+    struct text text = {0};
+    bool is_text = read_and_decode_text_file(file.path, FILE_MAX, &text, error);
+    file.text = text_of(&text);
+    for (const char *at = file.name; at < path_basename(file.name); at++)
+        file.folder = file.folder * 131 + (unsigned char)*at;
+    enum file_relevance relevance = is_text ? examine_file(lookup, &file, error) : FILE_UNPARSED;
+    if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance))
+        add_file(files, file);
+    bool is_unseen = !is_text && !text.count && has_ending(file.path, "yaml yml");
+    bool ok = relevance != FILE_UNPARSED || !(is_unseen || may_be_servers_file(lookup, &file));
+    text_close(&text);
+    return ok;
+}
+
+static bool gather_folder(struct gathered_files *files, const struct lookup *lookup,
+                          const char *folder, struct error *error)
+{
+    struct paths paths = {0};
+    struct map folders = {0};
+    size_t before = files->count, prefix = strlen(folder);
+    while (prefix && folder[prefix - 1] == '/')
+        prefix--;
+    bool ok = list_files(&paths, folder, &folders, error);
+    for (enum rank rank = RANK_BASE; rank < RANKS; rank++)
+        for (size_t i = 0, first = files->count; ok && i < paths.count; i++) {
+            struct source_file file = {.path = paths.items[i]};
+            file.name = file.path + prefix + (file.path[prefix] == '/');
+            file.rank = isdigit((unsigned char)*path_basename(file.path)) ? files->count : first;
+            if (rank_of_file(file.name) == rank)
+                ok = add_file_if_relevant(files, lookup, file, error);
+        }
+    map_close(&folders);
+    paths_close(&paths);
+    return ok && (files->count > before ||
+                  refuse(error, "%.300s: no file in this folder configures a server of %s", folder,
+                         lookup->preset));
+}
+
+bool gather_files(struct gathered_files *files, const struct lookup *lookup, const char *path,
+                  struct error *error)
+{
+    if (path_is_folder(path))
+        return gather_folder(files, lookup, path, error);
+    struct text text = {0};
+    bool ok = read_and_decode_text_file(path, FILE_MAX, &text, error);
+    if (ok)
+        add_file(files, (struct source_file){path, path, text_of(&text), .rank = files->count});
+    text_close(&text);
+    return ok;
+}
+
+void gathered_files_close(struct gathered_files *files)
+{
+    paths_close(&files->strings);
+    free(files->items);
+}

@@ -1,0 +1,263 @@
+/* Reads what can happen to the servers' pods: whether a replaced pod keeps its disk, and how many
+ * pods can go down together. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/map.h"
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/words.h"
+
+#define HOST_LABEL "kubernetes.io/hostname"
+#define REQUIRED "requiredDuringSchedulingIgnoredDuringExecution"
+#define BUDGET_KEYS "pdb podDisruptionBudget disruptionBudget"
+
+static const struct entry *first_in(const struct entry *map, const char *keys)
+{
+    const struct entry *member = entry_member(map, keys);
+    return member ? member->first : NULL;
+}
+
+static const struct entry *pod_template(const struct server_group *group)
+{
+    return entry_member(entry_member(group->section, "spec"), "template");
+}
+
+/* Raises the facts of the given roles to `value`. `source` is the evidence, and may be NULL. */
+static void raise_facts(struct shape_count facts[SHAPE_ROLES], unsigned roles,
+                        const struct entry *source, uint64_t value)
+{
+    for (unsigned role = 0; source && role < SHAPE_ROLES; role++)
+        if (roles >> role & 1 && value > facts[role].value)
+            facts[role] =
+                count_with_source(&(struct occurrence){.word = source->key, .line = source->line},
+                                  (uint32_t)min_u64(value, SHAPE_ALL));
+}
+
+/* ---- disks ---- */
+
+/* Returns the key by which a chart or an operator's resource gives up persistence, or NULL. */
+static const struct entry *ephemeral_storage_of_chart(const struct entry *section)
+{
+    const struct entry *persistence =
+        entry_member(section, "persistence persistentVolume dataStorage");
+    const struct entry *storage = entry_member(section, "storage");
+    for (const struct entry *own = first_in(section, "volumes extraVolumes"); own; own = own->next)
+        if (entry_member(own, "persistentVolumeClaim hostPath nfs"))
+            return NULL;
+    if (is_one_of("false", entry_text(persistence, "enabled")))
+        return persistence;
+    for (const struct entry *disk = first_in(storage, "volumes"); disk; disk = disk->next)
+        if (is_one_of("ephemeral", entry_text(disk, "type")))
+            return storage;
+    return is_one_of("ephemeral", entry_text(storage, "type")) ? storage
+                                                               : entry_member(storage, "emptyDir");
+}
+
+/* Returns the absolute data directory that the container or a shared file states, or NULL. */
+static const char *data_directory(const struct outline_walk *walk,
+                                  const struct config_scope *container)
+{
+    const char *shared = NULL;
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct clue *clue = &walk->clues[i];
+        const char *path = clue->occurrence.value;
+        if (clue->is_ignored || clue->key->kind != CLUE_DATA || !path || *path != '/' ||
+            (clue->key->within &&
+             !is_one_of(clue->key->within, walk->scopes.items[clue->occurrence.scope].name)))
+            continue;
+        const struct config_scope *owner =
+            scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM);
+        if (owner == container)
+            return path;
+        shared = owner ? shared : path;
+    }
+    return shared;
+}
+
+/* The search for the mount that holds a server's data. */
+struct data_mount {
+    const char *directory; /* NULL if unknown; the mount's name or path must then show it */
+    const char *system_words;
+    size_t fit;
+    const struct entry *ephemeral; /* the key that makes the best mount ephemeral, or NULL */
+};
+
+static void consider_mount(struct data_mount *best, const char *path, const char *name,
+                           const struct entry *ephemeral)
+{
+    if (!path)
+        return;
+    size_t size = strcspn(path, ":"), fit = 0;
+    size -= size && path[size - 1] == '/';
+    if (!best->directory)
+        fit = has_word(name, "data datadir") || has_word(path, "data") ||
+              ((starts_with(path, "/var/lib/") || starts_with(path, "/bitnami/")) &&
+               is_one_of(best->system_words, base_name(path)));
+    else if (strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size]))
+        fit = size;
+    if (fit > best->fit || (fit == best->fit && !ephemeral)) {
+        best->fit = fit;
+        best->ephemeral = ephemeral;
+    }
+}
+
+static const struct entry *ephemeral_volume(const struct server_group *group, const char *name)
+{
+    const struct entry *item =
+        first_in(entry_member(group->section, "spec"), "volumeClaimTemplates");
+    for (; item; item = item->next)
+        if (is_one_of(name, entry_text(entry_member(item, "metadata"), "name")))
+            return NULL;
+    item = first_in(entry_member(pod_template(group), "spec"), "volumes");
+    while (item && !is_one_of(name, entry_text(item, "name")))
+        item = item->next;
+    return entry_member(item, "emptyDir ephemeral");
+}
+
+/* Returns the key that puts a container's data on an emptyDir or a tmpfs, or NULL. */
+static const struct entry *ephemeral_storage_of_container(const struct outline_walk *walk,
+                                                          const struct server_group *group)
+{
+    const struct entry *container = group->container->entry;
+    const struct entry *tmpfs = entry_member(container, "tmpfs");
+    struct data_mount best = {.directory = data_directory(walk, group->container),
+                              .system_words = walk->program->words};
+    for (const struct entry *item = first_in(container, "volumeMounts"); item; item = item->next) {
+        const char *name = entry_text(item, "name");
+        consider_mount(&best, entry_text(item, "mountPath"), name, ephemeral_volume(group, name));
+    }
+    for (const struct entry *item = first_in(container, "volumes"); item; item = item->next) {
+        const char *colon = strchr(word_of(item), ':');
+        const struct entry *type = entry_member(item, "type");
+        consider_mount(&best, colon ? colon + 1 : entry_text(item, "target"), NULL,
+                       is_one_of("tmpfs", word_of(type)) ? type : NULL);
+    }
+    consider_mount(&best, word_of(tmpfs), NULL, tmpfs);
+    for (const struct entry *item = first_in(container, "tmpfs"); item; item = item->next)
+        consider_mount(&best, word_of(item), NULL, tmpfs);
+    return best.ephemeral;
+}
+
+/* ---- hosts ---- */
+
+/* Returns the key that pins the group's pods to one host, and sets `host`; or returns NULL. */
+static const struct entry *find_pin(const struct server_group *group, const char **host)
+{
+    const struct entry *pod = group->container
+                                  ? entry_member(pod_template(group), "spec")
+                                  : entry_member(entry_member(group->section, "template"), "pod");
+    pod = pod ? pod : group->section;
+    const struct entry *name = entry_member(pod, "nodeName");
+    const struct entry *selector = entry_member(pod, "nodeSelector");
+    const struct entry *affinity = entry_member(entry_member(pod, "affinity"), "nodeAffinity");
+    *host = word_of(name);
+    if (**host && !is_one_of("null ~", *host))
+        return name;
+    /* HashiCorp's charts take the selector as a string. */
+    *host = selector && selector->first ? entry_text(selector, HOST_LABEL)
+                                        : strstr(word_of(selector), HOST_LABEL);
+    if (*host)
+        return selector;
+    const struct entry *term = first_in(entry_member(affinity, REQUIRED), "nodeSelectorTerms");
+    const struct entry *rule = term && !term->next ? first_in(term, "matchExpressions") : NULL;
+    for (; rule; rule = rule->next) {
+        const struct entry *value = first_in(rule, "values");
+        *host = word_of(value);
+        if (is_one_of(HOST_LABEL, entry_text(rule, "key")) &&
+            is_one_of("In", entry_text(rule, "operator")) && value && !value->next)
+            return affinity;
+    }
+    return NULL;
+}
+
+/* ---- disruption budgets ---- */
+
+/* Returns how many of `pods` the budget allows to be evicted, and sets `source` to the key that
+ * says so. Kubernetes rounds percentages up. */
+static uint64_t allowed_evictions(const struct entry *budget, uint64_t pods,
+                                  const struct entry **source)
+{
+    static const char *const keys[] = {"maxUnavailable", "minAvailable"};
+    if (is_one_of("false", entry_text(budget, "enabled create")))
+        return 0;
+    for (size_t is_minimum = 0; is_minimum < countof(keys); is_minimum++) {
+        char *end;
+        *source = entry_member(budget, keys[is_minimum]);
+        const char *text = word_of(*source);
+        uint64_t number = min_u64(strtoull(text, &end, 10), SHAPE_ALL);
+        if (end == text || (pods >= SHAPE_ALL && (is_minimum || *end)))
+            continue;
+        number = min_u64(*end == '%' ? (number * pods + 99) / 100 : number, pods);
+        return is_minimum ? pods - number : number;
+    }
+    return 0;
+}
+
+static bool selects(const struct entry *selector, const struct server_group *group)
+{
+    const struct entry *labels =
+        entry_member(entry_member(pod_template(group), "metadata"), "labels");
+    for (const struct entry *label = first_in(selector, "matchLabels"); label; label = label->next)
+        if (!is_one_of(word_of(label), entry_text(labels, label->key)))
+            return false;
+    for (const struct entry *rule = first_in(selector, "matchExpressions"); rule;
+         rule = rule->next) {
+        const char *label = entry_text(labels, entry_text(rule, "key"));
+        const struct entry *value = first_in(rule, "values");
+        bool found = label && !value;
+        for (; value; value = value->next)
+            found |= is_one_of(word_of(value), label);
+        if (found != is_one_of("In Exists", entry_text(rule, "operator")))
+            return false;
+    }
+    return selector && labels;
+}
+
+static void read_budget_object(const struct entry *object, const struct server_count *servers,
+                               struct cluster_shape *shape)
+{
+    const struct entry *budget = entry_member(object, "spec"), *source = NULL;
+    uint64_t pods = 0, by_role[SHAPE_ROLES] = {0};
+    for (size_t i = 0; i < servers->group_count; i++) {
+        const struct server_group *group = &servers->groups[i];
+        if (!selects(entry_member(budget, "selector"), group))
+            continue;
+        pods += group->size;
+        for (unsigned role = 0; role < SHAPE_ROLES; role++)
+            by_role[role] += group->roles >> role & 1 ? group->size : 0;
+    }
+    uint64_t allowed = allowed_evictions(budget, pods, &source);
+    for (unsigned role = 0; role < SHAPE_ROLES; role++)
+        raise_facts(shape->together, 1U << role, source, min_u64(allowed, by_role[role]));
+}
+
+void read_pod_failures(const struct outline_walk *walk, const struct server_count *servers,
+                       struct cluster_shape *shape)
+{
+    struct map on_host = {0};
+    for (size_t i = 0; i < servers->group_count; i++) {
+        const struct server_group *group = &servers->groups[i];
+        if (!group->has_pools)
+            raise_facts(shape->lose_disks, group->roles,
+                        group->container ? ephemeral_storage_of_container(walk, group)
+                                         : ephemeral_storage_of_chart(group->section),
+                        1);
+        const char *host;
+        const struct entry *source = find_pin(group, &host);
+        for (unsigned role = SERVER_VOTES; source && role <= SERVER_IS_BROKER; role++)
+            if (group->roles & role)
+                raise_facts(shape->together, role, source,
+                            *map_put(&on_host, name_hash(host), role, 0) += group->size);
+        const struct entry *budget = entry_member(group->section, BUDGET_KEYS);
+        if (!budget)
+            budget = entry_member(entry_member(group->section, "template"), BUDGET_KEYS);
+        uint64_t allowed = allowed_evictions(budget, group->size, &source);
+        raise_facts(shape->together, group->roles, source, allowed);
+    }
+    map_close(&on_host);
+    for (size_t i = 0; i < walk->scopes.count; i++)
+        if (is_one_of("PodDisruptionBudget", entry_text(walk->scopes.items[i].entry, "kind")))
+            read_budget_object(walk->scopes.items[i].entry, servers, shape);
+}

@@ -1,0 +1,70 @@
+/* Reads the Kafka topics that a deployment declares: in resources, in lists of a chart, or in the
+ * commands that create them. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/config/lookup/clues.h"
+
+/* The keys of one topic. Either may be NULL. */
+struct topic_keys {
+    const struct occurrence *replicas, *min_isr;
+};
+
+static bool has_name(const struct occurrence *occurrence, const char *name)
+{
+    size_t prefix;
+    return ends_in_name(occurrence->word, strlen(occurrence->word), name, &prefix) && !prefix;
+}
+
+/* Returns false if there is no room for another kind of topic. */
+static bool add_topic(const struct outline_walk *walk, const struct config_scope *scope,
+                      struct topic_keys keys, struct cluster_shape *shape)
+{
+    struct shape_topic topic = {.replicas = {.line = scope->line}};
+    if (keys.replicas && !is_one_of("-1", keys.replicas->value))
+        topic.replicas = parse_setting_as_count(walk, keys.replicas);
+    if (keys.min_isr)
+        topic.min_isr = parse_setting_as_count(walk, keys.min_isr).value;
+    snprintf(topic.name, sizeof topic.name, "%s", scope->name ? scope->name : "unnamed");
+    uint32_t i = 0;
+    while (i < shape->topic_count && (shape->topics[i].replicas.state != topic.replicas.state ||
+                                      shape->topics[i].replicas.value != topic.replicas.value ||
+                                      shape->topics[i].min_isr != topic.min_isr))
+        i++;
+    if (i == SHAPE_TOPICS_MAX)
+        return false;
+    if (i == shape->topic_count)
+        shape->topics[shape->topic_count++] = topic;
+    shape->topics[i].count++;
+    return true;
+}
+
+bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape *shape,
+                          struct error *error)
+{
+    const struct config_scopes *scopes = &walk->scopes;
+    struct topic_keys *keys = allocate(scopes->count, sizeof *keys);
+    for (size_t i = 0; i < walk->occurrence_count; i++) {
+        const struct occurrence *key = &walk->occurrences[i];
+        const struct config_scope *topic = scopes_find_enclosing(scopes, key->scope, SCOPE_TOPIC);
+        if (!topic || scopes->items[key->scope].kind == SCOPE_PROSE)
+            continue;
+        if (has_name(key, "replicas") || has_name(key, "replication.factor"))
+            keys[topic - scopes->items].replicas = key;
+        else if (has_name(key, "min.insync.replicas"))
+            keys[topic - scopes->items].min_isr = key;
+    }
+    bool ok = true;
+    for (uint32_t i = 0; ok && i < scopes->count; i++) {
+        const struct config_scope *scope = &scopes->items[i];
+        if (scope->kind != SCOPE_TOPIC || scopes_is_switched_off(scopes, i) ||
+            !(keys[i].replicas || entry_member(scope->entry, "kind")))
+            continue;
+        ok = add_topic(walk, scope, keys[i], shape) ||
+             refuse(error, "%s: raftsim tests at most %d combinations of replicas and min ISR",
+                    outline_place(walk->outline, scope->line).text, SHAPE_TOPICS_MAX);
+    }
+    free(keys);
+    return ok;
+}
