@@ -16,11 +16,11 @@ jobs:
     container: debian:13
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates chromium
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # wasm-test alone would pass if it could not install its tools.
       - run: make setup playground wasm-test
       - run: mkdir site && cp build/playground.html site/index.html
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
   publish:
@@ -34,4 +34,4 @@ jobs:
       url: ${{ steps.pages.outputs.page_url }}
     steps:
       - id: pages
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
