@@ -15,16 +15,17 @@ inputs:
   strict:
     description: >-
       With true, the step also fails if a run has a harm that its scenario does not expect. It has no effect with
-      `preset` or `settings`, which always judge all harms
+      `preset` or `settings`, which always judge all harms. To fail on their warnings too, put --strict in `flags`
     default: "false"
   settings:
     description: >-
-      A file that the system is deployed with. Without `preset`, this needs `settings-before` and one scenario in
-      `scenarios`
+      The file or folder that the system is deployed with. Without `preset`, this needs `settings-before` and one
+      scenario in `scenarios`
   settings-before:
     description: >-
-      The same file before the change. The step then fails if the change is for the worse. With `preset`, the default
-      is the file in the pull request's base commit
+      The same settings before the change. The step then fails if the change is for the worse. With `preset`, the
+      default is their version in the pull request's base commit. Files that git does not track, such as a rendered
+      chart, have no default
   tolerance:
     description: The share by which times may grow beyond a baseline or beyond `settings-before`, such as 5%
   flags:
@@ -51,6 +52,10 @@ runs:
         esac
         [ -z "$RAFTSIM_PRESET$RAFTSIM_SETTINGS" ] || strict=
         [ -z "$RAFTSIM_PRESET" ] || SCENARIOS=
+        # The event's base can be older than the commit that GitHub merged the pull request into.
+        if [[ ${GITHUB_REF-} == refs/pull/*/merge && $(git rev-parse HEAD 2>/dev/null) == "$GITHUB_SHA" ]]; then
+          RAFTSIM_BASE=$(git cat-file commit HEAD | sed -n '2s/^parent //p')
+        fi
         read -rd '' -a flags <<<"$FLAGS" || true
         # shellcheck disable=SC2086 # files and folders are words
         "$GITHUB_ACTION_PATH/scripts/ci/raftsim-check" $strict "${flags[@]}" $SCENARIOS

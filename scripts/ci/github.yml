@@ -1,5 +1,5 @@
 # GitHub Actions: copy to .github/workflows/raftsim.yml of the repository that has your scenarios.
-# Failures stand in the log and on the run's summary page; the artifact has the XML, and
+# Failures appear in the log and on the run's summary page; the artifact has the XML, and
 # raftsim-page/index.html with all results and a picture of each failure.
 name: elections
 on:
@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-        with: {persist-credentials: false}
+        with: {persist-credentials: false, fetch-depth: 2} # includes a pull request's base, which `preset` needs
       - uses: OWNER/raftsim@main # where your copy of raftsim is; better: a tag, so that a red run is your change
         with: {scenarios: scenarios/, strict: true}
       - uses: actions/upload-artifact@v7

@@ -3,11 +3,12 @@
 . tests/cli/lib/claims.sh
 RAFTSIM=$(realpath "$RAFTSIM")
 top=$PWD
+unset GITHUB_REF GITHUB_STEP_SUMMARY
 cd "$folder" || exit 1
 
 mkdir -p action/scripts/ci scenarios deploy base/deploy
 cp "$top/action.yml" action
-cp "$top/scripts/ci/"{raftsim-check,build-key} action/scripts/ci
+cp "$top/scripts/ci/"{raftsim-check,earlier-settings,build-key} action/scripts/ci
 # Writes an executable shell script. Arguments: file, script text.
 write_stub() { printf '#!/bin/sh\n%s\n' "$2" >"$1" && chmod +x "$1"; }
 write_stub action/scripts/setup 'echo setup ran'
@@ -87,6 +88,10 @@ echo 'election-timeout: 1000' >base/deploy/etcd.yaml
 echo 'election-timeout: 2000' >deploy/etcd.yaml
 expect "a pull request that makes elections slower fails" 1 run_workflow example.yml pull_request
 holds "  as worse" said 'WORSE'
+# Succeeds if the JUnit file is well-formed and has a failure.
+junit_has_failure() { python3 -c 'import xml.etree.ElementTree as x; assert x.parse("junit/raftsim.xml").findall(".//failure")'; }
+holds "  and its JUnit file has the failure" junit_has_failure
+holds "  and its page shows the comparison" grep -q 'raftsim compare</title>' junit/raftsim-page/index.html
 expect "a push has no base, so the step is skipped and not green" 99 run_workflow example.yml push
 expect "strict does not get in the way of settings" 1 run_action \
     "scenarios: mine.json, strict: true, settings: deploy/etcd.yaml, settings-before: base/deploy/etcd.yaml"
@@ -95,7 +100,7 @@ expect "strict does not get in the way of settings" 1 run_action \
 
 at_full_speed || exit 0
 mkdir repository && cd repository && ln -s ../action . || exit 1
-guide_yaml_block 2 >../steps.yml
+guide_yaml_block 3 >../steps.yml
 raftsim() { "$RAFTSIM" "$@"; }
 # Runs the script of the shipped GitLab job.
 run_gitlab_job() { RAFTSIM_SOURCE=action JUNIT=junit/raftsim.xml sh -c "$(sed -n '/^  script:/{n;s/^ *- //p}' "$top/scripts/ci/gitlab.yml")"; }
@@ -131,13 +136,19 @@ echo 'election-timeout: 2000' >deploy/etcd.yaml
 commit_all >/dev/null
 git clone -q --depth 1 "file://$PWD" ../clone && cd ../clone && ln -s ../action . || exit 1
 guide_yaml_block 1 >../steps.yml
-write_stub ../few-seeds "exec '$RAFTSIM' \"\$@\" --runs 20"
+write_stub ../few-seeds "[ \$1 = new ] || set -- \"\$@\" --runs 20 --only crash; exec '$RAFTSIM' \"\$@\""
 RAFTSIM=$PWD/../few-seeds
 BASE_SHA=$base expect "a pull request is compared with its base" 1 run_workflow ../steps.yml pull_request
 holds "  and the summary names the change" grep -q '1000 ms → 2000 ms' step.md
+holds "  and its JUnit file has the failure" junit_has_failure
+holds "  and it has a page" test -s junit/raftsim-page/index.html
+# Succeeds if the summary says that nothing was compared. Arguments: words of the reason.
+not_compared() { grep -A 2 'Nothing was compared' junit/raftsim.md | grep -qF -- "$1"; }
 expect "a push tests the file" 0 run_workflow ../steps.yml push
 holds "  and writes JUnit XML" test -s junit/raftsim.xml
+holds "  and says why nothing was compared" not_compared "no base commit"
 BASE_SHA=$empty expect "a new file is tested" 0 run_workflow ../steps.yml pull_request
+holds "  and the summary says that it is new" not_compared "deploy/etcd.yaml is new"
 BASE_SHA=missing expect "a base that cannot be fetched is an error" 2 run_workflow ../steps.yml pull_request
 expect "flags reach the test, and a tolerance does not" 1 run_action \
     "preset: etcd-3.6, settings: deploy/etcd.yaml, tolerance: 5%, flags: --nodes=2"
@@ -152,4 +163,83 @@ git add deploy && git commit -qm links
 ln -sf slow.yaml deploy/etcd.yaml && cp deploy/fast.yaml deploy/repaired.yaml
 RAFTSIM_BASE=HEAD expect "a link that leads to another file than in the base is compared with that one" 1 run_gitlab_job
 RAFTSIM_BASE=HEAD RAFTSIM_SETTINGS=deploy/repaired.yaml expect "a change that repairs an invalid file passes" 0 run_gitlab_job
-holds "  and is tested alone" said '^PASSED: etcd-3.6'
+holds "  and is tested alone" said 'etcd-3.6 with .* survived'
+holds "  and the summary says why" not_compared "cannot simulate the old settings"
+
+# ---- the same flags on pushes and pull requests ----
+
+git init -q ../moves && cd ../moves && ln -s ../action . && mkdir deploy || exit 1
+printf '%s\n' junit/ step.md outputs >.gitignore
+# Runs the CI script against the last commit, or against $BASE. Arguments: settings, flags.
+check() { RAFTSIM_BASE=${BASE-HEAD} RAFTSIM_SETTINGS=$1 JUNIT=junit/raftsim.xml action/scripts/ci/raftsim-check "${@:2}"; }
+# Writes etcd's settings. Arguments: election timeout, file.
+write_timeout() { echo "election-timeout: $1" >"$2"; }
+undo_changes() { git reset -q --hard && git clean -qfd; }
+write_timeout 1000 deploy/etcd.yaml
+seq -f '# comment %g' 20 | cat deploy/etcd.yaml - >long.yaml
+echo 'colour: blue' >unrelated.yaml
+first=$(commit_all)
+flags=(--set disk.fsync=20ms --tolerance=5% --both network.loss=0%)
+expect "a pull request takes the flags of both test and compare" 0 check deploy/etcd.yaml "${flags[@]}"
+BASE='' expect "a push takes the same flags" 0 check deploy/etcd.yaml "${flags[@]}"
+BASE='' expect "a push ignores --accept-change" 0 check deploy/etcd.yaml --accept-change force-new-cluster
+expect "an unknown flag is an error" 2 check deploy/etcd.yaml --no-such-flag
+holds "  and the summary names it" not_compared --no-such-flag
+
+# ---- untracked and renamed files ----
+
+write_timeout 2000 rendered.yaml
+expect "an untracked file is refused" 2 check rendered.yaml
+holds "  and the summary names settings-before" not_compared settings-before
+holds "  and the JUnit file has a failure" junit_has_failure
+RAFTSIM_SETTINGS_BEFORE=long.yaml expect "it is compared with settings-before" 1 check rendered.yaml
+RAFTSIM_SETTINGS_BEFORE=typo.yaml expect "a missing settings-before is refused" 2 check rendered.yaml
+ln -s rendered.yaml link.yaml && git add link.yaml
+expect "a tracked link to an untracked file is refused" 2 check link.yaml
+write_timeout 2000 ../outside.yaml
+expect "a file outside the repository is refused" 2 check ../outside.yaml
+undo_changes
+odd='ü $(touch ran) "*".yaml'
+git mv long.yaml "$odd" && sed -i s/1000/2000/ "$odd"
+expect "a renamed file is compared, whatever its name" 1 check "$odd"
+holds "  and the log gives its old name" complained 'was long.yaml'
+undo_changes
+git rm -q unrelated.yaml && write_timeout 2000 new.yaml && git add new.yaml
+expect "a new file is not compared with an unrelated deleted one" 0 check new.yaml
+git rm -q deploy/etcd.yaml
+expect "a rename is followed even if every line changes" 1 check new.yaml
+git rm -q long.yaml
+expect "a file that may replace either of two is refused" 2 check new.yaml
+holds "  and the summary names both" not_compared 'deploy/etcd.yaml long.yaml'
+undo_changes
+
+# ---- the base of a merge commit ----
+
+write_timeout 2000 deploy/etcd.yaml && commit_all >/dev/null
+merge=$(git -c user.name=test -c user.email=test@example.org commit-tree -m merge -p HEAD -p "$first" 'HEAD^{tree}')
+git reset -q "$merge"
+depth=$(sed -n 's/.*fetch-depth: \([0-9]*\).*/\1/p' "$top/scripts/ci/github.yml")
+git clone -q --depth "$depth" "file://$PWD" ../private && cd ../private && git remote remove origin || exit 1
+GITHUB_REF=refs/pull/1/merge GITHUB_SHA=$merge BASE_SHA=$first \
+    expect "a pull request is compared with the merge's first parent, without fetching" 0 run_workflow ../steps.yml pull_request
+GITHUB_REF=refs/pull/1/merge GITHUB_SHA=other BASE_SHA=$first \
+    expect "a checkout of another commit is compared with the event's base" 1 run_workflow ../steps.yml pull_request
+cd ../moves && git reset -q --hard "$first" || exit 1
+
+# ---- folders ----
+
+mkdir deploy/more && ln -s ../../unrelated.yaml deploy/more/link.yaml && echo 'name: one' >deploy/name.yaml
+commit_all >/dev/null
+cp -RL deploy ../expected
+# Succeeds if the last commit's version of the folder is found and copied whole. Arguments: folder.
+finds_old_folder() { diff -r ../expected "$(action/scripts/ci/earlier-settings HEAD "$1" junit/old "$program" etcd-3.6)"; }
+write_timeout 2000 deploy/etcd.yaml && echo 'colour: red' >unrelated.yaml
+holds "a folder and the targets of its links come from the base commit" finds_old_folder deploy/
+git mv deploy moved
+holds "a renamed folder is followed" finds_old_folder moved
+undo_changes
+write_timeout 2000 deploy/rendered.yaml
+expect "a folder with an untracked file is refused" 2 check deploy
+holds "  and the summary names that file" not_compared 'deploy/rendered.yaml is not tracked'
+expect "a folder that would contain the results is refused" 2 check .
+holds "  and the summary names the input to change" not_compared 'set junit'
