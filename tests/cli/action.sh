@@ -182,7 +182,11 @@ first=$(commit_all)
 flags=(--set disk.fsync=20ms --tolerance=5% --both network.loss=0%)
 expect "a pull request takes the flags of both test and compare" 0 check deploy/etcd.yaml "${flags[@]}"
 BASE='' expect "a push takes the same flags" 0 check deploy/etcd.yaml "${flags[@]}"
+echo 'force-new-cluster: true' >>deploy/etcd.yaml
+expect "a change to a dangerous setting is undecided" 6 check deploy/etcd.yaml
+expect "  unless --accept-change names it" 0 check deploy/etcd.yaml --accept-change force-new-cluster
 BASE='' expect "a push ignores --accept-change" 0 check deploy/etcd.yaml --accept-change force-new-cluster
+undo_changes
 expect "an unknown flag is an error" 2 check deploy/etcd.yaml --no-such-flag
 holds "  and the summary names it" not_compared --no-such-flag
 
@@ -235,6 +239,7 @@ cp -RL deploy ../expected
 finds_old_folder() { diff -r ../expected "$(action/scripts/ci/earlier-settings HEAD "$1" junit/old "$program" etcd-3.6)"; }
 write_timeout 2000 deploy/etcd.yaml && echo 'colour: red' >unrelated.yaml
 holds "a folder and the targets of its links come from the base commit" finds_old_folder deploy/
+expect "a doubled timeout in a folder fails" 1 check deploy/
 git mv deploy moved
 holds "a renamed folder is followed" finds_old_folder moved
 undo_changes
