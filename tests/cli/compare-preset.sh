@@ -6,7 +6,7 @@ write_etcd_settings logs 3 '# a comment' 'log-level: debug'
 sed -i 's/2380/12380/g' logs.yaml
 
 expect "comments, log levels and addresses pass" 0 compare_etcd_settings three logs --runs 2
-holds "  as the same" said '^THE SAME'
+tells "  and the changed key is listed" log-level
 expect "one voter in place of three fails" 1 compare_etcd_settings three one --runs 12 --summary comment.md
 tells "  with the reason and the change" "B IS WORSE (leader crashes)" "voters: 3 → 1"
 holds "  in 80 columns" fits
@@ -81,7 +81,7 @@ write_compose_file()
 }
 # Compares two Docker Compose files for Kafka. Arguments: their names without ".yaml".
 compare_compose_files() { "$program" compare --preset kraft --settings "$1.yaml" --settings "$2.yaml" --runs 1; }
-wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 9000'
+wait='KAFKA_REPLICA_FETCH_WAIT_MAX_MS: 40000'
 write_compose_file on-one "$wait" 'A: b' 'A: b'
 write_compose_file on-all "$wait" "$wait" "$wait"
 expect "giving every broker a setting that one had is not judged" 6 compare_compose_files on-one on-all

@@ -45,8 +45,8 @@ check_settings_read "Ozone's XML" ozone-om "heartbeat 1.5 s" \
 check_settings_read "HCL with a comment of several lines" consul "election 1-2 s" \
     '/* performance {\n  raft_multiplier = 7\n} */\nperformance {\n  raft_multiplier = 1\n}\n'
 check_settings_read "lines that end as on Windows" etcd-3.5 "tick 100 ms, election 30-59 ticks" \
-    'election-timeout: 3000\r\nmax-snapshots: 10\r\ninitial-cluster-state: new\r\n'
-holds "the page names what is not used" grep -qE 'not used: max-snapshots \(line 2\) +ELECTIONS' "$folder/page"
+    'election-timeout: 3000\r\nunsafe-no-fsync: true\r\ninitial-cluster-state: new\r\n'
+holds "the page names what is not used" grep -qE 'not used: unsafe-no-fsync \(line 2:' "$folder/page"
 
 check_settings_refused "a setting that stands there twice" "deployed:2: election-timeout is 2000 here, but 1000 on line 1" \
     etcd-3.5 'election-timeout: 1000\nelection-timeout: 2000\n'

@@ -5,8 +5,10 @@ mkdir agent chart brokers operator empty
 printf 'server = true\nbootstrap_expect = 3\nperformance { raft_multiplier = 4 }\n' >agent/a.hcl
 echo '{"performance": {"raft_multiplier": 2}}' >agent/b.json
 printf 'server = false\nleave_on_terminate = true\n' >agent/client.hcl
+echo 'server { bootstrap_expect = 7 }' >agent/scheduler.hcl
+echo 'leave_on_terminate = true' >agent/nomad.hcl
 reads "the later file of a configuration directory wins" consul agent "raft_multiplier = 2 (b.json:1)"
-holds "  and a client's file is skipped" complained "(read a.hcl, b.json)"
+holds "  and the files of clients and other systems are skipped" complained "(read a.hcl, b.json)"
 plan own '{"duration": "20s", "cluster": {"raft": {"preset": "consul", "settings": "agent"}}}'
 expect "a scenario's settings may be a folder" 0 "$program" run own.json
 cp -r agent single
@@ -30,6 +32,8 @@ refused "a loop of links is an error" "empty/again: the symbolic links form a lo
 
 printf 'replicaCount: 1\npersistence: {enabled: false, size: 1Gi}\n' >chart/values.yaml
 printf 'replicaCount: 5\npersistence: {size: 9Gi}\n' >chart/values-live.yaml
+mkdir chart/tests
+echo 'replicaCount: 2' >chart/tests/override.yaml
 reads "other values override values.yaml" etcd chart "5 voters (replicaCount, values-live.yaml:1)"
 holds "  key by key" complained "lose their disks (persistence, values.yaml:2)"
 echo 'replicaCount: 3' >chart/values-trial.yaml

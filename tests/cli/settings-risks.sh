@@ -13,6 +13,10 @@ budget() { echo "--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: 
 
 write_pods a nats ''
 reads "a NATS StatefulSet has a size" nats a.yaml "5 voters"
+echo 'services: {left: {image: nats, command: -js}, right: {image: nats, command: [-js]}}' >a.yaml
+reads "a container that passes flags to the system's image is a server" nats a.yaml "2 voters"
+echo 'config: {jetstream: {fileStore: {pvc: {enabled: false}}}}' >a.yaml
+reads "NATS's chart may give up its volumes" nats a.yaml "lose their disks"
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: state, emptyDir: {}}]'
 reads "data on an emptyDir is lost" etcd a.yaml "voters lose their disks (emptyDir, line 5)"
 write_pods a etcd --data-dir=/srv/db 'volumes: [{name: scratch, emptyDir: {}}]' "$(budget web 'maxUnavailable: 3')"
@@ -59,3 +63,6 @@ echo "server: {ha: {enabled: true, replicas: 3, raft: {enabled: true, config: 's
 sed 's/seal/listener/' auto.yaml >manual.yaml
 expect "removing auto-unseal is dangerous" 6 compare_files vault auto manual
 expect "adding it passes" 0 compare_files vault manual auto
+write_pods five consul 'agent, -server, -bootstrap-expect=5'
+write_pods eager consul 'agent, -server, -bootstrap-expect=1'
+expect "several servers that each expect only themselves are dangerous" 6 compare_files consul five eager

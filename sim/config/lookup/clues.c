@@ -278,6 +278,10 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
     case CLUE_SERVER:
         evidence->has_server |= is_on;
         break;
+    case CLUE_PERSISTS:
+        if (!is_on)
+            shape->lose_disks[SHAPE_VOTERS] = count_with_source(occurrence, 1);
+        break;
     case CLUE_NO_RAFT:
     case CLUE_DATA:
     case CLUE_HA_CHART:

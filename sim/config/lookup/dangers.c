@@ -38,7 +38,7 @@ static bool is_protection_active(const struct occurrence *occurrence)
 }
 
 bool danger_add_occurrence(struct danger_state *state, const struct occurrence *occurrence,
-                           uint32_t brokers)
+                           uint32_t servers)
 {
     const struct danger *danger = state->danger;
     const char *value = occurrence->value ? occurrence->value : "";
@@ -52,7 +52,7 @@ bool danger_add_occurrence(struct danger_state *state, const struct occurrence *
         level = is_one_of(OFF_WORDS, value);
         break;
     case DANGER_BELOW:
-        limit = danger->counts_brokers && brokers ? min_u64(limit, brokers) : limit;
+        limit = danger->counts_servers && servers ? min_u64(limit, servers) : limit;
         level = number && number < limit ? limit - number : 0;
         break;
     case DANGER_ABOVE:

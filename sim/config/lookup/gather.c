@@ -19,6 +19,9 @@ enum { FILE_MAX = 1 << 20 };
     "md mdx rst adoc html log bak orig old example sample disabled rpmnew rpmsave dpkg-old "       \
     "dpkg-dist diff lock go java py rb rs ts c h"
 
+/* These subfolders describe other clusters than the deployed one. */
+#define SKIPPED_FOLDERS "ci docs example examples test testdata tests node_modules"
+
 /* ---- listing ---- */
 
 enum { FOLDER_NEW, FOLDER_OPEN, FOLDER_LISTED };
@@ -40,7 +43,8 @@ static bool list_files(struct paths *files, const char *path, struct map *folder
     *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_OPEN;
     bool ok = paths_add_entries(&entries, path, error);
     for (size_t i = 0; ok && i < entries.count; i++)
-        ok = list_files(files, entries.items[i], folders, error);
+        if (!is_one_of(SKIPPED_FOLDERS, path_basename(entries.items[i])))
+            ok = list_files(files, entries.items[i], folders, error);
     *map_put(folders, status.st_dev, status.st_ino, 0) = FOLDER_LISTED;
     paths_close(&entries);
     return ok;
@@ -57,6 +61,23 @@ static bool has_ending(const char *path, const char *endings)
 static bool is_named_as_override(const char *name)
 {
     return has_word(name, "override overrides overlay overlays patch patches");
+}
+
+/* Returns true if the innermost part of the path that names any system names only another one. The
+ * configuration files of Consul, Nomad and Vault share many keys. */
+static bool is_named_after_other_system(const struct lookup *lookup, const char *name)
+{
+    bool is_other = false;
+    struct text part = {0};
+    for (; lookup->program && *name; name += part.count + (name[part.count] == '/')) {
+        text_clear(&part);
+        text_bytes(&part, name, strcspn(name, "/"));
+        for (size_t i = 0; i < lookup->programs.count; i++)
+            if (has_word(text_of(&part), lookup->programs.rows[i].words))
+                is_other = !has_word(text_of(&part), lookup->program->words);
+    }
+    text_close(&part);
+    return is_other;
 }
 
 static bool mentions_system(const struct lookup *lookup, const char *text, bool by_name)
@@ -158,7 +179,8 @@ static void add_file(struct gathered_files *files, struct source_file file)
 static bool add_file_if_relevant(struct gathered_files *files, const struct lookup *lookup,
                                  struct source_file file, struct error *error)
 {
-    if (has_ending(file.path, SKIPPED_ENDINGS) || ends_with(file.path, "~"))
+    if (has_ending(file.path, SKIPPED_ENDINGS) || ends_with(file.path, "~") ||
+        (has_ending(file.path, "hcl json") && is_named_after_other_system(lookup, file.name)))
         return true;
     struct text text = {0};
     bool is_text = read_and_decode_text_file(file.path, FILE_MAX, &text, error);

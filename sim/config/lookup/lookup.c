@@ -9,6 +9,7 @@
 #include "sim/base/json.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
+#include "sim/base/suggest.h"
 #include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/words.h"
 
@@ -400,7 +401,9 @@ static bool is_danger_in_effect(const struct resolver *resolver, const struct da
 static bool record_danger(const struct resolver *resolver, struct occurrence occurrence)
 {
     struct lookup *lookup = resolver->lookup;
-    const struct shape_count *brokers = &lookup->shape.facts[SHAPE_BROKERS];
+    bool has_brokers = system_has_key_of_kind(resolver->walk, CLUE_ROLES);
+    const struct shape_count *servers =
+        &lookup->shape.facts[has_brokers ? SHAPE_BROKERS : SHAPE_VOTERS];
     for (uint32_t i = 0; i < lookup->danger_count; i++) {
         struct danger_state *state = &lookup->shape.dangers[i];
         const struct danger *danger = state->danger;
@@ -408,7 +411,7 @@ static bool record_danger(const struct resolver *resolver, struct occurrence occ
             !is_danger_in_effect(resolver, danger, &occurrence))
             continue;
         if (danger_add_occurrence(state, &occurrence,
-                                  shape_count_is_known(brokers) ? brokers->value : 0) &&
+                                  shape_count_is_known(servers) ? servers->value : 0) &&
             !*state->place) {
             snprintf(state->place, sizeof state->place, "%.79s",
                      outline_line(&lookup->outline, occurrence.line).text);
@@ -425,7 +428,8 @@ static bool is_source_of_cluster_size(const struct cluster_shape *shape,
                                       const struct occurrence *occurrence)
 {
     for (size_t part = 0; part < SHAPE_PARTS; part++)
-        if (shape->facts[part].line == occurrence->line &&
+        if (shape->facts[part].state != SHAPE_AT_LEAST &&
+            shape->facts[part].line == occurrence->line &&
             strcmp(shape->facts[part].key, occurrence->word) == 0)
             return true;
     return false;
@@ -445,8 +449,26 @@ static uint64_t hash_of_own_value(const struct occurrence *occurrence)
     return hash;
 }
 
-/* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values and
- * references to other files also go into lookup->unused, for display. */
+/* Returns true if the word, apart from a variable's prefix, is nearly a simulated setting. */
+static bool is_misspelling(const struct lookup *lookup, const char *word)
+{
+    enum { TYPOS_MAX = 2 };
+    struct suggestion suggestion = {.word = word};
+    size_t size = strlen(word);
+    for (size_t at = 1; lookup->program && at < size && at < SUGGEST_MAX; at++)
+        if (word[at - 1] == '_' && is_among(lookup->program->variables, word, at))
+            suggestion.word = word + at;
+    size = strlen(suggestion.word);
+    for (size_t i = 0; i < lookup->wanted_count; i++) {
+        size_t known = strlen(lookup->wanted[i].name);
+        if (size <= known + TYPOS_MAX && known <= size + TYPOS_MAX)
+            suggest_try(&suggestion, lookup->wanted[i].name);
+    }
+    return suggest_nearest(&suggestion) && suggest_is_spelling(&suggestion);
+}
+
+/* Records the keys that raftsim does not simulate, for comparing two files. Dangerous values, typos
+ * and references to other files also go into lookup->unused, for display. */
 static void record_unsimulated_settings(const struct resolver *resolver)
 {
     struct lookup *lookup = resolver->lookup;
@@ -456,13 +478,14 @@ static void record_unsimulated_settings(const struct resolver *resolver)
         lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *occurrence = &walk->occurrences[i];
-        if (record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX ||
-            is_source_of_cluster_size(&lookup->shape, occurrence))
+        if (is_source_of_cluster_size(&lookup->shape, occurrence) ||
+            record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
         if (value && !occurrence->in_value)
             shape_add_other_key(&lookup->shape, occurrence->word, value);
-        if (is_one_of(INCLUDE_KEYS, occurrence->word) &&
+        if ((is_one_of(INCLUDE_KEYS, occurrence->word) ||
+             is_misspelling(lookup, occurrence->word)) &&
             !scopes_find_other_software(&walk->scopes, occurrence->scope, false) &&
             *map_put(&seen, key, 0, i) == i)
             lookup_add_unused(lookup, occurrence->word, occurrence->line, "");

@@ -4,7 +4,9 @@
 
 #include "sim/config/lookup/clues.h"
 
-static bool configures_only_a_client(const struct outline_walk *walk)
+/* Returns true for the file of a client, or of another agent: Nomad's "server" is a section, and
+ * Consul's is a switch. */
+static bool configures_another_agent(const struct outline_walk *walk)
 {
     if (walk->layers.count != 1 || walk->layers.items->syntax == SYNTAX_YAML ||
         !is_one_of("server", walk->program->role))
@@ -12,7 +14,10 @@ static bool configures_only_a_client(const struct outline_walk *walk)
     const struct entry *document = walk->layers.items->document;
     const struct entry *server = entry_member(document, "server");
     if (!server)
-        return entry_member(document, "client job") != NULL;
+        return entry_member(document, "client job listener") != NULL;
+    if (walk->program->section &&
+        is_one_of("server", walk->program->section) != (server->kind != ENTRY_TEXT))
+        return true;
     return is_one_of("false", server->first ? entry_text(server, "enabled") : server->value.text);
 }
 
@@ -55,7 +60,7 @@ enum file_relevance rate_file_relevance(const struct outline_walk *walk)
 {
     if (!walk->program)
         return FILE_UNKNOWN;
-    if (configures_only_a_client(walk))
+    if (configures_another_agent(walk))
         return FILE_OF_OTHERS;
     if (walk->any_own_file || walk->scopes.items->has_our_program)
         return FILE_OF_SYSTEM;

@@ -194,6 +194,10 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
     struct text path = {0};
     for (size_t i = 1; i < walk->scopes.count; i++) {
         const struct config_scope *scope = &walk->scopes.items[i];
+        const struct config_scope *object =
+            scopes_find_enclosing(&walk->scopes, (uint32_t)i, SCOPE_OBJECT);
+        if (object && object->server) /* a workload, whose containers form the groups */
+            continue;
         text_clear(&path);
         if (scope->entry && !scope->is_disabled && build_section_path(walk, scope, false, &path))
             add_group_of_section(walk, scope->entry, path.count ? text_of(&path) : "/", servers);
@@ -333,7 +337,10 @@ static enum server_verdict classify_container(const struct outline_walk *walk,
                    ? MAYBE_SERVER
                    : NO_SERVER;
     }
-    if (is_plain)
+    /* Flags without a program go to the image's entry point, which is the server. */
+    const struct entry *command = entry_member(entry, "entrypoint command args");
+    bool has_flags = is_flag(word_of(command && command->first ? command->first : command));
+    if (is_plain || (has_flags && !scope->assumed && !entry_member(entry, "entrypoint")))
         return SERVER;
     return scope->has_our_program || scope->assumed || command_has_word(entry, "server start") ||
                    !entry_member(entry, "command entrypoint args")

@@ -271,7 +271,7 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
         return b->count < a->count && (same_size || !b->count);
     if (b->level == a->level)
         return same_size && b->count > a->count;
-    return b->level > a->level && (!b->danger->counts_brokers || a->number != b->number);
+    return b->level > a->level && (!b->danger->counts_servers || a->number != b->number);
 }
 
 static void report_danger(struct shape_pair *pair, const struct danger_state *a,

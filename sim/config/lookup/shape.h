@@ -65,7 +65,7 @@ struct danger {
     const char *why;
     const char *alias;   /* another name, or NULL */
     uint64_t limit;      /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
-    bool counts_brokers; /* the limit is at most the number of brokers */
+    bool counts_servers; /* the limit is at most the number of brokers, or else of voters */
     bool of_pods;        /* a key of Kubernetes, not of the server */
     bool of_topics;      /* counts only in a topic's configuration */
 };
@@ -126,7 +126,7 @@ void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const c
                            uint32_t line);
 
 enum shape_comparison {
-    SHAPE_ANY_DIFFERENCE,
+
     /* Changes towards danger, and changes of sizes or settings that the simulation cannot see. */
     SHAPE_RISKS_ONLY,
     SHAPE_OTHER_DIFFERENCES /* the differences that are no risks */

@@ -17,11 +17,12 @@ enum clue_kind {
     CLUE_ZONE,
     CLUE_CLUSTER,  /* a name that all servers of one cluster share */
     CLUE_DATA,     /* the data directory */
+    CLUE_PERSISTS, /* if it is false, a chart keeps the servers' data on an emptyDir */
     CLUE_HA_CHART, /* the "server" section of Vault's chart, which selects one of several modes */
-                   /* A key that shows that the server does not use Raft, such as zookeeper.connect.
-                    * `note` gives the reason. If `needs` is set, the key has this effect only if it selects
-                    * something else: with `needs` = "raft", Vault's `storage "consul"` does, but `storage "raft"`
-                    * does not. */
+
+    /* A key that shows that the server does not use Raft, such as zookeeper.connect. `note` gives
+     * the reason. If `needs` is set, the key has this effect only if it selects something else:
+     * with `needs` = "raft", Vault's `storage "consul"` does, but `storage "raft"` does not. */
     CLUE_NO_RAFT
 };
 
