@@ -90,9 +90,9 @@ static bool write_scenarios_and_animations(const struct faults_page *page, const
 static void add_banner(struct text *headline, enum light light, struct doc *doc)
 {
     char *rest = strstr(headline->data, ": ");
-    must(rest != NULL);
-    rest[1] = '\0';
-    web_verdict(doc, light, text_of(headline), rest + 2);
+    if (rest)
+        rest[1] = '\0';
+    web_verdict(doc, light, text_of(headline), rest ? rest + 2 : "");
     text_close(headline);
 }
 

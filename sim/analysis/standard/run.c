@@ -161,6 +161,7 @@ bool standard_faults_check_selection(const struct standard *standard, struct err
         if (!selection_why_skipped(selection, row->fault.name, row->fault.name))
             wanted = row;
     }
+    add_names_of_variants(standard->cluster, &names);
     bool known = selection_check(selection, &names, "fault", error);
     paths_close(&names);
     if (known && !count_tested_faults(standard))

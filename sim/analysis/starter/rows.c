@@ -26,7 +26,7 @@ static void name_fault(const struct cluster_spec *given, struct cluster_fault *r
         uint64_t replicas = row->topic->replicas, min_isr = row->topic->min_isr;
         snprintf(row->name, sizeof row->name, "%s:%" PRIu64 "-%" PRIu64, fault->name, replicas,
                  min_isr);
-        snprintf(row->title, sizeof row->title, "RF %" PRIu64 ", ISR %" PRIu64 ": %s", replicas,
+        snprintf(row->title, sizeof row->title, "RF %" PRIu64 ", ISR %" PRIu64 ", %s", replicas,
                  min_isr, title);
     } else if (fault->per_zone && given->zones.count) {
         const char *zone = given->zones.names[row->instance];
@@ -94,6 +94,14 @@ size_t list_standard_faults(const struct cluster_spec *given,
                             struct cluster_fault rows[CLUSTER_FAULTS_MAX])
 {
     return list_cluster_faults(given, false, rows);
+}
+
+void add_names_of_variants(const struct cluster_spec *given, struct paths *names)
+{
+    for (const struct fault_definition *fault = given->brokers ? kafka_faults : raft_faults;
+         fault->name; fault++)
+        if (fault->variant_of && !count_instances(given, fault))
+            paths_add(names, fault->name);
 }
 
 bool find_standard_fault(const struct cluster_spec *given, const char *name,

@@ -6,6 +6,7 @@
 
 #include "sim/analysis/starter/zones.h"
 #include "sim/base/json.h"
+#include "sim/base/paths.h"
 #include "sim/config/lookup/shape.h"
 #include "sim/scenario/leader_changes.h"
 #include "sim/scenario/system_settings.h"
@@ -156,6 +157,8 @@ enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX + 2 * SPEC_TOPICS_MAX };
  * their number. */
 size_t list_standard_faults(const struct cluster_spec *given,
                             struct cluster_fault rows[CLUSTER_FAULTS_MAX]);
+/* Adds the names of the faults that only other deployments call for, which --skip may name. */
+void add_names_of_variants(const struct cluster_spec *given, struct paths *names);
 /* Finds the fault that --fault names; for NULL, a crash that is just long enough for a failover.
  * Fails if it is unknown or cannot be tested on this cluster. */
 bool find_standard_fault(const struct cluster_spec *given, const char *name,
