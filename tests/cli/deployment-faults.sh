@@ -71,7 +71,7 @@ expect "a budget that lets the quorum go is worse" 1 compare_etcd sound two-of-t
 tells "  and is named" "2 voters can go down at once (two-of-three.yaml:19)"
 expect "five voters survive that budget" 0 test_etcd two-of-five
 tells "  in a row of its own" "voters fail together survived"
-expect "one pod for three members is no pass" 6 test_etcd one-pod --nodes 3 --junit doubt.xml
+expect "one pod for three members is no pass" 6 test_etcd one-pod --junit doubt.xml
 holds "  in JUnit either" grep -q 'errors="1"' doubt.xml
 expect "  nor in a comparison with itself" 6 compare_etcd one-pod one-pod
 
