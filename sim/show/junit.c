@@ -1,9 +1,6 @@
 #include "sim/show/junit.h"
 
 #include <string.h>
-#include <time.h>
-
-#include "sim/base/stopwatch.h"
 
 static const char *xml_entity_of(char special)
 {
@@ -107,15 +104,6 @@ void junit_add_case(struct junit *junit, const struct junit_case *one)
     text_add(text, "    </testcase>\n");
 }
 
-struct junit_times junit_start_clock(void)
-{
-    struct junit_times times = {.began_s = wall_s()};
-    struct tm date;
-    time_t now = (time_t)date_s();
-    strftime(times.timestamp, sizeof times.timestamp, "%Y-%m-%dT%H:%M:%S", gmtime_r(&now, &date));
-    return times;
-}
-
 void junit_write(struct junit *junit, struct junit_times times, FILE *out)
 {
     struct text text = {0};
@@ -130,7 +118,7 @@ void junit_write(struct junit *junit, struct junit_times times, FILE *out)
     add_count_attribute(&text, "failures", junit->counts[JUNIT_FAILURE]);
     add_count_attribute(&text, "errors", junit->counts[JUNIT_ERROR]);
     add_count_attribute(&text, "skipped", junit->counts[JUNIT_SKIPPED]);
-    add_time_attribute(&text, wall_s() - times.began_s);
+    add_time_attribute(&text, times.elapsed_s);
     text_add(&text, ">\n    <properties>\n");
     add_property(&text, "raftsim", RAFTSIM_VERSION);
     text_add(&text, "%s    </properties>\n%s", text_of(&junit->properties), text_of(&junit->cases));

@@ -29,9 +29,8 @@ struct junit {
 
 struct junit_times {
     char timestamp[32]; /* when the tests began, in UTC: "2026-11-25T15:30:00" */
-    double began_s;     /* the same instant, by wall_s */
+    double elapsed_s;
 };
-struct junit_times junit_start_clock(void);
 
 void junit_add_property(struct junit *junit, const char *name, const char *value);
 /* Adds properties such as name="objective.met" value="WHOSE: failover_ms: 3 s, limit <= 5s". */

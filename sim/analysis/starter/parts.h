@@ -128,7 +128,8 @@ void plan_end_timeline(struct fault_plan *plan, uint64_t faults_ns);
 void plan_end_rolling_restart(struct fault_plan *plan, uint64_t nodes, bool stops_service);
 void plan_end_full_restart(struct fault_plan *plan);
 void plan_end_voters_together(struct fault_plan *plan);
-/* `nodes` is the JSON target for those whose disks go with their pods. */
+/* `nodes` is the JSON target for those whose disks go with their pods. The new pods are not
+ * simulated: with empty disks, they form another cluster or none. */
 void plan_end_lost_disks(struct fault_plan *plan, const char *nodes);
 
 bool voters_fail_together(const struct cluster_spec *given);

@@ -176,7 +176,6 @@ bool pods_lose_disks(const struct cluster_spec *given)
     return given->voters_lose_disks || given->brokers_lose_disks;
 }
 
-/* The new pods are not simulated: with empty disks, they form another cluster or none. */
 void plan_end_lost_disks(struct fault_plan *plan, const char *nodes)
 {
     text_add(&plan->description, "the pods that have no persistent disk are all deleted");

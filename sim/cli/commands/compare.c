@@ -8,8 +8,10 @@
 #include "sim/analysis/sweep/page.h"
 #include "sim/base/file.h"
 #include "sim/base/interrupt.h"
+#include "sim/base/stopwatch.h"
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
+#include "sim/cli/junit_times.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/observe/measure/metric.h"
 #include "sim/scenario/deployed.h"
@@ -435,7 +437,7 @@ static bool write_files_for_ci(const struct fault_comparison *all,
 static int run_faults(struct fault_comparison *all, const struct compare_flags *given,
                       struct out_folder *folder)
 {
-    const struct junit_times times = junit_start_clock();
+    double began_s = wall_s();
     standard_faults_declare_files(folder);
     int status = check_output_folder(folder, &given->folder);
     if (status != STATUS_HELD)
@@ -443,7 +445,7 @@ static int run_faults(struct fault_comparison *all, const struct compare_flags *
     interrupt_watch();
     fault_comparison_run(all);
     print_faults(all, given);
-    bool written = write_files_for_ci(all, given, times) &&
+    bool written = write_files_for_ci(all, given, junit_times_since(began_s)) &&
                    (!folder->path || fault_comparison_write_page(all, folder));
     if (written && folder->path && given->format == SWEEP_TEXT)
         web_print_path(folder->path);

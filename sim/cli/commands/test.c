@@ -23,6 +23,7 @@
 #include "sim/base/workers.h"
 #include "sim/cli/cluster_flags.h"
 #include "sim/cli/command.h"
+#include "sim/cli/junit_times.h"
 #include "sim/cli/shared_flags.h"
 #include "sim/scenario/settings.h"
 #include "sim/show/gnuplot/web.h"
@@ -133,7 +134,7 @@ struct session {
     struct progress progress;
     struct standard standard; /* used only with --preset */
     bool of_library;          /* --backend was given */
-    struct junit_times times;
+    double began_s;
 };
 
 /* The page of a library begins with lost data, so its other failures wait for the end. */
@@ -203,7 +204,7 @@ static bool tick(void *context, const struct suite *suite)
     if (share > 0) {
         struct text name = {0};
         text_escape(&name, running_name(suite));
-        double passed_s = wall_s() - session->times.began_s;
+        double passed_s = wall_s() - session->began_s;
         uint64_t left_s = (uint64_t)(passed_s * (1 - share) / share) + 1;
         progress_line(&session->progress, "%u of %u scenarios, %u failed, about %s left, now %.*s",
                       suite->shown, suite->count, suite_count_failed(suite),
@@ -232,7 +233,7 @@ static bool write_files(struct session *session, struct overview *overview,
                         const struct suite_end *end, struct error *error)
 {
     if (session->junit.stream)
-        suite_junit(overview->suite, session->times, session->junit.stream);
+        suite_junit(overview->suite, junit_times_since(session->began_s), session->junit.stream);
     if (session->summary.stream)
         suite_markdown(overview, end, session->summary.stream);
     return keep_files(session, error) &&
@@ -319,7 +320,7 @@ static int run_suite(struct session *session, struct suite *suite)
         suite_folder_for_user_code(suite->settings))
         suite_print_shrunk_failure(suite, stdout);
     struct suite_end end = {
-        .elapsed_s = wall_s() - session->times.began_s,
+        .elapsed_s = wall_s() - session->began_s,
         .signal = interrupt_signal(),
         .files = {session->given->junit, session->given->summary, session->page.data}};
     struct overview overview = overview_open(suite);
@@ -362,7 +363,8 @@ static int run_faults(struct session *session)
     standard_faults_run(standard);
     print_faults(standard, session->given);
     if (session->junit.stream)
-        standard_faults_write_junit(standard, session->times, session->junit.stream);
+        standard_faults_write_junit(standard, junit_times_since(session->began_s),
+                                    session->junit.stream);
     if (session->summary.stream)
         standard_faults_write_markdown(standard, session->summary.stream);
     bool written = keep_files(session, &error);
@@ -446,7 +448,7 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
 static int command(int argc, char **argv)
 {
     struct test_flags given = {.tolerance = -1};
-    struct session session = {.given = &given, .times = junit_start_clock()};
+    struct session session = {.given = &given, .began_s = wall_s()};
     struct suite suite = {.program = argv[0], .settings = &given.settings.settings};
     struct error error;
     int operands, status = STATUS_USAGE;
