@@ -130,8 +130,10 @@ static bool is_supplement(const struct lookup *lookup, const struct source_file 
     const struct program *program = lookup->program;
     if (!program || relevance == FILE_OF_OTHERS || relevance == FILE_UNPARSED)
         return false;
+    /* A budget may select the servers, unless its file has pods of other software. */
     if (strstr(file->text, "apiVersion"))
-        return relevance == FILE_PLAUSIBLE || strstr(file->text, "PodDisruptionBudget");
+        return relevance == FILE_PLAUSIBLE ||
+               (strstr(file->text, "PodDisruptionBudget") && !strstr(file->text, "containers"));
     if (strchr(file->name, '/') && !has_word(file->name, program->words) &&
         !is_named_as_override(file->name))
         return false;
