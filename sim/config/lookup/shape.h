@@ -43,9 +43,10 @@ struct shape_count {
 };
 
 enum {
-    SHAPE_ROLES = 2,     /* for arrays that are indexed by SHAPE_VOTERS and SHAPE_BROKERS */
-    SHAPE_ALL = 1000000, /* all servers, where their number is unknown */
-    SHAPE_TOPICS_MAX = 12,
+    SHAPE_ROLES = 2,       /* for arrays that are indexed by SHAPE_VOTERS and SHAPE_BROKERS */
+    SHAPE_ALL = 1000000,   /* all servers, where their number is unknown */
+    SHAPE_TOPICS_MAX = 12, /* kinds of topics */
+    TOPIC_NAMES_MAX = 4000,
     DANGERS_MAX = 12,
     UNSIMULATED_MAX = 32,
     OTHER_KEYS_MAX = 400
@@ -56,6 +57,12 @@ struct shape_topic {
     char name[64]; /* of the first of them, unescaped */
     struct shape_count replicas;
     uint32_t min_isr, count;
+};
+
+/* Lets a comparison follow one topic from file to file. */
+struct topic_name {
+    uint32_t hash;
+    uint32_t kind; /* its index in the shape's topics */
 };
 
 /* A setting that can take a cluster down or lose its data, but is not simulated. */
@@ -97,6 +104,8 @@ struct cluster_shape {
     struct shape_count lose_disks[SHAPE_ROLES]; /* 1 if a replaced pod has an empty disk */
     struct shape_count together[SHAPE_ROLES];   /* how many pods can go down at once */
     struct shape_topic topics[SHAPE_TOPICS_MAX];
+    struct topic_name topic_names[TOPIC_NAMES_MAX];
+    uint32_t topic_name_count;
     struct danger_state dangers[DANGERS_MAX]; /* one for each danger of the system */
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
     struct other_key others[OTHER_KEYS_MAX];
