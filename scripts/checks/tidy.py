@@ -52,7 +52,7 @@ EXACT = """raft/* sim/base/base.* sim/base/rng.* sim/base/distribution.* sim/rec
     sim/cluster sim/cluster/world sim/cluster/brokers sim/cluster/actions"""
 REAL_TIME = """sim/base/workers.* sim/base/stopwatch.* sim/base/terminal.* sim/logs/read.c sim/observe/run
     sim/show/outputs sim/analysis/sweep/run.c sim/analysis/suite/work.c sim/analysis/standard/run.c sim/analysis/suite/smallest.c sim/cli/commands
-    sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live sim/wasi/workers.c"""
+    sim/cli/junit_times.c sim/live/lab sim/live/member/io sim/live/servers sim/live/driver sim/analysis/live sim/wasi/workers.c"""
 BANNED = [  # words, files, where they are allowed, why
     (r"\b(s?rand|random|drand48|rand_r)\s*\(", PRODUCT, "", "chance is drawn from keyed streams"),
     (r"\b(time|clock|gettimeofday|localtime|gmtime)\s*\(", PRODUCT, "", "time comes from the world"),

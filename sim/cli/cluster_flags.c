@@ -281,38 +281,43 @@ static void add_declared_topic(struct resolved_cluster *cluster, const struct cl
     while (i < spec->topic_count &&
            (spec->topics[i].replicas != topic.replicas || spec->topics[i].min_isr != topic.min_isr))
         i++;
-    must(i < SPEC_TOPICS_MAX);
     if (i == spec->topic_count)
         spec->topics[spec->topic_count++] = topic;
     spec->topics[i].count += declared->count;
+    spec->topics[i].kinds |= 1U << (declared - cluster->found.shape.topics);
 }
 
-/* Lists the declared topics. Unless a default factor is given, the commonest kind replaces it. */
+/* Files that hold no defaults of the brokers say nothing about other topics. The ordinary faults
+ * then use the best replicated declared one, because the others have their own rows. */
+static void take_defaults_from_topics(struct cluster_spec *spec)
+{
+    const struct spec_topic *best = spec->topics;
+    for (const struct spec_topic *one = best; one < spec->topics + spec->topic_count; one++)
+        if (one->replicas > best->replicas ||
+            (one->replicas == best->replicas && one->min_isr > best->min_isr))
+            best = one;
+    spec->replicas = best->replicas;
+    spec->origins[SPEC_REPLICAS] = best->origin;
+    if (spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED)
+        spec->min_isr = best->min_isr;
+}
+
 static void resolve_topics(struct resolved_cluster *cluster, const struct cluster_flags *flags)
 {
     struct cluster_spec *spec = &cluster->cluster_spec;
     const struct cluster_shape *shape = &cluster->found.shape;
-    bool all_state_replicas = true, all_state_min_isr = true;
-    for (uint32_t i = 0; i < shape->topic_count; i++) {
-        all_state_replicas &= shape->topics[i].replicas.value > 0;
-        all_state_min_isr &= shape->topics[i].min_isr > 0;
-        if (shape->topics[i].replicas.state != SHAPE_UNREADABLE)
-            add_declared_topic(cluster, flags, &shape->topics[i]);
+    bool all_state_replicas = shape->topic_count > 0;
+    for (const struct shape_topic *topic = shape->topics;
+         topic < shape->topics + shape->topic_count; topic++) {
+        all_state_replicas &= topic->replicas.value > 0;
+        if (topic->replicas.state == SHAPE_UNREADABLE && !flags->replicas)
+            spec->unread_topic = topic->name;
+        else
+            add_declared_topic(cluster, flags, topic);
     }
-    enum shape_state factor = shape->facts[SHAPE_REPLICAS].state;
-    if (!spec->topic_count || flags->replicas || (factor && factor != SHAPE_DEFAULT))
-        return;
-    const struct spec_topic *commonest = spec->topics;
-    for (uint32_t i = 1; i < spec->topic_count; i++)
-        if (spec->topics[i].count > commonest->count)
-            commonest = &spec->topics[i];
-    if (all_state_replicas || factor)
-        spec->origins[SPEC_REPLICAS] = commonest->origin;
-    if (all_state_min_isr ||
-        (shape->facts[SHAPE_MIN_ISR].value && spec->min_isr != commonest->min_isr))
-        spec->origins[SPEC_MIN_ISR] = commonest->origin;
-    spec->replicas = commonest->replicas;
-    spec->min_isr = commonest->min_isr;
+    if (all_state_replicas && !flags->replicas &&
+        shape->facts[SHAPE_REPLICAS].state == SHAPE_NOT_STATED)
+        take_defaults_from_topics(spec);
 }
 
 /* Sets the replication factors of the topics and of the offsets topic, and min.insync.replicas.

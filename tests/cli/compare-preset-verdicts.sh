@@ -18,7 +18,7 @@ expect "five voters in place of three pass" 0 compare_etcd_settings three five
 expect "  but do not excuse a doubled timeout" 1 compare_etcd_settings three five-slow --runs 25
 expect "three voters in place of five do not pass at any tolerance" 6 compare_etcd_settings five three --runs 25 --tolerance 900%
 tells "  because a reserve is lost" "fewer simultaneous failures"
-expect "pre-vote passes although it adds a long round trip" 0 compare_etcd_settings no-pre-vote three --rtt 80ms --format json
+expect "pre-vote passes although it adds a long round trip" 0 compare_etcd_settings no-pre-vote three --rtt 200ms --format json
 holds "  which is shown as its cost" assert_comparison_json "any(row['result'] == 'cost' for row in rows.values())"
 write_etcd_settings doubled 3 'election-timeout: 2000'
 expect "  but it does not outweigh a doubled timeout" 1 compare_etcd_settings no-pre-vote doubled --only crash,rejoin

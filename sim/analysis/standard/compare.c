@@ -25,10 +25,12 @@ static void describe_changed_settings(const struct cluster_spec *const clusters[
                                       const struct cluster_fault *fault,
                                       const struct settings *changes, struct text *lines)
 {
-    const struct cluster_spec before = cluster_with_settings_of(clusters[1], clusters[0]);
+    struct cluster_spec before = cluster_with_settings_of(clusters[1], clusters[0]),
+                        after = *clusters[1];
     struct scenario a = {0}, b = {0};
+    before.keeps_schedule = after.keeps_schedule = true;
     if (read_fault_scenario(&a, &before, fault, changes) &&
-        read_fault_scenario(&b, clusters[1], fault, changes))
+        read_fault_scenario(&b, &after, fault, changes))
         describe_scenario_changes(&a, &b, &(struct settings){0}, lines);
     else
         text_add(lines, "settings that do not suit the new size\n");
@@ -57,6 +59,7 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
         if (!standard_faults_open(&all->tests[side], all->clusters[side], &all->request, error))
             return false;
     all->b = &all->tests[1];
+    all->b->doubt.forbids_pass |= loses_sight_of_topic(all);
     all->a = are_simulated_alike(all->tests, all->b) ? all->b : all->tests;
     for (struct standard_row *row = all->b->rows; row < all->b->end; row++)
         *all->end++ = (struct compared_fault){
@@ -171,40 +174,10 @@ static void rate_verdicts(struct compared_fault *fault)
     }
 }
 
-/* How many topics do and do not survive a variant of a fault. Other variants count as one. */
-struct exposure {
-    uint64_t sound, exposed;
-};
-
-static bool is_exposed(const struct standard_row *row)
-{
-    return row->verdict == STANDARD_FAILED || row->fault.why_not;
-}
-
-static struct exposure exposure_to(const struct standard *standard,
-                                   const struct cluster_fault *fault)
-{
-    struct exposure found = {0};
-    for (const struct standard_row *row = standard->rows; row < standard->end; row++)
-        if (row->fault.fault == fault->fault)
-            *(is_exposed(row) ? &found.exposed : &found.sound) += count_topics(row);
-    return found;
-}
-
-/* A deployment brings its own rows, so B can fail one that A lacks, or with more topics. That is
- * worse, unless A failed the ordinary fault anyway, as a single broker does with any topic. */
+/* A deployment brings its own rows, so B can fail one that A lacks, or with other topics. */
 static void rate_variant(const struct fault_comparison *all, struct compared_fault *fault)
 {
-    const struct cluster_fault *variant = &fault->b->fault;
-    const struct exposure before = exposure_to(all->a, variant),
-                          after = exposure_to(all->b, variant);
-    const struct standard_row *ordinary = all->a->rows;
-    while (strcmp(ordinary->fault.name, variant->variant_of) != 0)
-        ordinary++;
-    if (fault->a && count_topics(fault->b) <= count_topics(fault->a))
-        return;
-    bool is_worse = fault->b->verdict == STANDARD_FAILED && after.exposed > before.exposed &&
-                    (!is_exposed(ordinary) || after.sound < before.sound);
+    bool is_worse = fault->b->verdict == STANDARD_FAILED && is_newly_exposed(all, fault);
     if (is_worse || (!fault->a && fault->b->verdict == STANDARD_UNDECIDED)) {
         fault->by_verdict = true;
         fault->rating = is_worse ? RATING_WORSE : RATING_UNSURE;

@@ -47,6 +47,14 @@ bool fault_comparison_prepare(struct fault_comparison *all, struct error *error)
 void fault_comparison_run(struct fault_comparison *all);
 void fault_comparison_close(struct fault_comparison *all);
 
+/* ---- exposure.c ---- */
+
+/* For a variant of a fault that B fails, returns true if A was better off. What is new in B counts
+ * only if A survived the ordinary fault: a single broker fails with any topic. */
+bool is_newly_exposed(const struct fault_comparison *all, const struct compared_fault *compared);
+/* Returns true if a topic's replicas are known in A, but not in B. */
+bool loses_sight_of_topic(const struct fault_comparison *all);
+
 /* ---- compare_print.c ---- */
 
 const char *fault_result_label(const struct compared_fault *fault);

@@ -11,8 +11,6 @@ static void describe_assumed_sizes(const struct cluster_spec *cluster, struct te
     } parts[] = {{SPEC_VOTERS, !cluster->brokers, "the number of voters (--nodes)"},
                  {SPEC_VOTERS, cluster->brokers > 0, "the number of controllers (--nodes)"},
                  {SPEC_BROKERS, cluster->brokers > 0, "the number of brokers (--brokers)"},
-                 {SPEC_ZONES, cluster->origins[SPEC_ZONES].unclear != NULL,
-                  "zones that raftsim can simulate (--zones)"},
                  {SPEC_REPLICAS, cluster->brokers > 0,
                   "your topics' replication factor (--replicas; Kafka's default is 1)"}};
     for (size_t i = 0; i < countof(parts); i++)
@@ -21,6 +19,11 @@ static void describe_assumed_sizes(const struct cluster_spec *cluster, struct te
                      parts[i].words);
     if (text->count)
         text_add(text, ".");
+    if (cluster->unread_topic) {
+        text_add(begin_sentence(text), "Topic ");
+        text_escape(text, cluster->unread_topic);
+        text_add(text, " was not tested, because its replicas are unknown (--replicas).");
+    }
 }
 
 struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict)

@@ -155,6 +155,9 @@ void standard_faults_print_doubt(const struct standard *standard, struct doc *do
 {
     if (standard->doubt.reason.count)
         text_add(begin_labelled_paragraph(doc, "Check"), "%s", text_of(&standard->doubt.reason));
+    if (standard->cluster->origins[SPEC_ZONES].unclear)
+        text_add(begin_labelled_paragraph(doc, "Check"),
+                 "The settings file does not give zones that raftsim can simulate (--zones).");
 }
 
 void standard_faults_print_preset(const struct standard *standard, struct doc *doc)

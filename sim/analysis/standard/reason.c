@@ -109,8 +109,8 @@ static void describe_deployment_flaw(const struct cluster_spec *cluster,
         return;
     }
     struct spec_value properties[SPEC_PROPERTIES], *cause = properties;
-    list_spec_properties(cluster, properties);
-    while (cause->property != fault->called_for_by)
+    const struct spec_value *last = properties + list_spec_properties(cluster, properties) - 1;
+    while (cause < last && cause->property != fault->called_for_by)
         cause++;
     text_add(begin_sentence(text),
              cause->property == SPEC_STORAGE ? "Disks are %s" : "%s can go down at once",

@@ -177,6 +177,8 @@ void append_spec_origin(struct text *text, const struct spec_origin *origin)
         return;
     text_add(text, ": ");
     text_escape(text, fact->key);
-    text_add(text, " (line %u) ", fact->line);
+    text_add(text, " (");
+    text_escape(text, fact->file);
+    text_add(text, "%s%u) ", *fact->file ? ":" : "line ", fact->line);
     text_escape(text, fact->state == SHAPE_AT_LEAST ? "gives only a lower bound" : fact->why);
 }

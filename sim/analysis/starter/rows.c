@@ -56,8 +56,6 @@ struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given
     const struct cluster_spec tested = cluster_with_topic(given, row.topic);
     if (fault->per_zone && !given->zones.count)
         row.why_not = "needs --zones";
-    else if (row.topic && tested.replicas > tested.brokers)
-        row.why_not = "needs more brokers";
     else if (fault->why_not)
         row.why_not = fault->why_not(&tested);
     return row;

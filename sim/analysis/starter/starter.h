@@ -45,9 +45,9 @@ struct spec_origin {
 struct spec_topic {
     char name[64]; /* of the first of them, unescaped */
     uint64_t count, replicas, min_isr;
+    uint32_t kinds; /* a bit for each of the shape's topics that it stands for */
     struct spec_origin origin;
 };
-enum { SPEC_TOPICS_MAX = 12 };
 
 /* Describes the cluster for which scenarios are generated. The struct owns no memory, so it can
  * be copied. */
@@ -56,8 +56,10 @@ struct cluster_spec {
     uint64_t nodes, brokers; /* brokers: 0 unless the preset is Kafka's */
     bool combined;           /* the first brokers are also the controllers */
     uint64_t replicas, min_isr, offsets_replicas;
-    struct spec_topic topics[SPEC_TOPICS_MAX];
+    struct spec_topic topics[SHAPE_TOPICS_MAX];
     uint32_t topic_count;
+    const char
+        *unread_topic; /* a topic that is left out because its replicas are unknown, or NULL */
     /* SPEC_STORAGE: a replaced pod starts with an empty disk. */
     bool voters_lose_disks, brokers_lose_disks;
     /* SPEC_TOGETHER: how many share a host, or may be evicted at once. 0 counts as 1. */
@@ -74,7 +76,8 @@ struct cluster_spec {
     struct spec_origin origins[SPEC_PROPERTIES];
     const char *file;             /* the argument of --settings, or NULL */
     const char *settings_summary; /* what was read from --settings, escaped; or NULL */
-    const char *flags; /* the `raftsim new` options for this cluster, quoted for a shell */
+    const char *flags;   /* the `raftsim new` options for this cluster, quoted for a shell */
+    bool keeps_schedule; /* even a very slow cold start does not prolong the warm-up */
 
     /* Only `raftsim new` sets these. */
     bool follows;     /* the scenario refers to `file` instead of copying its values */
@@ -152,7 +155,7 @@ struct cluster_fault describe_fault_for_cluster(const struct cluster_spec *given
                                                 const struct fault_definition *fault,
                                                 uint64_t instance);
 
-enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX + 2 * SPEC_TOPICS_MAX };
+enum { CLUSTER_FAULTS_MAX = 24 + ZONES_MAX + 2 * SHAPE_TOPICS_MAX };
 /* Lists the standard faults, including those that cannot be tested on this cluster. Returns
  * their number. */
 size_t list_standard_faults(const struct cluster_spec *given,

@@ -78,8 +78,7 @@ static const struct flag flags[] = {
     FLAG_MATRIX(AT(matrix)),
     {"settings", "FILE",
      "read B's Raft settings from your system's configuration file or folder. If you give two, A "
-     "uses "
-     "the first. This flag implies --strict",
+     "uses the first. This flag implies --strict",
      take_deployed, .offset = AT(deployed), .repeat = REPEAT_ADDS},
     {"accept-change", "NAME",
      "let a change to this dangerous setting pass, although it is not simulated", take_repeated,
@@ -367,9 +366,8 @@ static const char *scenario_flag(const struct compare_flags *given)
     return given->with.settings.count      ? "--with"
            : given->matrix.settings.count  ? "--matrix"
            : given->metrics.settings.count ? "--metric"
-
-           : given->format == SWEEP_CSV ? "--format csv"
-                                        : NULL;
+           : given->format == SWEEP_CSV    ? "--format csv"
+                                           : NULL;
 }
 
 static bool check_mode(const struct compare_flags *given, const char *file, struct error *error)

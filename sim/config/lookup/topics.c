@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/quantity.h"
 #include "sim/config/lookup/clues.h"
 
 /* The keys of one topic. Either may be NULL. */
@@ -17,13 +18,15 @@ static bool has_name(const struct occurrence *occurrence, const char *name)
     return ends_in_name(occurrence->word, strlen(occurrence->word), name, &prefix) && !prefix;
 }
 
-/* Returns false if there is no room for another kind of topic. */
+/* Returns false if there is no room for the topic. */
 static bool add_topic(const struct outline_walk *walk, const struct config_scope *scope,
                       struct topic_keys keys, struct cluster_shape *shape)
 {
     struct shape_topic topic = {.replicas = {.line = scope->line}};
     if (keys.replicas && !is_one_of("-1", keys.replicas->value))
         topic.replicas = parse_setting_as_count(walk, keys.replicas);
+    if (keys.replicas && is_one_of("0", keys.replicas->value)) /* Kafka refuses such a topic */
+        topic.replicas.state = SHAPE_UNREADABLE;
     if (keys.min_isr)
         topic.min_isr = parse_setting_as_count(walk, keys.min_isr).value;
     snprintf(topic.name, sizeof topic.name, "%s", scope->name ? scope->name : "unnamed");
@@ -32,11 +35,13 @@ static bool add_topic(const struct outline_walk *walk, const struct config_scope
                                       shape->topics[i].replicas.value != topic.replicas.value ||
                                       shape->topics[i].min_isr != topic.min_isr))
         i++;
-    if (i == SHAPE_TOPICS_MAX)
+    if (i == SHAPE_TOPICS_MAX || shape->topic_name_count == TOPIC_NAMES_MAX)
         return false;
     if (i == shape->topic_count)
         shape->topics[shape->topic_count++] = topic;
     shape->topics[i].count++;
+    shape->topic_names[shape->topic_name_count++] =
+        (struct topic_name){(uint32_t)name_hash(scope->name ? scope->name : ""), i};
     return true;
 }
 
@@ -61,9 +66,12 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
         if (scope->kind != SCOPE_TOPIC || scopes_is_switched_off(scopes, i) ||
             !(keys[i].replicas || entry_member(scope->entry, "kind")))
             continue;
-        ok = add_topic(walk, scope, keys[i], shape) ||
-             refuse(error, "%s: raftsim tests at most %d combinations of replicas and min ISR",
-                    outline_place(walk->outline, scope->line).text, SHAPE_TOPICS_MAX);
+        ok =
+            add_topic(walk, scope, keys[i], shape) ||
+            refuse(
+                error,
+                "%s: raftsim tests at most %d topics, with %d combinations of replicas and min ISR",
+                outline_place(walk->outline, scope->line).text, TOPIC_NAMES_MAX, SHAPE_TOPICS_MAX);
     }
     free(keys);
     return ok;
