@@ -105,7 +105,7 @@ expect "  or if it failed before too" 1 compare_topics tight swapped
 write_topics variable 3 3 2 "'\$FACTOR'/2"
 expect "a topic whose replicas become unknown is undecided" 6 compare_topics one-topic variable
 write_topics weak-default 3 3 2 3/2 && sed -i 's/default.replication.factor: 3, //' weak-default.yaml
-expect "a declared topic does not hide the brokers' defaults" 1 compare_topics one-topic weak-default
+expect "a declared topic does not hide that the default factor is gone" 6 compare_topics one-topic weak-default
 write_topics by-topic 3 1 1 3/2
 write_topics weakened 3 1 1 1/1
 expect "a topic that falls back to weak defaults is worse" 1 compare_topics by-topic weakened

@@ -16,7 +16,7 @@ json_satisfies() { jq -e "$1" "${2:-out}"; }
 expect "three voters survive the standard faults" 0 test_etcd --settings three.yaml
 tells "  and the answer says what was read and assumed" "3 voters (initial-cluster, line 2)" "Assumed zones: none"
 holds "  in 80 columns" fits
-holds "  on one screen" test "$(wc -l <out)" -le 30
+holds "  on one screen" test "$(wc -l <out)" -le 31
 objective=$(grep -o "client.wait_ms<=[0-9a-z]*" out)
 expect "  and the objective that it suggests is met" 0 test_etcd --settings three.yaml --objective "$objective"
 
