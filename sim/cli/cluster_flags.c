@@ -408,7 +408,8 @@ static struct spec_origin origin_of_larger(const struct resolved_cluster *cluste
 {
     const struct shape_count *larger =
         &counts[counts[SHAPE_BROKERS].value > counts[SHAPE_VOTERS].value];
-    return larger->value ? origin_of_count(cluster, larger) : (struct spec_origin){0};
+    return shape_count_is_known(larger) ? origin_of_count(cluster, larger)
+                                        : (struct spec_origin){0};
 }
 
 static bool resolve_storage(struct resolved_cluster *cluster, const char *flag, struct error *error)

@@ -192,8 +192,9 @@ static void print_properties_by_origin(const struct cluster_spec *cluster, unsig
     struct text *text = NULL;
     for (size_t i = 0, count = list_spec_properties(cluster, properties); i < count; i++) {
         /* Skip values from the settings file, because its summary already lists them. */
-        if (properties[i].origin.kind != kind ||
-            (cluster->file && properties[i].origin.source == cluster->file))
+        bool is_measurable =
+            properties[i].property == SPEC_RTT || properties[i].property == SPEC_DISK;
+        if (properties[i].origin.kind != kind || (kind == SPEC_FROM_FILE && !is_measurable))
             continue;
         if (text)
             text_add(text, "; ");
