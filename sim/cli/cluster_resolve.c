@@ -1,0 +1,496 @@
+/* Describes one cluster, of which each fact is given by a flag, read from a file, or assumed. */
+#include "sim/cli/cluster_flags.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/base/quantity.h"
+#include "sim/scenario/bind.h"
+#include "sim/scenario/histogram.h"
+#include "sim/scenario/settings.h"
+
+enum { NODES_MAX = RAFT_VOTERS_MAX, BROKERS_MAX = 100 };
+
+/* Parses --preset NAME into a pointer to that preset. */
+
+/* Returns an origin that says that a value came from this command-line flag. */
+static struct spec_origin flag_origin(const char *flag)
+{
+    return (struct spec_origin){SPEC_FROM_FLAG, .source = flag};
+}
+
+/* Returns an origin that says that a value came from this file. `line` may be 0. */
+static struct spec_origin file_origin(const char *file, uint32_t line)
+{
+    return (struct spec_origin){SPEC_FROM_FILE, file, .line = line};
+}
+
+static struct spec_origin origin_of_count(const struct resolved_cluster *cluster,
+                                          const struct shape_count *count)
+{
+    return file_origin(*count->file ? count->file : cluster->cluster_spec.file, count->line);
+}
+
+static bool is_kafka(const struct cluster_spec *cluster_spec)
+{
+    return preset_is_of("kraft", cluster_spec->preset->name);
+}
+
+/* Reads the user's settings file, and copies its settings to the entries of `values` that are still
+ * unset. The settings reader needs a scenario, so this function builds a minimal one. For Kafka,
+ * that scenario has one topic named "*". No per-topic setting matches that name, so the topic gets
+ * only the broker-wide settings. */
+static bool read_settings_file(struct resolved_cluster *cluster, const char *file,
+                               const struct cluster_flags *flags, struct system_value *values,
+                               struct error *error)
+{
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    cJSON *root = cJSON_Parse(is_kafka(cluster_spec) ? "{\"topics\": [{\"name\": \"*\"}]}" : "{}");
+    cJSON *raft = cJSON_AddObjectToObject(cJSON_AddObjectToObject(root, "cluster"), "raft");
+    cJSON_AddStringToObject(raft, "preset", cluster_spec->preset->name);
+    cJSON_AddStringToObject(raft, "settings", file);
+    /* The settings reader accepts a file without any known setting only if the file was named on
+     * the command line. So if two files are compared, mark the file as coming from a flag. */
+    static const char *const flag[] = {DEPLOYED_KEY};
+    cluster->deployed = (struct json){.file = "new", .root = root, .settings = flag};
+    json_adopt(&cluster->deployed, root, &(struct json_mark){.setting = flags->has_two_files});
+    if (!settings_file_apply_and_extract(&cluster->deployed, flags->more_files, values,
+                                         &cluster->found, error))
+        return false;
+    cluster_spec->topic = cJSON_GetArrayItem(json_member(root, "topics"), 0);
+    cluster_spec->elector = json_member(root, "elector");
+    cluster_spec->settings_summary = text_of(&cluster->found.summary);
+    return true;
+}
+
+/* Computes the Raft options from the settings file and from flags such as --election-timeout. The
+ * flags win. */
+static bool resolve_settings(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                             const char *file, struct error *error)
+{
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_TIMERS];
+    struct system_value values[SYSTEM_SETTINGS_MAX] = {0};
+    if (file && !read_settings_file(cluster, file, flags, values, error))
+        return false;
+    for (size_t i = 0; i < system_setting_count(); i++) {
+        if (flags->own[i]) {
+            must(system_value_parse(i, flags->own[i], &values[i]));
+            *origin = flag_origin("flags");
+        } else if (values[i].given && system_setting_is_timer(i) && origin->kind == SPEC_ASSUMED) {
+            *origin = file_origin(file, 0);
+        }
+    }
+    cluster_spec->setup.options = preset_options(cluster_spec->preset);
+    return (!file && origin->kind == SPEC_ASSUMED) ||
+           system_resolve_settings(cluster_spec->preset->name, values, &cluster_spec->setup, error);
+}
+
+/* Returns a count, such as the number of voters, from the settings file, or `assumed` if the file
+ * does not state it. Also stores the count's origin. */
+static uint64_t count_from_file_or_default(struct resolved_cluster *cluster,
+                                           enum spec_property property, enum shape_part part,
+                                           uint64_t assumed)
+{
+    const struct shape_count *stated = &cluster->found.shape.facts[part];
+    struct spec_origin *origin = &cluster->cluster_spec.origins[property];
+    if (shape_count_is_known(stated)) {
+        *origin = origin_of_count(cluster, stated);
+        return stated->value;
+    }
+    if (stated->state != SHAPE_NOT_STATED)
+        origin->unclear = stated;
+    return stated->state == SHAPE_AT_LEAST ? max_u64(stated->value, assumed) : assumed;
+}
+
+static bool check_count_in_range(const struct spec_origin *origin, uint64_t count, uint64_t most,
+                                 const char *what, struct error *error)
+{
+    if (count >= 1 && count <= most)
+        return true;
+    struct text place = {0};
+    append_spec_origin(&place, origin);
+    refuse(error, "%.300s: expected at %s %" PRIu64 "%s, got %" PRIu64, text_of(&place),
+           count ? "most" : "least", count ? most : 1, what, count);
+    text_close(&place);
+    return false;
+}
+
+/* Takes the number of voters from --nodes, the settings file or a default, and checks its range. */
+static bool choose_voter_count(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                               struct error *error)
+{
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_VOTERS];
+    cluster_spec->nodes = count_from_file_or_default(
+        cluster, SPEC_VOTERS, SHAPE_VOTERS, flags->to_edit && !is_kafka(cluster_spec) ? 5 : 3);
+    if (flags->nodes) {
+        cluster_spec->nodes = flags->nodes;
+        *origin = flag_origin("--nodes");
+    }
+    return check_count_in_range(origin, cluster_spec->nodes, NODES_MAX,
+                                flags->nodes ? "" : " voters", error);
+}
+
+/* Records the first contradiction, as "PLACE: SUBJECT PROBLEM". */
+static void note_contradiction(struct resolved_cluster *cluster, struct spec_origin origin,
+                               const char *subject, const char *problem)
+{
+    struct text *text = &cluster->contradiction;
+    if (text->count)
+        return;
+    append_spec_origin(text, &origin);
+    text_add(text, ": ");
+    text_escape(text, subject);
+    text_add(text, " %s", problem);
+    cluster->cluster_spec.contradiction = text_of(text);
+}
+
+/* Notes a count on which the files disagree, unless a flag has replaced it. */
+static void note_contradicting_counts(struct resolved_cluster *cluster)
+{
+    for (size_t i = 0; i < SPEC_PROPERTIES; i++) {
+        const struct shape_count *count = cluster->cluster_spec.origins[i].unclear;
+        if (count && count->is_contradiction)
+            note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
+    }
+}
+
+/* Returns `replicas`, capped at the number of brokers. Needing more is a contradiction. */
+static uint64_t fit_to_brokers(struct resolved_cluster *cluster, uint64_t replicas,
+                               struct spec_origin origin, const char *subject)
+{
+    uint64_t brokers = cluster->cluster_spec.brokers;
+    if (replicas <= brokers)
+        return replicas;
+    struct text problem = {0};
+    text_add(&problem, "needs %" PRIu64 " replicas, but the cluster has %s", replicas,
+             short_counted(brokers, "broker").text);
+    note_contradiction(cluster, origin, subject, text_of(&problem));
+    text_close(&problem);
+    return brokers;
+}
+
+/* Adds declared topics, with the values that they inherit from the brokers. */
+static void add_declared_topic(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                               const struct shape_topic *declared)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    struct spec_topic topic = {.origin = origin_of_count(cluster, &declared->replicas)};
+    char subject[sizeof topic.name + 8];
+    snprintf(topic.name, sizeof topic.name, "%s", declared->name);
+    snprintf(subject, sizeof subject, "topic %s", declared->name);
+    topic.replicas = declared->replicas.value ? declared->replicas.value : spec->replicas;
+    if (flags->replicas && topic.replicas > spec->brokers)
+        topic.replicas = flags->replicas;
+    topic.replicas = fit_to_brokers(cluster, topic.replicas, topic.origin, subject);
+    topic.min_isr = declared->min_isr ? declared->min_isr : spec->min_isr;
+    if (!declared->min_isr && spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED &&
+        topic.replicas < 3)
+        topic.min_isr = 1;
+    uint32_t i = 0;
+    while (i < spec->topic_count &&
+           (spec->topics[i].replicas != topic.replicas || spec->topics[i].min_isr != topic.min_isr))
+        i++;
+    if (i == spec->topic_count)
+        spec->topics[spec->topic_count++] = topic;
+    spec->topics[i].count += declared->count;
+    spec->topics[i].kinds |= 1U << (declared - cluster->found.shape.topics);
+}
+
+/* Files that hold no defaults of the brokers say nothing about other topics. The ordinary faults
+ * then use the best replicated declared one, because the others have their own rows. */
+static void take_defaults_from_topics(struct cluster_spec *spec)
+{
+    const struct spec_topic *best = spec->topics;
+    for (const struct spec_topic *one = best; one < spec->topics + spec->topic_count; one++)
+        if (one->replicas > best->replicas ||
+            (one->replicas == best->replicas && one->min_isr > best->min_isr))
+            best = one;
+    spec->replicas = best->replicas;
+    spec->origins[SPEC_REPLICAS] = best->origin;
+    if (spec->origins[SPEC_MIN_ISR].kind == SPEC_ASSUMED)
+        spec->min_isr = best->min_isr;
+}
+
+static void resolve_topics(struct resolved_cluster *cluster, const struct cluster_flags *flags)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct cluster_shape *shape = &cluster->found.shape;
+    bool all_state_replicas = shape->topic_count > 0;
+    for (const struct shape_topic *topic = shape->topics;
+         topic < shape->topics + shape->topic_count; topic++) {
+        all_state_replicas &= topic->replicas.value > 0;
+        if (topic->replicas.state == SHAPE_UNREADABLE && !flags->replicas)
+            spec->unread_topic = topic->name;
+        else
+            add_declared_topic(cluster, flags, topic);
+    }
+    if (all_state_replicas && !flags->replicas &&
+        shape->facts[SHAPE_REPLICAS].state == SHAPE_NOT_STATED)
+        take_defaults_from_topics(spec);
+}
+
+/* Sets the replication factors of the topics and of the offsets topic, and min.insync.replicas.
+ * Fails if --replicas exceeds the number of brokers. */
+static bool choose_replication_factors(struct resolved_cluster *cluster,
+                                       const struct cluster_flags *flags, struct error *error)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    uint64_t usual = min_u64(spec->brokers, 3);
+    uint64_t replicas = count_from_file_or_default(cluster, SPEC_REPLICAS, SHAPE_REPLICAS, usual);
+    uint64_t offsets =
+        count_from_file_or_default(cluster, SPEC_OFFSETS_REPLICAS, SHAPE_OFFSETS_REPLICAS, usual);
+    if (flags->replicas) {
+        replicas = flags->replicas;
+        spec->origins[SPEC_REPLICAS] = flag_origin("--replicas");
+        if (!check_count_in_range(&spec->origins[SPEC_REPLICAS], replicas, spec->brokers,
+                                  " (the number of brokers) as replication factor", error))
+            return false;
+    }
+    spec->replicas = fit_to_brokers(cluster, replicas, spec->origins[SPEC_REPLICAS],
+                                    "default.replication.factor");
+    spec->offsets_replicas = fit_to_brokers(cluster, offsets, spec->origins[SPEC_OFFSETS_REPLICAS],
+                                            "offsets.topic.replication.factor");
+    spec->min_isr =
+        count_from_file_or_default(cluster, SPEC_MIN_ISR, SHAPE_MIN_ISR,
+                                   min_u64(spec->replicas, spec->offsets_replicas) > 2 ? 2 : 1);
+    resolve_topics(cluster, flags);
+    return true;
+}
+
+/* Sets Kafka's broker count, combined mode and replication factors from the flags, the settings
+ * file or defaults. For other systems, fails if --brokers or --replicas was given. */
+static bool choose_broker_and_replica_counts(struct resolved_cluster *cluster,
+                                             const struct cluster_flags *flags, struct error *error)
+{
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct spec_origin *origin = &cluster_spec->origins[SPEC_BROKERS];
+    const struct shape_count *facts = cluster->found.shape.facts;
+    if (!is_kafka(cluster_spec))
+        return (!flags->brokers && !flags->replicas) ||
+               refuse(error, "%s; add --preset kraft",
+                      flags->brokers ? "--brokers: only Kafka has brokers"
+                                     : "--replicas: only Kafka has topics");
+    if (flags->brokers == 1 || flags->brokers > BROKERS_MAX)
+        return refuse(error, "--brokers: expected 2 to %d, got %" PRIu64, BROKERS_MAX,
+                      flags->brokers);
+    cluster_spec->combined =
+        shape_count_is_known(&facts[SHAPE_COMBINED]) && facts[SHAPE_COMBINED].value;
+    uint64_t needed = max_u64(flags->replicas ? flags->replicas : facts[SHAPE_REPLICAS].value,
+                              facts[SHAPE_OFFSETS_REPLICAS].value);
+    for (uint32_t i = 0; i < cluster->found.shape.topic_count; i++)
+        needed = max_u64(needed, cluster->found.shape.topics[i].replicas.value);
+    uint64_t assumed =
+        max_u64(min_u64(needed, BROKERS_MAX), cluster_spec->combined ? cluster_spec->nodes : 3);
+    cluster_spec->brokers =
+        count_from_file_or_default(cluster, SPEC_BROKERS, SHAPE_BROKERS, assumed);
+    if (flags->brokers) {
+        cluster_spec->brokers = flags->brokers;
+        *origin = flag_origin("--brokers");
+    }
+    return check_count_in_range(origin, cluster_spec->brokers, BROKERS_MAX, " brokers", error) &&
+           choose_replication_factors(cluster, flags, error);
+}
+
+/* Takes the availability zones from --zones, or else their number from the settings file or a
+ * default. Fails if --zones is invalid or has too many zones. */
+static bool resolve_zones(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                          struct error *error)
+{
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    uint64_t most = min_u64(max_u64(cluster_spec->nodes, cluster_spec->brokers), ZONES_MAX);
+    if (!flags->zones) {
+        uint64_t count = count_from_file_or_default(cluster, SPEC_ZONES, SHAPE_ZONES,
+                                                    flags->needs_zones ? 3 : 0);
+        zones_set_count(&cluster_spec->zones, min_u64(count, most));
+        return true;
+    }
+    cluster_spec->origins[SPEC_ZONES] = flag_origin("--zones");
+    return zones_read(&cluster_spec->zones, flags->zones, error) &&
+           (cluster_spec->zones.count <= most ||
+            refuse(error, "--zones: %" PRIu64 " zones need at least as many --nodes, got %" PRIu64,
+                   cluster_spec->zones.count, cluster_spec->nodes));
+}
+
+/* Returns the origin of the larger of the voters' and the brokers' values. */
+static struct spec_origin origin_of_larger(const struct resolved_cluster *cluster,
+                                           const struct shape_count counts[SHAPE_ROLES])
+{
+    const struct shape_count *larger =
+        &counts[counts[SHAPE_BROKERS].value > counts[SHAPE_VOTERS].value];
+    return shape_count_is_known(larger) ? origin_of_count(cluster, larger)
+                                        : (struct spec_origin){0};
+}
+
+static bool resolve_storage(struct resolved_cluster *cluster, const char *flag, struct error *error)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct shape_count *lose = cluster->found.shape.lose_disks;
+    bool ephemeral = flag && strcmp(flag, "ephemeral") == 0;
+    if (flag && !ephemeral && strcmp(flag, "persistent") != 0)
+        return refuse(error, "--storage: expected persistent or ephemeral, got '%.60s'", flag);
+    if (flag)
+        shape_override_disks(&cluster->found.shape);
+    spec->voters_lose_disks = flag ? ephemeral : lose[SHAPE_VOTERS].value > 0;
+    spec->brokers_lose_disks = spec->brokers && (flag ? ephemeral : lose[SHAPE_BROKERS].value > 0);
+    spec->origins[SPEC_STORAGE] = flag ? flag_origin("--storage") : origin_of_larger(cluster, lose);
+    return true;
+}
+
+static bool resolve_together(struct resolved_cluster *cluster, uint64_t flag, struct error *error)
+{
+    struct cluster_spec *spec = &cluster->cluster_spec;
+    const struct shape_count *together = cluster->found.shape.together;
+    spec->voters_together = min_u64(flag ? flag : together[SHAPE_VOTERS].value, spec->nodes);
+    spec->brokers_together = min_u64(flag ? flag : together[SHAPE_BROKERS].value, spec->brokers);
+    spec->origins[SPEC_TOGETHER] =
+        flag ? flag_origin("--together") : origin_of_larger(cluster, together);
+    if (!flag)
+        return true;
+    shape_override_together(&cluster->found.shape);
+    return check_count_in_range(&spec->origins[SPEC_TOGETHER], flag,
+                                max_u64(spec->nodes, spec->brokers), " (the number of nodes)",
+                                error);
+}
+
+/* Takes the round-trip times from --rtt or --metrics, and the fsync times from --metrics. */
+static bool resolve_latencies(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                              struct error *error)
+{
+    static const struct histogram_name rtt = {HISTOGRAM_RTT, false};
+    static const struct histogram_name fsync = {HISTOGRAM_FSYNC, false};
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    if (flags->metrics && flags->rtt)
+        return refuse(error, "expected --rtt or --metrics, got both");
+    if (flags->rtt && !zones_read_rtts(&cluster_spec->zones, flags->rtt, error))
+        return false;
+    if (cluster_spec->zones.longest_ns)
+        cluster_spec->origins[SPEC_RTT] = flag_origin("--rtt");
+    else
+        cluster_spec->zones.shortest_ns = cluster_spec->zones.longest_ns = SPEC_DEFAULT_RTT_NS;
+    if (!flags->metrics)
+        return true;
+    if (!histogram_read(flags->metrics, &rtt, &cluster->rtt, error) ||
+        !histogram_read(flags->metrics, &fsync, &cluster->fsync, error))
+        return false;
+    cluster_spec->rtt = text_of(&cluster->rtt);
+    cluster_spec->fsync = text_of(&cluster->fsync);
+    cluster_spec->origins[SPEC_RTT] = cluster_spec->origins[SPEC_DISK] =
+        file_origin(flags->metrics, 0);
+    return true;
+}
+
+static bool resolve_client(struct cluster_spec *cluster_spec, const struct cluster_flags *flags,
+                           struct error *error)
+{
+    if (!flags->client && !flags->client_timeout_ns)
+        return true;
+    const char *flag = flags->client ? "--client" : "--client-timeout";
+    if (is_kafka(cluster_spec))
+        return refuse(error,
+                      "%s does not apply to Kafka; change the scenario's producer with --set "
+                      "'clients[0].produce.give_up=TIME'",
+                      flag);
+    cluster_spec->origins[SPEC_CLIENT] = flag_origin(flag);
+    cluster_spec->client_timeout_ns = flags->client_timeout_ns;
+    for (uint32_t i = 0; flags->client && client_routing_names[i]; i++)
+        if (strcmp(flags->client, client_routing_names[i]) == 0) {
+            cluster_spec->client = (enum client_routing)i;
+            return true;
+        }
+    return !flags->client ||
+           refuse(error, "--client: expected usual, rotate, one or leader, got '%.60s'",
+                  flags->client);
+}
+
+static void append_flag_if_given(struct text *text, const char *name, const char *value)
+{
+    if (!value)
+        return;
+    text_add(text, " --%s ", name);
+    text_shell(text, value);
+}
+
+/* Builds the command-line flags that reproduce this cluster. Includes --nodes even if the number
+ * was only a default, because `raftsim new` has a different default. */
+static void build_reproducing_flags(struct resolved_cluster *cluster,
+                                    const struct cluster_flags *flags, const char *file)
+{
+    const struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    struct text *text = &cluster->flags;
+    append_flag_if_given(text, "preset", cluster_spec->preset->name);
+    append_flag_if_given(text, "settings", file);
+    for (const char *const *more = flags->more_files; more && *more; more++)
+        append_flag_if_given(text, "settings", *more);
+    if (flags->nodes ||
+        (!cluster_spec->brokers && cluster_spec->origins[SPEC_VOTERS].kind == SPEC_ASSUMED))
+        text_add(text, " --nodes %" PRIu64, cluster_spec->nodes);
+    if (flags->brokers)
+        text_add(text, " --brokers %" PRIu64, flags->brokers);
+    if (flags->replicas)
+        text_add(text, " --replicas %" PRIu64, flags->replicas);
+    if (flags->together)
+        text_add(text, " --together %" PRIu64, flags->together);
+    append_flag_if_given(text, "storage", flags->storage);
+    append_flag_if_given(text, "zones", flags->zones);
+    append_flag_if_given(text, "rtt", flags->rtt);
+    append_flag_if_given(text, "metrics", flags->metrics);
+    append_flag_if_given(text, "client", flags->client);
+    if (flags->client_timeout_ns)
+        text_add(text, " --client-timeout %s", duration_write(flags->client_timeout_ns).text);
+    for (size_t i = 0; i < system_setting_count(); i++)
+        append_flag_if_given(text, system_setting_name(cluster_spec->preset->name, i),
+                             flags->own[i]);
+}
+
+/* Copies the --objective flags among the scenario overrides, `changes`, into the cluster's
+ * description. Also appends them to the flags that reproduce the cluster. */
+static bool resolve_objectives(struct resolved_cluster *cluster, const struct settings *changes,
+                               struct error *error)
+{
+    struct settings objectives = {.items = cluster->objective_items};
+    for (uint32_t i = 0; changes && i < changes->count && objectives.count < OBJECTIVES_MAX; i++)
+        if (starts_with(changes->items[i], SETTING_OBJECTIVE))
+            cluster->objective_items[objectives.count++] = changes->items[i];
+    must(json_open(&cluster->objectives, "new", "{}", 2, error));
+    if (!settings_apply(&cluster->objectives, &objectives, error))
+        return false;
+    cluster->cluster_spec.objectives = json_member(cluster->objectives.root, "objectives");
+    settings_add_flags(&objectives, &cluster->flags);
+    return true;
+}
+
+bool cluster_resolve_from_flags(struct resolved_cluster *cluster, const struct cluster_flags *flags,
+                                const char *file, const struct settings *changes,
+                                struct error *error)
+{
+    *cluster = (struct resolved_cluster){.cluster_spec = {flags->preset, .file = file}};
+    struct cluster_spec *cluster_spec = &cluster->cluster_spec;
+    if (!resolve_settings(cluster, flags, file, error) ||
+        !choose_voter_count(cluster, flags, error) ||
+        !choose_broker_and_replica_counts(cluster, flags, error) ||
+        !resolve_zones(cluster, flags, error) || !resolve_latencies(cluster, flags, error) ||
+        !resolve_storage(cluster, flags->storage, error) ||
+        !resolve_together(cluster, flags->together, error) ||
+        !resolve_client(cluster_spec, flags, error))
+        return false;
+    note_contradicting_counts(cluster);
+    build_reproducing_flags(cluster, flags, file);
+    bool ok = resolve_objectives(cluster, changes, error);
+    cluster_spec->flags = text_of(&cluster->flags);
+    return ok;
+}
+
+/* Frees the memory that cluster_resolve_from_flags allocated for `cluster`. */
+void resolved_cluster_close(struct resolved_cluster *cluster)
+{
+    json_close(&cluster->deployed);
+    json_close(&cluster->objectives);
+    text_close(&cluster->found.summary);
+    text_close(&cluster->rtt);
+    text_close(&cluster->fsync);
+    text_close(&cluster->flags);
+    text_close(&cluster->contradiction);
+}
