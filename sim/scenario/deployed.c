@@ -479,6 +479,8 @@ static bool read_settings_file(struct deployment *deployment, struct deployed_fi
     if (ok && found) {
         found->is_empty = !any;
         found->shape = lookup->shape;
+        found->shape.is_foreign = !any;
+        record_skipped_files(&files, &found->shape);
         describe_files(lookup, &found->summary);
         text_add(&found->summary, ": %s", text_of(&summary));
     }

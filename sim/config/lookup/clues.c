@@ -187,7 +187,7 @@ struct evidence {
      * zone, and `most_voters` is the most voters in any one zone. */
     uint32_t zoned, largest_zone, most_voters;
     const struct clue *cluster;
-    bool has_server, lists_differ;
+    bool has_server, lists_differ, rejoins;
 };
 
 /* Counts the members in a list such as initial-cluster, and merges that count into `evidence`. */
@@ -256,6 +256,9 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
         if (is_on && !evidence->join.state)
             evidence->join = count_with_source(occurrence, 1);
         break;
+    case CLUE_REJOINS:
+        evidence->rejoins |= is_one_of("existing", occurrence->value);
+        break;
     case CLUE_NUMBER:
         merge_stated_value(walk, &shape->facts[clue->key->part],
                            parse_setting_as_count(walk, occurrence));
@@ -305,6 +308,8 @@ static struct shape_count derive_voter_count(const struct outline_walk *walk,
 {
     struct shape_count stated = evidence->members.state ? evidence->members : evidence->expected;
     struct shape_count counted = servers->voters;
+    if (counted.is_contradiction)
+        return counted;
     if (evidence->doubt.state)
         return evidence->doubt;
     if (counted.state == SHAPE_STATED && !servers->may_be_one_host) {
@@ -380,7 +385,6 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
             add_key_to_size_evidence(walk, &walk->clues[i], &evidence, shape);
     struct server_count servers = count_deployed_servers(walk);
     read_pod_failures(walk, &servers, shape);
-    free(servers.groups);
     if (servers.counts_files) /* The files of some servers may be missing. */
         servers.may_be_one_host =
             servers.voters.value <
@@ -389,9 +393,11 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
         facts[SHAPE_VOTERS] = derive_voter_count(walk, &evidence, &servers);
     derive_broker_count(&evidence, &servers, facts);
     facts[SHAPE_ZONES] = derive_zone_count(&evidence, facts);
+    record_unread_inputs(walk, &servers, shape);
+    free(servers.groups);
     /* Do not assume defaults for a dedicated controller's file: the brokers' files may set these
      * keys. */
-    is_whole = is_whole && (evidence.has_server || servers.brokers.value) &&
+    is_whole = is_whole && !evidence.rejoins && (evidence.has_server || servers.brokers.value) &&
                evidence.roles.value != SERVER_VOTES;
     for (size_t i = 0; is_whole && i < walk->shape_key_count; i++) {
         const struct shape_key *key = walk->shape_keys[i];
@@ -408,17 +414,32 @@ void derive_cluster_shape(const struct outline_walk *walk, bool is_whole,
 
 /* ---- servers without Raft ---- */
 
+/* Returns the parsed HCL or JSON in a string, or NULL. */
+static const struct entry *parse_embedded_config(struct outline *outline, const struct entry *text)
+{
+    if (!*word_of(text))
+        return NULL;
+    struct error ignored;
+    struct parse parse = {.outline = outline, .source = text->value, .error = &ignored};
+    bool is_json = syntax_of(NULL, word_of(text)) == SYNTAX_JSON;
+    return syntax_parse(&parse, is_json ? SYNTAX_JSON : SYNTAX_HCL) ? parse.documents->first : NULL;
+}
+
 /* Returns the section of Vault's chart that selects another storage than Raft, or NULL. */
-static const struct entry *chart_mode_without_raft(const struct entry *server)
+static const struct entry *chart_mode_without_raft(struct outline *outline,
+                                                   const struct entry *server)
 {
     const struct entry *mode = entry_member(server, "ha");
     bool is_ha = is_one_of("true", entry_text(mode, "enabled"));
     bool is_raft = is_ha && is_one_of("true", entry_text(entry_member(mode, "raft"), "enabled"));
     mode = is_raft ? entry_member(mode, "raft") : is_ha ? mode : entry_member(server, "standalone");
-    const char *config = word_of(entry_member(mode, "config"));
-    if (strstr(config, "storage \""))
-        return strstr(config, "storage \"raft\"") ? NULL : mode;
-    return is_ha && !is_raft && !strstr(config, "raft") ? mode : NULL;
+    const struct entry *text = entry_member(mode, "config");
+    const struct entry *config = parse_embedded_config(outline, text);
+    const struct entry *storage = entry_member(config, "ha_storage");
+    storage = storage ? storage : entry_member(config, "storage");
+    if (storage)
+        return entry_member(storage, "raft") ? NULL : mode;
+    return is_ha && !is_raft && (config || !strstr(word_of(text), "raft")) ? mode : NULL;
 }
 
 bool check_servers_use_raft(const struct outline_walk *walk, struct error *error)
@@ -436,9 +457,10 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
             (key->kind == CLUE_NO_RAFT && choice && is_one_of(key->needs, choice->key)))
             return true;
         const struct entry *section = walk->scopes.items[occurrence->scope].entry;
-        const struct entry *mode = key->kind == CLUE_HA_CHART
-                                       ? chart_mode_without_raft(entry_member(section, "server"))
-                                       : NULL;
+        const struct entry *mode =
+            key->kind == CLUE_HA_CHART
+                ? chart_mode_without_raft(walk->outline, entry_member(section, "server"))
+                : NULL;
         bool selects = key->needs ? choice && choice->kind == ENTRY_MAP : is_set_and_on(occurrence);
         if (mode || (key->kind == CLUE_NO_RAFT && selects)) {
             other = mode ? (struct occurrence){.word = mode->key, .line = mode->line} : *occurrence;

@@ -11,13 +11,15 @@ struct server_group {
     const struct entry *section; /* a workload, a service, or a section of a chart or resource */
     const struct config_scope *container; /* NULL for a chart or an operator's resource */
     unsigned roles;
-    uint32_t size;  /* SHAPE_ALL if unknown */
-    bool has_pools; /* other groups describe the storage of these servers */
+    uint32_t size;              /* SHAPE_ALL if unknown */
+    bool has_pools;             /* other groups describe the storage of these servers */
+    const struct entry *object; /* the enclosing Kubernetes object, or NULL */
 };
 
 /* The servers that a file deploys. */
 struct server_count {
     struct shape_count voters, brokers, combined;
+    struct shape_count zeros[SHAPE_ROLES]; /* a key that asks for no servers of the role */
     bool may_be_one_host;        /* the file may start only this host's share of a larger cluster */
     bool counts_files;           /* each server was counted by its configuration file */
     struct server_group *groups; /* the caller frees them */
@@ -43,6 +45,10 @@ bool read_declared_topics(const struct outline_walk *walk, struct cluster_shape 
 /* Fills in shape->lose_disks and shape->together. */
 void read_pod_failures(const struct outline_walk *walk, const struct server_count *servers,
                        struct cluster_shape *shape);
+/* Records the patches, references and overridden values that may matter but are not applied. A size
+ * that a patch changes becomes unreadable. */
+void record_unread_inputs(const struct outline_walk *walk, const struct server_count *servers,
+                          struct cluster_shape *shape);
 
 /* Decides which containers are servers. Sizes, settings and disks all follow this decision. */
 void mark_server_containers(struct outline_walk *walk);

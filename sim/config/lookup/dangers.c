@@ -9,6 +9,8 @@
 
 bool danger_matches(const struct danger *danger, struct occurrence *occurrence)
 {
+    if (danger->is_derived)
+        return false;
     size_t size = strlen(occurrence->word);
     return ends_in_name(occurrence->word, size, danger->name, &occurrence->prefix) ||
            (danger->alias &&
@@ -37,13 +39,42 @@ static bool is_protection_active(const struct occurrence *occurrence)
            !is_one_of("true", entry_text(first, "disabled"));
 }
 
-bool danger_add_occurrence(struct danger_state *state, const struct occurrence *occurrence,
-                           uint32_t servers)
+/* Counts a protection. A pod counts once, even if it has two rules that spread it over hosts. */
+static void count_protection(struct danger_state *state, const struct outline_walk *walk,
+                             const struct occurrence *occurrence)
+{
+    const struct config_scope *scope = &walk->scopes.items[occurrence->scope];
+    uint32_t pod = is_one_of("affinity", scope->name) ? scope->parent : occurrence->scope;
+    if (!is_protection_active(occurrence))
+        return;
+    state->count += !state->danger->of_pods || !state->count || pod != state->last_pod;
+    state->last_pod = pod;
+}
+
+/* Returns 0 unless the value is a plain number. */
+static uint64_t number_in(const char *value)
+{
+    return !value || value[strspn(value, "0123456789")] ? 0 : strtoull(value, NULL, 10);
+}
+
+static uint64_t last_safe_value(const struct danger *danger, const struct outline_walk *walk,
+                                uint32_t servers)
+{
+    for (size_t i = 0, prefix; danger->less_than && i < walk->occurrence_count; i++) {
+        const struct occurrence *other = &walk->occurrences[i];
+        if (number_in(other->value) &&
+            ends_in_name(other->word, strlen(other->word), danger->less_than, &prefix))
+            return max_u64(number_in(other->value) - 1, 1);
+    }
+    return danger->counts_servers && servers ? min_u64(danger->limit, servers) : danger->limit;
+}
+
+bool danger_add_occurrence(struct danger_state *state, const struct outline_walk *walk,
+                           const struct occurrence *occurrence, uint32_t servers)
 {
     const struct danger *danger = state->danger;
-    const char *value = occurrence->value ? occurrence->value : "";
-    uint64_t number = value[strspn(value, "0123456789")] ? 0 : strtoull(value, NULL, 10);
-    uint64_t limit = danger->limit, level = 0;
+    const char *value = occurrence->value;
+    uint64_t number = number_in(value), limit = last_safe_value(danger, walk, servers), level = 0;
     switch (danger->when) {
     case DANGER_ON:
         level = is_switched_on(occurrence);
@@ -52,14 +83,13 @@ bool danger_add_occurrence(struct danger_state *state, const struct occurrence *
         level = is_one_of(OFF_WORDS, value);
         break;
     case DANGER_BELOW:
-        limit = danger->counts_servers && servers ? min_u64(limit, servers) : limit;
         level = number && number < limit ? limit - number : 0;
         break;
     case DANGER_ABOVE:
         level = number > limit ? number - limit : 0;
         break;
     case DANGER_REMOVED:
-        state->count += is_protection_active(occurrence);
+        count_protection(state, walk, occurrence);
         break;
     }
     state->count += level > 0;

@@ -8,7 +8,7 @@
 bool danger_matches(const struct danger *danger, struct occurrence *occurrence);
 /* Adds an occurrence of the setting to its state. `servers` is 0 if their number is unknown.
  * Returns true if the value is dangerous. */
-bool danger_add_occurrence(struct danger_state *state, const struct occurrence *occurrence,
-                           uint32_t servers);
+bool danger_add_occurrence(struct danger_state *state, const struct outline_walk *walk,
+                           const struct occurrence *occurrence, uint32_t servers);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,13 +12,14 @@
 #include "sim/base/quantity.h"
 #include "sim/config/syntax/saved.h"
 
-enum { FILE_MAX = 1 << 20 };
+enum { FILE_MAX = 1 << 20, SEARCHED_MAX = 32 << 20 };
 
 #define CONFIG_ENDINGS "yaml yml json hcl properties toml xml conf cfg env service"
 /* Documents, backups and source code may quote settings, but no server reads them. */
 #define SKIPPED_ENDINGS                                                                            \
     "md mdx rst adoc html log bak orig old example sample disabled rpmnew rpmsave dpkg-old "       \
     "dpkg-dist diff lock go java py rb rs ts c h"
+#define DOCUMENT_NAMES "readme changelog license notes"
 
 /* These subfolders describe other clusters than the deployed one. */
 #define SKIPPED_FOLDERS "ci docs example examples test testdata tests node_modules"
@@ -109,18 +111,45 @@ static bool may_be_servers_file(const struct lookup *lookup, const struct source
             (program->syntax != SYNTAX_YAML && syntax_of(file->path, "") == program->syntax));
 }
 
-/* Returns what the file is on its own. Sets `error` if the result is FILE_UNPARSED. */
-static enum file_relevance examine_file(const struct lookup *inputs, struct source_file *file,
-                                        struct error *error)
+struct examined_file {
+    enum file_relevance relevance;
+    struct shape_count voters;
+    uint64_t facts; /* a hash of its sizes, lost disks and shared failures; 0 if it has none */
+};
+
+/* Returns what the file is on its own. Sets `error` if it is FILE_UNPARSED. */
+static struct examined_file examine_file(const struct lookup *inputs, struct source_file *file,
+                                         struct error *error)
 {
     struct lookup *lookup = allocate(1, sizeof *lookup);
     *lookup = *inputs;
     lookup->file = file->path;
     lookup_find_settings(lookup, file, 1, error);
-    enum file_relevance relevance = lookup->relevance;
+    const struct cluster_shape *shape = &lookup->shape;
+    struct examined_file result = {lookup->relevance, shape->facts[SHAPE_VOTERS], 0};
+    for (size_t role = 0; role < SHAPE_ROLES; role++) {
+        result.facts = result.facts * 31 + shape->facts[role].hash;
+        result.facts = result.facts * 31 + shape->lose_disks[role].value;
+        result.facts = result.facts * 31 + (shape->together[role].value > 1);
+    }
     lookup_close(lookup);
     free(lookup);
-    return relevance;
+    return result;
+}
+
+/* Returns true for a kustomization that changes objects, or for a JSON patch. */
+static bool has_patches(const struct source_file *file)
+{
+    if (is_kustomization(file->path))
+        return has_word(file->text, "replicas patches");
+    return has_ending(file->path, "yaml yml json") && strstr(file->text, "/spec/") &&
+           has_word(file->text, "op");
+}
+
+static bool may_be_values(const struct source_file *file)
+{
+    return has_ending(file->path, "yaml yml") && !starts_with(file->text, "kind:") &&
+           !strstr(file->text, "apiVersion") && !has_patches(file);
 }
 
 /* Returns true if a file that does not name the system may still add to the system's files. */
@@ -130,6 +159,8 @@ static bool is_supplement(const struct lookup *lookup, const struct source_file 
     const struct program *program = lookup->program;
     if (!program || relevance == FILE_OF_OTHERS || relevance == FILE_UNPARSED)
         return false;
+    if (has_patches(file))
+        return true;
     /* A budget may select the servers, unless its file has pods of other software. */
     if (strstr(file->text, "apiVersion"))
         return relevance == FILE_PLAUSIBLE ||
@@ -177,25 +208,98 @@ static void add_file(struct gathered_files *files, struct source_file file)
     files->items[files->count++] = file;
 }
 
+static void skip_file(struct gathered_files *files, const struct source_file *file, uint64_t facts)
+{
+    files->skipped = make_room(files->skipped, &files->skipped_room, files->skipped_count + 1,
+                               sizeof *files->skipped);
+    files->skipped[files->skipped_count++] =
+        (struct skipped_file){keep_copy(files, file->name), name_hash(file->text), facts};
+}
+
+static void add_or_skip_file(struct gathered_files *files, const struct lookup *lookup,
+                             struct source_file file, const struct examined_file *examined)
+{
+    enum file_relevance relevance = examined->relevance;
+    if (relevance == FILE_OF_SYSTEM) {
+        files->has_values |= may_be_values(&file);
+        files->has_workload |= examined->voters.value && strstr(file.text, "kind: StatefulSet");
+    }
+    /* "server = false" beside the servers' files may be a client's file, or may override them. */
+    bool may_stop_servers = examined->voters.is_contradiction && !file.folder &&
+                            !has_word(file.name, "client clients agent worker");
+    if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance))
+        add_file(files, file);
+    else if (has_ending(file.path, CONFIG_ENDINGS))
+        skip_file(files, &file,
+                  relevance == FILE_PLAUSIBLE || may_stop_servers ? examined->facts : 0);
+}
+
 /* Reads a file of a folder, and adds it if it belongs to the system. */
 static bool add_file_if_relevant(struct gathered_files *files, const struct lookup *lookup,
                                  struct source_file file, struct error *error)
 {
     if (has_ending(file.path, SKIPPED_ENDINGS) || ends_with(file.path, "~") ||
-        (has_ending(file.path, "hcl json") && is_named_after_other_system(lookup, file.name)))
+        (!has_ending(file.path, CONFIG_ENDINGS) &&
+         has_word(path_basename(file.path), DOCUMENT_NAMES)))
         return true;
     struct text text = {0};
     bool is_text = read_and_decode_text_file(file.path, FILE_MAX, &text, error);
+    struct error ignored;
+    if (!is_text && !text.count && has_ending(file.path, CONFIG_ENDINGS))
+        /* A file that is too large to parse can still be searched for the system's names. */
+        read_and_decode_text_file(file.path, SEARCHED_MAX, &text, &ignored);
     file.text = text_of(&text);
     for (const char *at = file.name; at < path_basename(file.name); at++)
         file.folder = file.folder * 131 + (unsigned char)*at;
-    enum file_relevance relevance = is_text ? examine_file(lookup, &file, error) : FILE_UNPARSED;
-    if (relevance == FILE_OF_SYSTEM || is_supplement(lookup, &file, relevance))
-        add_file(files, file);
+    struct examined_file examined = {.relevance = FILE_UNPARSED};
+    if (has_ending(file.path, "hcl json") && is_named_after_other_system(lookup, file.name))
+        examined.relevance = FILE_OF_OTHERS;
+    else if (is_text)
+        examined = examine_file(lookup, &file, error);
+    add_or_skip_file(files, lookup, file, &examined);
     bool is_unseen = !is_text && !text.count && has_ending(file.path, "yaml yml");
-    bool ok = relevance != FILE_UNPARSED || !(is_unseen || may_be_servers_file(lookup, &file));
+    bool ok =
+        examined.relevance != FILE_UNPARSED || !(is_unseen || may_be_servers_file(lookup, &file));
     text_close(&text);
     return ok;
+}
+
+/* Adds the hidden files, such as .env, that a Compose file names and that lie beside it. */
+static bool add_hidden_env_files(struct gathered_files *files, const struct lookup *lookup,
+                                 struct source_file user, struct error *error)
+{
+    const char *at = strstr(user.text, "env_file");
+    for (; at && (at = strstr(at, ".env")); at++) {
+        char path[PATH_MAX];
+        snprintf(path, sizeof path, "%.*s%.*s", (int)(path_basename(user.path) - user.path),
+                 user.path, (int)name_size(at), at);
+        if (name_size(at - 1) || !path_is_regular(path) || paths_contain(&files->strings, path))
+            continue;
+        struct source_file file = {.path = keep_copy(files, path), .rank = files->count};
+        file.name = file.path + (user.name - user.path);
+        if (!add_file_if_relevant(files, lookup, file, error))
+            return false;
+    }
+    return true;
+}
+
+/* Skips the values that do not name the system, if a manifest already deploys the servers. */
+static void skip_unrelated_values(struct gathered_files *files, const struct lookup *lookup,
+                                  size_t first)
+{
+    if (!files->has_workload || files->has_values)
+        return;
+    size_t kept = first;
+    for (size_t i = 0; i < files->skipped_count; i++)
+        files->skipped[i].facts = 0;
+    for (size_t i = first; i < files->count; i++) {
+        const struct source_file *file = &files->items[i];
+        if (may_be_values(file) && !mentions_system(lookup, file->text, true))
+            skip_file(files, file, 0);
+        else
+            files->items[kept++] = *file;
+    }
+    files->count = kept;
 }
 
 static bool gather_folder(struct gathered_files *files, const struct lookup *lookup,
@@ -215,6 +319,9 @@ static bool gather_folder(struct gathered_files *files, const struct lookup *loo
             if (rank_of_file(file.name) == rank)
                 ok = add_file_if_relevant(files, lookup, file, error);
         }
+    for (size_t i = before; ok && i < files->count; i++)
+        ok = add_hidden_env_files(files, lookup, files->items[i], error);
+    skip_unrelated_values(files, lookup, before);
     map_close(&folders);
     paths_close(&paths);
     return ok && (files->count > before ||
@@ -235,8 +342,22 @@ bool gather_files(struct gathered_files *files, const struct lookup *lookup, con
     return ok;
 }
 
+void record_skipped_files(const struct gathered_files *files, struct cluster_shape *shape)
+{
+    for (size_t i = 0; i < files->skipped_count; i++) {
+        const struct skipped_file *file = &files->skipped[i];
+        char label[56];
+        snprintf(label, sizeof label, "%.44s (not read)", file->name);
+        shape->digest += file->hash;
+        shape_add_other_key(shape, label, file->hash);
+        if (file->facts)
+            shape_add_unread(shape, CAUSE_UNREAD, file->name, file->facts);
+    }
+}
+
 void gathered_files_close(struct gathered_files *files)
 {
     paths_close(&files->strings);
     free(files->items);
+    free(files->skipped);
 }

@@ -5,17 +5,30 @@
 #include "sim/base/paths.h"
 #include "sim/config/lookup/lookup.h"
 
+/* A configuration file in a folder that is not taken for the system's. */
+struct skipped_file {
+    const char *name;
+    uint64_t hash;
+    uint64_t facts; /* a hash of what it says about the servers if it may apply to them, or 0 */
+};
+
 /* Owns the paths and texts of the files, which are in the order of merging. {0} is empty. */
 struct gathered_files {
     struct source_file *items;
     size_t count, room;
     struct paths strings;
+    struct skipped_file *skipped;
+    size_t skipped_count, skipped_room;
+    bool has_workload; /* a file has the servers' StatefulSet, with its size */
+    bool has_values;   /* a file of values is surely the system's */
 };
 
 /* Adds a file, or the files below a folder that belong to the system of `lookup`. Only the inputs
  * of `lookup` may be set. Fails if a file of the system cannot be read, or if there is none. */
 bool gather_files(struct gathered_files *files, const struct lookup *lookup, const char *path,
                   struct error *error);
+/* Lets a comparison name the skipped files that changed. */
+void record_skipped_files(const struct gathered_files *files, struct cluster_shape *shape);
 void gathered_files_close(struct gathered_files *files);
 
 #endif

@@ -1,8 +1,10 @@
 #include "sim/config/lookup/layers.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/map.h"
+#include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/words.h"
 
@@ -10,6 +12,7 @@ struct merger {
     struct outline *outline;
     bool is_own;     /* a server's configuration: later files win, and lists are joined */
     bool is_by_name; /* the items of lists such as "containers" are merged by their names */
+    struct entry *replaced;
     struct error *error;
 };
 
@@ -31,7 +34,16 @@ const struct entry *server_identity(const struct program *program, const struct 
     const struct entry *id =
         entry_member(entry_member(entry_member(document, "storage"), "raft"), "node_id");
     id = id ? id : entry_member(document, "node.id broker.id node_name server_name name");
-    return id ? id : entry_member(document, "advertise_addr cluster_addr");
+    id = id ? id : entry_member(document, "advertise_addr cluster_addr");
+    const struct entry *bind = entry_member(document, "bind_addr");
+    bool fits_any_host =
+        is_one_of("0.0.0.0 :: [::]", word_of(bind)) || strpbrk(word_of(bind), "${");
+    return id || fits_any_host ? id : bind;
+}
+
+bool is_kustomization(const char *path)
+{
+    return is_one_of("kustomization.yaml kustomization.yml", path_basename(path));
 }
 
 static uint64_t kind_of_layer(const struct program *program, const struct layer *layer)
@@ -45,8 +57,8 @@ static uint64_t kind_of_layer(const struct program *program, const struct layer 
     if (kind) /* Each host has its own static Pod of the same name. */
         return name && !is_one_of("Pod", kind) ? name_hash(kind) * 31 + name_hash(name)
                                                : NEVER_MERGED;
-    if (is_own_configuration(program, layer))
-        return OWN;
+    if (is_own_configuration(program, layer)) /* Kafka reads exactly one properties file. */
+        return layer->syntax == SYNTAX_PROPERTIES ? NEVER_MERGED : OWN;
     if (layer->syntax != SYNTAX_YAML && layer->syntax != SYNTAX_JSON)
         return NEVER_MERGED;
     return entry_member(document, "services") ? COMPOSE : VALUES;
@@ -141,9 +153,23 @@ static bool merge_entry(const struct merger *merger, struct entry *into, const s
                       "the files of one cluster, or number them in order",
                       outline_place(outline, from->line).text, from->key ? from->key : "this value",
                       outline_line(outline, into->line).text);
+    append_copy(merger->outline, merger->replaced, into);
     *into = *from;
     into->next = NULL;
     return true;
+}
+
+/* Puts the shared files that were read so far beneath the file of a further server. */
+static bool inherit_shared_files(const struct layers *layers, struct layer *layer,
+                                 const struct merger *merger)
+{
+    const struct entry *own = layer->document;
+    layer->document = outline_add(merger->outline, NULL, ENTRY_MAP, own->line);
+    for (size_t i = 0; i < layers->shared_count; i++)
+        if (layers->shared[i].kind == layer->kind &&
+            !merge_entry(merger, layer->document, layers->shared[i].document))
+            return false;
+    return merge_entry(merger, layer->document, own);
 }
 
 /* Merges the layer into those of the first `earlier` layers that it overrides, or appends it. */
@@ -151,7 +177,8 @@ static bool add_layer(struct layers *layers, size_t earlier, struct layer layer,
                       const struct program *program, struct merger merger)
 {
     const struct entry *id = server_identity(program, &layer);
-    layer.kind = kind_of_layer(program, &layer);
+    if (!is_kustomization(merger.outline->file))
+        layer.kind = kind_of_layer(program, &layer);
     merger.is_own = is_own_configuration(program, &layer);
     merger.is_by_name = entry_member(layer.document, "services") ||
                         is_one_of("StatefulSet Deployment", entry_text(layer.document, "kind"));
@@ -162,12 +189,20 @@ static bool add_layer(struct layers *layers, size_t earlier, struct layer layer,
         if (layers->items[i].kind != layer.kind)
             continue;
         const struct entry *other = server_identity(program, &layers->items[i]);
-        if (id && other && !have_same_words(id, other))
+        if (id && other && is_one_of(id->key, other->key) && !have_same_words(id, other))
             continue;
         if (!merge_entry(&merger, layers->items[i].document, layer.document))
             return false;
         is_merged = true;
     }
+    if (layer.kind && merger.is_own && !id) {
+        layers->shared =
+            make_room(layers->shared, &layers->shared_room, layers->shared_count + 1, sizeof layer);
+        layers->shared[layers->shared_count++] = (struct layer){
+            append_copy(merger.outline, NULL, layer.document), layer.syntax, layer.kind};
+    }
+    if (layer.kind && id && !is_merged && !inherit_shared_files(layers, &layer, &merger))
+        return false;
     layers->items = make_room(layers->items, &layers->room, layers->count + 1, sizeof layer);
     if (!is_merged)
         layers->items[layers->count++] = layer;
@@ -177,6 +212,7 @@ static bool add_layer(struct layers *layers, size_t earlier, struct layer layer,
 bool layers_parse(struct layers *layers, struct outline *outline, const struct program *program,
                   struct error *error)
 {
+    layers->replaced = outline_add(outline, NULL, ENTRY_MAP, 0);
     for (size_t i = 0; i < outline->source_count; i++) {
         outline->file = outline->sources[i].path;
         struct parse parse = {.outline = outline,
@@ -188,8 +224,15 @@ bool layers_parse(struct layers *layers, struct outline *outline, const struct p
         size_t earlier = layers->count;
         for (struct entry *document = parse.documents->first; document; document = document->next)
             if (!add_layer(layers, earlier, (struct layer){document, syntax, 0}, program,
-                           (struct merger){.outline = outline, .error = error}))
+                           (struct merger){
+                               .outline = outline, .replaced = layers->replaced, .error = error}))
                 return false;
     }
     return true;
+}
+
+void layers_close(struct layers *layers)
+{
+    free(layers->items);
+    free(layers->shared);
 }

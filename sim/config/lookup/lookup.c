@@ -393,8 +393,34 @@ static bool is_danger_in_effect(const struct resolver *resolver, const struct da
         danger->of_topics !=
             (scopes_find_enclosing(scopes, occurrence->scope, SCOPE_TOPIC) != NULL))
         return false;
+    const struct config_scope *object =
+        scopes_find_enclosing(scopes, occurrence->scope, SCOPE_OBJECT);
+    if (danger->of_pods && scopes->has_server && object && object->server < MAYBE_SERVER)
+        return false;
+    /* An environment variable needs a prefix to stand for a setting of one word, such as "dev". */
+    if (occurrence->form == FORM_KEY && !occurrence->prefix && !strpbrk(danger->name, "-_.") &&
+        !danger->of_pods && has_word(scopes->items[occurrence->scope].name, "env environment"))
+        return false;
     return danger->of_pods ? !scopes_find_other_software(scopes, occurrence->scope, true)
                            : !why_setting_is_for_other_program(resolver, occurrence).given;
+}
+
+/* Returns true if the files have a dangerous setting whose name other software is unlikely to use.
+ */
+static bool has_distinctive_danger(const struct resolver *resolver)
+{
+    for (uint32_t k = 0; k < resolver->lookup->danger_count; k++) {
+        const struct danger *danger = resolver->lookup->dangers[k];
+        if (danger->of_pods || !strpbrk(danger->name, "-_."))
+            continue;
+        for (size_t i = 0; i < resolver->walk->occurrence_count; i++) {
+            struct occurrence occurrence = resolver->walk->occurrences[i];
+            if (danger_matches(danger, &occurrence) &&
+                is_danger_in_effect(resolver, danger, &occurrence))
+                return true;
+        }
+    }
+    return false;
 }
 
 /* Records the occurrence and returns true if it is one of the system's dangerous settings. */
@@ -404,24 +430,36 @@ static bool record_danger(const struct resolver *resolver, struct occurrence occ
     bool has_brokers = system_has_key_of_kind(resolver->walk, CLUE_ROLES);
     const struct shape_count *servers =
         &lookup->shape.facts[has_brokers ? SHAPE_BROKERS : SHAPE_VOTERS];
+    bool is_danger = false;
     for (uint32_t i = 0; i < lookup->danger_count; i++) {
         struct danger_state *state = &lookup->shape.dangers[i];
         const struct danger *danger = state->danger;
         if (!danger_matches(danger, &occurrence) ||
             !is_danger_in_effect(resolver, danger, &occurrence))
             continue;
-        if (danger_add_occurrence(state, &occurrence,
+        if (danger_add_occurrence(state, resolver->walk, &occurrence,
                                   shape_count_is_known(servers) ? servers->value : 0) &&
             !*state->place) {
             snprintf(state->place, sizeof state->place, "%.79s",
                      outline_line(&lookup->outline, occurrence.line).text);
             lookup_add_unused(lookup, occurrence.word, occurrence.line, danger->why);
         }
-        if (!danger->of_pods && strpbrk(danger->name, "-_.") && lookup->relevance >= FILE_UNKNOWN)
-            lookup->relevance = FILE_OF_SYSTEM;
-        return true;
+        is_danger = true;
     }
-    return false;
+    return is_danger;
+}
+
+/* Returns true for a key that only identifies an object, or gives a topic's simulated values. */
+static bool is_identity_or_topic_size(const struct config_scopes *scopes,
+                                      const struct occurrence *key)
+{
+    const struct config_scope *scope = &scopes->items[key->scope];
+    if (scopes_find_enclosing(scopes, key->scope, SCOPE_TOPIC) &&
+        is_one_of("name topic replicas replicationFactor replication-factor replication_factor",
+                  key->word))
+        return true;
+    return is_one_of("apiVersion kind", key->word) ||
+           (is_one_of("name", key->word) && is_one_of("metadata", scope->name));
 }
 
 static bool is_source_of_cluster_size(const struct cluster_shape *shape,
@@ -474,15 +512,13 @@ static void record_unsimulated_settings(const struct resolver *resolver)
     struct lookup *lookup = resolver->lookup;
     const struct outline_walk *walk = resolver->walk;
     struct map seen = {0};
-    for (uint32_t i = 0; i < lookup->danger_count; i++)
-        lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     for (size_t i = 0; i < walk->occurrence_count; i++) {
         const struct occurrence *occurrence = &walk->occurrences[i];
         if (is_source_of_cluster_size(&lookup->shape, occurrence) ||
             record_danger(resolver, *occurrence) || occurrence->setting < WANTED_MAX)
             continue;
         uint64_t key = name_hash(occurrence->word), value = hash_of_own_value(occurrence);
-        if (value && !occurrence->in_value)
+        if (value && !occurrence->in_value && !is_identity_or_topic_size(&walk->scopes, occurrence))
             shape_add_other_key(&lookup->shape, occurrence->word, value);
         if ((is_one_of(INCLUDE_KEYS, occurrence->word) ||
              is_misspelling(lookup, occurrence->word)) &&
@@ -551,8 +587,11 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
         (system_has_key_of_kind(walk, CLUE_ROLES) &&
          !read_declared_topics(walk, &lookup->shape, resolver->error)))
         return false;
-    if (lookup->shape.topic_count)
+    if (lookup->shape.topic_count ||
+        (lookup->relevance >= FILE_UNKNOWN && has_distinctive_danger(resolver)))
         lookup->relevance = FILE_OF_SYSTEM;
+    for (uint32_t i = 0; i < lookup->danger_count; i++)
+        lookup->shape.dangers[lookup->shape.danger_count++].danger = lookup->dangers[i];
     derive_cluster_shape(walk, is_whole_config, &lookup->shape);
     record_unsimulated_settings(resolver);
     locate_counts(&lookup->outline, &lookup->shape);
@@ -652,7 +691,7 @@ bool lookup_find_settings(struct lookup *lookup, struct source_file *files, size
                     lookup->file);
     free(walk.occurrences);
     free(walk.clues);
-    free(walk.layers.items);
+    layers_close(&walk.layers);
     free(walk.scopes.items);
     return ok;
 }

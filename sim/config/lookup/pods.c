@@ -35,7 +35,41 @@ static void raise_facts(struct shape_count facts[SHAPE_ROLES], unsigned roles,
                                   (uint32_t)min_u64(value, SHAPE_ALL));
 }
 
+/* Counts a protection of the DANGER row `name`, or records that a chart's is turned off. */
+static void record_protection(struct cluster_shape *shape, const char *name, bool is_on)
+{
+    for (uint32_t i = 0; i < shape->danger_count; i++)
+        if (strcmp(shape->dangers[i].danger->name, name) == 0) {
+            shape->dangers[i].count += is_on;
+            shape->dangers[i].level += !is_on;
+        }
+}
+
 /* ---- disks ---- */
+
+/* Returns true if the name or the path of a mount suggests that it holds the system's data. */
+static bool looks_like_data(const char *system_words, const char *name, const char *path)
+{
+    return has_word(name, "data datadir") || has_word(path, "data") ||
+           (path && (starts_with(path, "/var/lib/") || starts_with(path, "/bitnami/")) &&
+            is_one_of(system_words, base_name(path)));
+}
+
+/* Returns true if a chart's values add a persistent volume of their own for the data. */
+static bool has_own_data_volume(const struct outline_walk *walk, const struct entry *section)
+{
+    for (const struct entry *own = first_in(section, "volumes extraVolumes"); own;
+         own = own->next) {
+        const char *name = entry_text(own, "name");
+        const struct entry *mount = first_in(section, "volumeMounts extraVolumeMounts");
+        while (mount && !is_one_of(name, entry_text(mount, "name")))
+            mount = mount->next;
+        if (entry_member(own, "persistentVolumeClaim hostPath nfs") &&
+            looks_like_data(walk->program->words, name, entry_text(mount, "mountPath")))
+            return true;
+    }
+    return false;
+}
 
 /* Returns the key by which a chart or an operator's resource gives up persistence, or NULL. */
 static const struct entry *ephemeral_storage_of_chart(const struct entry *section)
@@ -43,9 +77,6 @@ static const struct entry *ephemeral_storage_of_chart(const struct entry *sectio
     const struct entry *persistence =
         entry_member(section, "persistence persistentVolume dataStorage");
     const struct entry *storage = entry_member(section, "storage");
-    for (const struct entry *own = first_in(section, "volumes extraVolumes"); own; own = own->next)
-        if (entry_member(own, "persistentVolumeClaim hostPath nfs"))
-            return NULL;
     if (is_one_of("false", entry_text(persistence, "enabled")))
         return persistence;
     for (const struct entry *disk = first_in(storage, "volumes"); disk; disk = disk->next)
@@ -81,6 +112,7 @@ struct data_mount {
     const char *directory; /* NULL if unknown; the mount's name or path must then show it */
     const char *system_words;
     size_t fit;
+    bool has_variable;             /* a path depends on a variable, so it may fit too */
     const struct entry *ephemeral; /* the key that makes the best mount ephemeral, or NULL */
 };
 
@@ -89,12 +121,11 @@ static void consider_mount(struct data_mount *best, const char *path, const char
 {
     if (!path)
         return;
+    best->has_variable |= strchr(path, '$') != NULL;
     size_t size = strcspn(path, ":"), fit = 0;
     size -= size && path[size - 1] == '/';
     if (!best->directory)
-        fit = has_word(name, "data datadir") || has_word(path, "data") ||
-              ((starts_with(path, "/var/lib/") || starts_with(path, "/bitnami/")) &&
-               is_one_of(best->system_words, base_name(path)));
+        fit = looks_like_data(best->system_words, name, path);
     else if (strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size]))
         fit = size;
     if (fit > best->fit || (fit == best->fit && !ephemeral)) {
@@ -116,9 +147,8 @@ static const struct entry *ephemeral_volume(const struct server_group *group, co
     return entry_member(item, "emptyDir ephemeral");
 }
 
-/* Returns the key that puts a container's data on an emptyDir or a tmpfs, or NULL. */
-static const struct entry *ephemeral_storage_of_container(const struct outline_walk *walk,
-                                                          const struct server_group *group)
+static struct data_mount find_data_mount(const struct outline_walk *walk,
+                                         const struct server_group *group)
 {
     const struct entry *container = group->container->entry;
     const struct entry *tmpfs = entry_member(container, "tmpfs");
@@ -129,7 +159,7 @@ static const struct entry *ephemeral_storage_of_container(const struct outline_w
         consider_mount(&best, entry_text(item, "mountPath"), name, ephemeral_volume(group, name));
     }
     for (const struct entry *item = first_in(container, "volumes"); item; item = item->next) {
-        const char *colon = strchr(word_of(item), ':');
+        const char *colon = strstr(word_of(item), ":/");
         const struct entry *type = entry_member(item, "type");
         consider_mount(&best, colon ? colon + 1 : entry_text(item, "target"), NULL,
                        is_one_of("tmpfs", word_of(type)) ? type : NULL);
@@ -137,7 +167,26 @@ static const struct entry *ephemeral_storage_of_container(const struct outline_w
     consider_mount(&best, word_of(tmpfs), NULL, tmpfs);
     for (const struct entry *item = first_in(container, "tmpfs"); item; item = item->next)
         consider_mount(&best, word_of(item), NULL, tmpfs);
-    return best.ephemeral;
+    return best;
+}
+
+static void read_disks(const struct outline_walk *walk, const struct server_group *group,
+                       struct cluster_shape *shape)
+{
+    if (!group->container) {
+        if (!group->has_pools && !has_own_data_volume(walk, group->section))
+            raise_facts(shape->lose_disks, group->roles, ephemeral_storage_of_chart(group->section),
+                        1);
+        return;
+    }
+    struct data_mount mount = find_data_mount(walk, group);
+    const struct entry *evidence = mount.ephemeral;
+    if (mount.fit)
+        record_protection(shape, "data-volume", true);
+    else if (mount.directory && !strchr(mount.directory, '$') && !mount.has_variable)
+        /* The pod claims a disk, but keeps its data elsewhere. */
+        evidence = entry_member(entry_member(group->section, "spec"), "volumeClaimTemplates");
+    raise_facts(shape->lose_disks, group->roles, evidence, 1);
 }
 
 /* ---- hosts ---- */
@@ -172,6 +221,16 @@ static const struct entry *find_pin(const struct server_group *group, const char
     return NULL;
 }
 
+/* Returns true if values clear the anti-affinity that Bitnami's and HashiCorp's charts have by
+ * default. */
+static bool clears_anti_affinity(const struct entry *section)
+{
+    const char *rule = entry_text(section, "podAntiAffinityPreset");
+    if (!rule && is_one_of("server", section->key))
+        rule = entry_text(section, "affinity");
+    return rule && (!*rule || is_one_of("null ~", rule));
+}
+
 /* ---- disruption budgets ---- */
 
 /* Returns how many of `pods` the budget allows to be evicted, and sets `source` to the key that
@@ -195,12 +254,34 @@ static uint64_t allowed_evictions(const struct entry *budget, uint64_t pods,
     return 0;
 }
 
+/* Returns true if Strimzi gives this label to the pods of a Kafka or KafkaNodePool resource. */
+static bool has_strimzi_label(const struct entry *object, const struct entry *label)
+{
+    const struct entry *metadata = entry_member(object, "metadata");
+    const char *name = entry_text(metadata, "name"), *value = word_of(label);
+    const char *cluster = entry_text(entry_member(metadata, "labels"), "strimzi.io/cluster");
+    cluster = cluster ? cluster : name;
+    if (is_one_of("strimzi.io/cluster app.kubernetes.io/instance", label->key))
+        return is_one_of(cluster, value);
+    if (is_one_of("strimzi.io/name", label->key))
+        return cluster && starts_with(value, cluster) &&
+               is_one_of("-kafka", value + strlen(cluster));
+    if (is_one_of("strimzi.io/pool-name", label->key))
+        return is_one_of(name, value);
+    return is_one_of("strimzi.io/kind strimzi.io/component-type app.kubernetes.io/name",
+                     label->key) &&
+           is_one_of("kafka", value);
+}
+
 static bool selects(const struct entry *selector, const struct server_group *group)
 {
     const struct entry *labels =
         entry_member(entry_member(pod_template(group), "metadata"), "labels");
+    bool is_strimzi =
+        !group->has_pools && is_one_of("Kafka KafkaNodePool", entry_text(group->object, "kind"));
     for (const struct entry *label = first_in(selector, "matchLabels"); label; label = label->next)
-        if (!is_one_of(word_of(label), entry_text(labels, label->key)))
+        if (!is_one_of(word_of(label), entry_text(labels, label->key)) &&
+            !(is_strimzi && has_strimzi_label(group->object, label)))
             return false;
     for (const struct entry *rule = first_in(selector, "matchExpressions"); rule;
          rule = rule->next) {
@@ -212,7 +293,7 @@ static bool selects(const struct entry *selector, const struct server_group *gro
         if (found != is_one_of("In Exists", entry_text(rule, "operator")))
             return false;
     }
-    return selector && labels;
+    return selector && (labels || is_strimzi);
 }
 
 static void read_budget_object(const struct entry *object, const struct server_count *servers,
@@ -224,6 +305,8 @@ static void read_budget_object(const struct entry *object, const struct server_c
         const struct server_group *group = &servers->groups[i];
         if (!selects(entry_member(budget, "selector"), group))
             continue;
+        if (group->container) /* An operator creates a budget of its own. */
+            record_protection(shape, "PodDisruptionBudget", true);
         pods += group->size;
         for (unsigned role = 0; role < SHAPE_ROLES; role++)
             by_role[role] += group->roles >> role & 1 ? group->size : 0;
@@ -239,11 +322,9 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
     struct map on_host = {0};
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
-        if (!group->has_pools)
-            raise_facts(shape->lose_disks, group->roles,
-                        group->container ? ephemeral_storage_of_container(walk, group)
-                                         : ephemeral_storage_of_chart(group->section),
-                        1);
+        read_disks(walk, group, shape);
+        if (clears_anti_affinity(group->section))
+            record_protection(shape, "podAntiAffinity", false);
         const char *host;
         const struct entry *source = find_pin(group, &host);
         for (unsigned role = SERVER_VOTES; source && role <= SERVER_IS_BROKER; role++)
@@ -253,6 +334,8 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
         const struct entry *budget = entry_member(group->section, BUDGET_KEYS);
         if (!budget)
             budget = entry_member(entry_member(group->section, "template"), BUDGET_KEYS);
+        if (is_one_of("false", entry_text(budget, "enabled create")))
+            record_protection(shape, "PodDisruptionBudget", false);
         uint64_t allowed = allowed_evictions(budget, group->size, &source);
         raise_facts(shape->together, group->roles, source, allowed);
     }

@@ -38,7 +38,9 @@ static enum file_relevance relevance_of_key(const struct outline_walk *walk,
         key->items && is_one_of(program->words, key->word) &&
         !is_one_of("false", entry_text(entry_member(scope->entry, key->word), "enabled"));
     bool is_variable = is_among(program->variables, key->word, strcspn(key->word, "_") + 1);
-    return (is_subchart && !scope->parent) ||
+    bool is_chart_section = key->items && is_one_of("persistence pdb", key->word) &&
+                            !scope->parent && !is_other_chart(walk, scope->entry);
+    return is_chart_section || (is_subchart && !scope->parent) ||
                    (is_variable && !scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM))
                ? FILE_PLAUSIBLE
                : FILE_UNKNOWN;

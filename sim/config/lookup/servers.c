@@ -12,8 +12,7 @@
 #define HELM_KEYS "spec values valuesObject valuesContent helm source sources"
 #define TOOL_WORDS                                                                                 \
     "backup box cli client clients consumer create defrag exporter gateway init injector "         \
-    "operator "                                                                                    \
-    "producer proxy setup sidecar tools topics transit ui unseal unsealer worker"
+    "operator producer proxy setup sidecar tools topics transit ui unseal unsealer worker"
 
 static const struct config_scope *parent_of(const struct outline_walk *walk,
                                             const struct config_scope *scope)
@@ -117,6 +116,9 @@ bool system_has_key_of_kind(const struct outline_walk *walk, enum clue_kind kind
 static void add_servers(const struct outline_walk *walk, struct server_count *servers,
                         struct shape_count count, unsigned roles)
 {
+    for (unsigned role = 0; role < SHAPE_ROLES; role++)
+        if (count.state == SHAPE_STATED && !count.value && (!roles || roles >> role & 1))
+            servers->zeros[role] = count;
     if (!count.value && count.state != SHAPE_UNREADABLE)
         return;
     if (!roles) {
@@ -165,14 +167,16 @@ static unsigned roles_of_section(const struct shape_key *key, const struct entry
 
 /* Adds a group if the section is one in which a chart or an operator describes servers. */
 static void add_group_of_section(const struct outline_walk *walk, const struct entry *section,
-                                 const char *path, struct server_count *servers)
+                                 const struct entry *object, const char *path,
+                                 struct server_count *servers)
 {
     for (size_t k = 0; k < walk->shape_key_count; k++) {
         const struct shape_key *key = walk->shape_keys[k];
         if (key->kind != CLUE_REPLICAS || !is_one_of(key->paths, path))
             continue;
         const char *replicas = entry_text(section, key->name);
-        struct server_group group = {.section = section, .roles = roles_of_section(key, section)};
+        struct server_group group = {
+            .section = section, .object = object, .roles = roles_of_section(key, section)};
         group.size =
             parse_setting_as_count(walk, &(struct occurrence){.word = key->name, .value = replicas})
                 .value;
@@ -200,7 +204,8 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
             continue;
         text_clear(&path);
         if (scope->entry && !scope->is_disabled && build_section_path(walk, scope, false, &path))
-            add_group_of_section(walk, scope->entry, path.count ? text_of(&path) : "/", servers);
+            add_group_of_section(walk, scope->entry, object ? object->entry : NULL,
+                                 path.count ? text_of(&path) : "/", servers);
     }
     text_close(&path);
 }
@@ -518,7 +523,8 @@ static void count_servers_from_containers(const struct outline_walk *walk,
         if (count.value || count.state != SHAPE_STATED)
             add_group(servers,
                       (struct server_group){workload->entry, scope, roles ? roles : SERVER_IS_BOTH,
-                                            .size = count.value});
+                                            .size = count.value,
+                                            .object = workload == scope ? NULL : workload->entry});
         if (roles & SERVER_VOTES && count.value > 1 && servers->voters.value > 1)
             count = mark_value_unreadable(count, "may belong to a second cluster");
         add_servers(walk, servers, count, roles);
@@ -528,6 +534,12 @@ static void count_servers_from_containers(const struct outline_walk *walk,
     servers->may_be_one_host =
         counted && only_services && servers->voters.value <= 1 && servers->brokers.value <= 1;
     free(all);
+}
+
+static struct shape_count as_contradiction(struct shape_count count, const char *why)
+{
+    count.is_contradiction = true;
+    return mark_value_unreadable(count, "%s", why);
 }
 
 /* Counts the servers by their configuration files, if there are several. */
@@ -541,10 +553,15 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
         const struct entry *id = server_identity(walk->program, &walk->layers.items[i]);
         const struct entry *role =
             entry_member(walk->layers.items[i].document, walk->program->role);
-        if (!id || (walk->program->role && (!role || is_one_of("false", word_of(role)))) ||
-            *map_put(&seen, name_hash(word_of(id)), 0, i) != i)
+        if (!id || (walk->program->role && (!role || is_one_of("false", word_of(role)))))
             continue;
         struct occurrence occurrence = occurrence_from_entry(id);
+        if (*map_put(&seen, name_hash(word_of(id)), 0, i) != i) {
+            if (walk->layers.items[i].syntax == SYNTAX_PROPERTIES && !strchr(word_of(id), '$'))
+                files.voters = servers->voters =
+                    as_contradiction(count_with_source(&occurrence, 0), "is the same in two files");
+            continue;
+        }
         add_servers(walk, &files, count_with_source(&occurrence, 1),
                     system_has_key_of_kind(walk, CLUE_ROLES)
                         ? kafka_roles_in_setting(&(struct occurrence){.value = word_of(role)})
@@ -553,6 +570,23 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
     if (seen.count > 1)
         *servers = files;
     map_close(&seen);
+}
+
+/* Marks a size as a contradiction if the files say that no such server runs. */
+static void mark_missing_servers(const struct outline_walk *walk, struct server_count *servers)
+{
+    /* Controllers that the files do not count may be brokers too. */
+    if (!servers->brokers.state && servers->zeros[SHAPE_BROKERS].state && servers->voters.state)
+        servers->brokers = as_contradiction(servers->zeros[SHAPE_BROKERS], "starts no broker");
+    if (!servers->voters.state && servers->zeros[SHAPE_VOTERS].state)
+        servers->voters = as_contradiction(servers->zeros[SHAPE_VOTERS], "starts no server");
+    if (walk->layers.count != 1 || !is_one_of("server", walk->program->role))
+        return;
+    const struct entry *role = entry_member(walk->layers.items->document, "server");
+    if (role && is_one_of("false", role->first ? entry_text(role, "enabled") : word_of(role))) {
+        struct occurrence occurrence = {.word = role->key, .line = role->line};
+        servers->voters = as_contradiction(count_with_source(&occurrence, 0), "is turned off");
+    }
 }
 
 /* Counts voters and brokers from the replica keys of charts and operators, or else from the file's
@@ -569,6 +603,7 @@ struct server_count count_deployed_servers(const struct outline_walk *walk)
         count_servers_from_containers(walk, &servers);
     if (!servers.voters.value && !servers.brokers.value)
         count_servers_from_files(walk, &servers);
+    mark_missing_servers(walk, &servers);
     discard_counts_if_two_clusters(walk, &servers);
     return servers;
 }

@@ -15,6 +15,7 @@ static const char *const part_names[SHAPE_PARTS] = {
 static const char *const accepted_names[SHAPE_PARTS] = {
     "voters", "brokers", "roles", "zones", "replicas", "min-isr", "offsets-replicas"};
 #define OVERRIDDEN "overridden"
+#define UNREAD "unread"
 
 static void add_line(const struct shape_count *count, struct text *text)
 {
@@ -121,18 +122,32 @@ static const struct unsimulated_setting *find_unsimulated(const struct cluster_s
     return NULL;
 }
 
+static void add_unsimulated(struct cluster_shape *shape, struct unsimulated_setting setting,
+                            uint64_t hash)
+{
+    const struct unsimulated_setting *known = find_unsimulated(shape, setting.key);
+    if (!known && shape->unsimulated_count < UNSIMULATED_MAX)
+        shape->unsimulated[shape->unsimulated_count++] = setting;
+    /* The last slot also collects the settings that do not fit. */
+    size_t slot = known ? (size_t)(known - shape->unsimulated) : shape->unsimulated_count - 1;
+    shape->unsimulated[slot].hash += hash;
+}
+
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line)
 {
     struct unsimulated_setting setting = {.line = line};
     escape_into(setting.key, sizeof setting.key, key);
     escape_into(setting.value, sizeof setting.value, value);
-    const struct unsimulated_setting *known = find_unsimulated(shape, setting.key);
-    if (!known && shape->unsimulated_count < UNSIMULATED_MAX)
-        shape->unsimulated[shape->unsimulated_count++] = setting;
-    /* The last slot also collects the settings that do not fit. */
-    size_t slot = known ? (size_t)(known - shape->unsimulated) : shape->unsimulated_count - 1;
-    shape->unsimulated[slot].hash += name_hash(value);
+    add_unsimulated(shape, setting, name_hash(value));
+}
+
+void shape_add_unread(struct cluster_shape *shape, enum unsimulated_cause cause, const char *name,
+                      uint64_t hash)
+{
+    struct unsimulated_setting setting = {.cause = cause};
+    escape_into(setting.key, sizeof setting.key, name);
+    add_unsimulated(shape, setting, hash);
 }
 
 void shape_override_disks(struct cluster_shape *shape)
@@ -211,7 +226,8 @@ static bool stated_values_differ(const struct shape_count *a, const struct shape
 {
     if (a->state == SHAPE_UNREADABLE && b->state == SHAPE_UNREADABLE)
         return a->hash != b->hash;
-    return a->value != b->value || !a->state != !b->state;
+    return a->value != b->value || !a->state != !b->state ||
+           shape_count_is_known(a) != shape_count_is_known(b);
 }
 
 /* Appends the change of one count, such as the voters, if the simulation does not reflect it:
@@ -244,11 +260,29 @@ static void report_size_difference(struct shape_pair *pair, size_t part)
         add_way_to_accept(text, accepted_names[part]);
 }
 
+static void report_unread(struct shape_pair *pair, const char *name, const char *why)
+{
+    if (!begin_difference(pair, !pair->b->accepts_unread))
+        return;
+    text_add(pair->text, "%s", name);
+    if (pair->b->accepts_unread)
+        return;
+    text_add(pair->text, ", which %s", why);
+    add_way_to_accept(pair->text, UNREAD);
+}
+
 static void report_overridden_difference(struct shape_pair *pair, const char *key)
 {
     const struct unsimulated_setting *a = find_unsimulated(pair->a, key);
     const struct unsimulated_setting *b = find_unsimulated(pair->b, key);
-    if ((a && b && a->hash == b->hash) || !begin_difference(pair, !pair->b->accepts_overridden))
+    const struct unsimulated_setting *either = a ? a : b;
+    if (!either || (a && b && a->hash == b->hash))
+        return;
+    if (either->cause == CAUSE_UNREAD)
+        report_unread(pair, key, "may configure the servers, but is not applied");
+    if (either->cause == CAUSE_MASKED && a && b)
+        report_unread(pair, key, "another file overrides, perhaps for another environment");
+    if (either->cause != CAUSE_OVERRIDDEN || !begin_difference(pair, !pair->b->accepts_overridden))
         return;
     text_add(pair->text, "%s", key);
     if (!a || !b || strcmp(a->value, b->value) != 0)
@@ -268,10 +302,15 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
     for (size_t role = 0; role < SHAPE_ROLES; role++)
         same_size &= pair->a->facts[role].value == pair->b->facts[role].value;
     if (b->danger->when == DANGER_REMOVED)
-        return b->count < a->count && (same_size || !b->count);
+        return (b->count < a->count && (same_size || !b->count)) ||
+               (b->level > a->level && b->count <= a->count);
+    uint64_t usual = b->danger->by_default;
+    if (usual && (b->number ? b->number : usual) < (a->number ? a->number : usual) / 10 * 9)
+        return true;
     if (b->level == a->level)
         return same_size && b->count > a->count;
-    return b->level > a->level && (!b->danger->counts_servers || a->number != b->number);
+    return b->level > a->level && (!b->danger->counts_servers || b->danger->when == DANGER_ABOVE ||
+                                   a->number != b->number);
 }
 
 static void report_danger(struct shape_pair *pair, const struct danger_state *a,
@@ -284,7 +323,11 @@ static void report_danger(struct shape_pair *pair, const struct danger_state *a,
                                           [DANGER_ABOVE] = "raised"};
     const struct danger *danger = b->danger;
     bool is_risk = is_more_dangerous(pair, a, b) && !b->is_accepted;
-    if ((a->count == b->count && a->number == b->number) || !begin_difference(pair, is_risk))
+    /* A setting with two limits has two adjacent rows, but is listed once. */
+    bool is_repeated = b > pair->b->dangers && strcmp(b[-1].danger->name, danger->name) == 0;
+    bool differs = a->number != b->number || a->level != b->level ||
+                   (danger->is_derived ? !a->count != !b->count : a->count != b->count);
+    if (!(is_risk || (differs && !is_repeated)) || !begin_difference(pair, is_risk))
         return;
     text_add(pair->text, "%s", danger->name);
     if (!is_risk)
@@ -316,6 +359,8 @@ uint32_t shape_add_differences(const struct cluster_shape *a, const struct clust
      * them. */
     if (a->digest == b->digest)
         return 0;
+    if (b->is_foreign && !a->is_foreign)
+        report_unread(&pair, "the new file", "is not recognised as this system's");
     for (uint32_t i = 0; i < b->danger_count; i++)
         if (a->dangers[i].danger == b->dangers[i].danger)
             report_danger(&pair, &a->dangers[i], &b->dangers[i]);
@@ -345,6 +390,7 @@ bool shape_accept_change(struct cluster_shape *shape, const char *name, struct e
 {
     struct suggestion given = {.word = name};
     bool known = accept_if_named(&given, OVERRIDDEN, &shape->accepts_overridden);
+    known |= accept_if_named(&given, UNREAD, &shape->accepts_unread);
     for (uint32_t i = 0; i < shape->danger_count; i++)
         known |=
             accept_if_named(&given, shape->dangers[i].danger->name, &shape->dangers[i].is_accepted);

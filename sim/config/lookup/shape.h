@@ -47,7 +47,7 @@ enum {
     SHAPE_ALL = 1000000,   /* all servers, where their number is unknown */
     SHAPE_TOPICS_MAX = 12, /* kinds of topics */
     TOPIC_NAMES_MAX = 4000,
-    DANGERS_MAX = 12,
+    DANGERS_MAX = 16,
     UNSIMULATED_MAX = 32,
     OTHER_KEYS_MAX = 400
 };
@@ -70,23 +70,34 @@ struct danger {
     const char *systems, *name;
     enum { DANGER_ON, DANGER_OFF, DANGER_REMOVED, DANGER_BELOW, DANGER_ABOVE } when;
     const char *why;
-    const char *alias;   /* another name, or NULL */
-    uint64_t limit;      /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
-    bool counts_servers; /* the limit is at most the number of brokers, or else of voters */
-    bool of_pods;        /* a key of Kubernetes, not of the server */
-    bool of_topics;      /* counts only in a topic's configuration */
+    const char *alias;     /* another name, or NULL */
+    uint64_t limit;        /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
+    uint64_t by_default;   /* if set, lowering the value by more than a tenth is dangerous too */
+    const char *less_than; /* a setting whose value, if stated, replaces limit + 1 */
+    bool is_derived;       /* found by pods.c, not by a key of this name */
+    bool counts_servers;   /* the limit is at most the number of brokers, or else of voters */
+    bool of_pods;          /* a key of Kubernetes, not of the server */
+    bool of_topics;        /* counts only in a topic's configuration */
 };
 
 struct danger_state {
     const struct danger *danger;
     uint64_t level, number; /* how far the worst value is from a safe one, and that value */
     uint32_t count;         /* the dangerous values; for DANGER_REMOVED, the protections */
+    uint32_t last_pod;      /* the scope of the pod whose protection was counted last */
     char place[80];         /* of a dangerous value, such as "line 7" */
     bool is_accepted;
 };
 
-/* A value that raftsim can simulate, but that a flag or the scenario overrides. */
+enum unsimulated_cause {
+    CAUSE_OVERRIDDEN, /* by a flag or the scenario */
+    CAUSE_UNREAD,     /* a patch or a file that may configure the servers */
+    CAUSE_MASKED      /* by a file that may describe another environment */
+};
+
+/* A value that may matter to the simulation, but does not reach it. */
 struct unsimulated_setting {
+    enum unsimulated_cause cause;
     char key[80], value[80]; /* long ones are shortened */
     uint32_t line;
     uint64_t hash;
@@ -110,7 +121,8 @@ struct cluster_shape {
     struct unsimulated_setting unsimulated[UNSIMULATED_MAX];
     struct other_key others[OTHER_KEYS_MAX];
     uint32_t topic_count, danger_count, unsimulated_count, other_count;
-    bool accepts_fact[SHAPE_PARTS], accepts_overridden;
+    bool accepts_fact[SHAPE_PARTS], accepts_overridden, accepts_unread;
+    bool is_foreign; /* the files are not recognised as the system's */
 };
 
 /* Returns true if the exact count (of voters, for example) is known, from the file or by
@@ -133,9 +145,11 @@ void shape_override_together(struct cluster_shape *shape);
 /* Records a value that a flag or the scenario overrides. Any change to it is a risk. */
 void shape_add_unsimulated(struct cluster_shape *shape, const char *key, const char *value,
                            uint32_t line);
+/* Records an input that may configure the servers, but is not applied. A change to it is a risk. */
+void shape_add_unread(struct cluster_shape *shape, enum unsimulated_cause cause, const char *name,
+                      uint64_t hash);
 
 enum shape_comparison {
-
     /* Changes towards danger, and changes of sizes or settings that the simulation cannot see. */
     SHAPE_RISKS_ONLY,
     SHAPE_OTHER_DIFFERENCES /* the differences that are no risks */

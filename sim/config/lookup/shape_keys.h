@@ -10,6 +10,7 @@ enum clue_kind {
     CLUE_EXPECTED, /* the initial number of voters; more may join */
     CLUE_JOIN,     /* the addresses of some voters */
     CLUE_FOUNDS,   /* this server starts a cluster that others may join */
+    CLUE_REJOINS,  /* if it is "existing", the other voters need not be listed */
     CLUE_NUMBER,   /* a plain number, such as the replication factor; see shape_key.part */
     CLUE_REPLICAS, /* how many servers a chart or an operator starts */
     CLUE_ROLES,

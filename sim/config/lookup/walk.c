@@ -11,7 +11,7 @@ enum { WORK_MAX = 20 << 20, WORK_OF_ENTRY = 8, NESTING_MAX = 6, WORD_MAX = 200 }
 #define COMMAND_KEYS "command entrypoint cmd args ExecStart Exec"
 #define PROSE_KEYS                                                                                 \
     "annotations labels managedFields description documentation comment comments help summary "    \
-    "message msg notes status"
+    "message msg notes status nodeSelector matchLabels"
 
 /* The walk's current position in the tree of the parsed file. */
 struct context {

@@ -1,0 +1,164 @@
+/* Records the inputs that may configure the servers but that raftsim does not apply, so that a
+ * change to them never passes silently. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/paths.h"
+#include "sim/base/quantity.h"
+#include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/words.h"
+
+static const char *name_of_object(const struct entry *object)
+{
+    return entry_text(entry_member(object, "metadata"), "name");
+}
+
+/* Returns the file with the same base name as `path`, or NULL. */
+static const struct source_file *find_file(const struct outline *outline, const char *path)
+{
+    for (size_t i = 0; path && i < outline->source_count; i++)
+        if (strcmp(path_basename(outline->sources[i].path), path_basename(path)) == 0)
+            return &outline->sources[i];
+    return NULL;
+}
+
+/* ---- Kustomize ---- */
+
+static void mark_size_as_patched(const struct server_group *group, struct occurrence patch,
+                                 struct cluster_shape *shape)
+{
+    for (unsigned role = 0; role < SHAPE_ROLES; role++) {
+        struct shape_count *size = &shape->facts[role], count = count_with_source(&patch, 0);
+        count.hash += size->hash + size->value;
+        if (group->roles >> role & 1 && !size->is_contradiction)
+            *size = mark_value_unreadable(count, "is applied only by kustomize build");
+    }
+}
+
+static bool may_patch(const struct entry *target, const char *patch, const struct entry *object)
+{
+    const char *kind = entry_text(object, "kind"), *name = name_of_object(object);
+    if (!kind || !name)
+        return false;
+    if (!target)
+        return strstr(patch, kind) && strstr(patch, name);
+    const char *wanted_kind = entry_text(target, "kind"), *pattern = entry_text(target, "name");
+    return (!wanted_kind || is_one_of(kind, wanted_kind)) &&
+           (!pattern || pattern[name_size(pattern)] || is_one_of(name, pattern));
+}
+
+/* Returns the text of a patch, unless it is a file that is merged as an object or was not read. */
+static const char *unapplied_patch(const struct outline *outline, const struct entry *item)
+{
+    const struct source_file *file = find_file(outline, entry_text(item, "path"));
+    if (file)
+        return strstr(file->text, "apiVersion") ? NULL : file->text;
+    return strchr(word_of(item), '\n') ? word_of(item) : entry_text(item, "patch");
+}
+
+static void record_kustomization(const struct outline *outline, const struct entry *document,
+                                 const struct server_group *group, struct cluster_shape *shape)
+{
+    for (const struct entry *list = document->first; list; list = list->next)
+        for (const struct entry *item = list->first; item; item = item->next) {
+            struct occurrence source = {
+                .word = list->key, .line = item->line, .value = entry_text(item, "count")};
+            if (is_one_of("replicas", list->key) && source.value &&
+                is_one_of(name_of_object(group->object), entry_text(item, "name")) &&
+                strtoul(source.value, NULL, 10) != group->size)
+                mark_size_as_patched(group, source, shape);
+            source.value = unapplied_patch(outline, item);
+            if (!is_one_of("patches patchesJson6902 patchesStrategicMerge", list->key) ||
+                !source.value ||
+                !may_patch(entry_member(item, "target"), source.value, group->object))
+                continue;
+            if (has_word(source.value, "replicas"))
+                mark_size_as_patched(group, source, shape);
+            else
+                shape_add_unread(shape, CAUSE_UNREAD, "a Kustomize patch", name_hash(source.value));
+        }
+}
+
+/* ---- variables from elsewhere ---- */
+
+static bool has_variables_named(const struct outline_walk *walk, const char *name)
+{
+    for (size_t i = 0; i < walk->scopes.count; i++) {
+        const struct entry *object = walk->scopes.items[i].entry;
+        if (is_one_of("ConfigMap Secret", entry_text(object, "kind")) &&
+            is_one_of(name, name_of_object(object)))
+            return true;
+    }
+    return find_file(walk->outline, name) != NULL;
+}
+
+static void record_unseen_variables(const struct outline_walk *walk, const struct entry *container,
+                                    struct cluster_shape *shape)
+{
+    const struct entry *list = entry_member(container, "envFrom env_file");
+    if (!list)
+        return;
+    for (const struct entry *item = list->first ? list->first : list; item;
+         item = item == list ? NULL : item->next) {
+        const struct entry *reference = entry_member(item, "configMapRef secretRef");
+        const char *name =
+            *word_of(item) ? word_of(item) : entry_text(reference ? reference : item, "name path");
+        if (!name || has_variables_named(walk, name))
+            continue;
+        char label[80];
+        snprintf(label, sizeof label, "%.10s %.60s", list->key, name);
+        shape_add_unread(shape, CAUSE_UNREAD, label, 0);
+    }
+}
+
+/* ---- values that a later file replaces ---- */
+
+static bool is_simulated_key(const struct outline_walk *walk, const char *key)
+{
+    size_t prefix;
+    for (size_t i = 0; i < walk->wanted_count; i++)
+        if (ends_in_name(key, strlen(key), walk->wanted[i].name, &prefix))
+            return true;
+    for (size_t i = 0; i < walk->shape_key_count; i++) {
+        enum clue_kind kind = walk->shape_keys[i]->kind;
+        if ((kind == CLUE_REPLICAS || kind == CLUE_NUMBER || kind == CLUE_EXPECTED) &&
+            is_one_of(walk->shape_keys[i]->name, key))
+            return true;
+    }
+    return false;
+}
+
+static void record_replaced_values(const struct outline_walk *walk, struct cluster_shape *shape)
+{
+    for (const struct entry *old = walk->layers.replaced->first; old; old = old->next) {
+        const struct source_file *file = outline_source(walk->outline, old->line);
+        const char *key = old->key ? old->key : "a value";
+        uint64_t hash = name_hash(word_of(old));
+        for (const struct entry *item = old->first; item; item = item->next)
+            hash += name_hash(word_of(item)) + name_hash(word_of(item->last));
+        char label[80];
+        snprintf(label, sizeof label, "%.40s in %.35s", key, path_basename(file->name));
+        /* In a folder, only the names suggest that the files belong together. */
+        if (file->name != file->path && is_simulated_key(walk, key))
+            shape_add_unread(shape, CAUSE_MASKED, label, hash);
+        else
+            shape_add_other_key(shape, key, hash);
+    }
+}
+
+void record_unread_inputs(const struct outline_walk *walk, const struct server_count *servers,
+                          struct cluster_shape *shape)
+{
+    record_replaced_values(walk, shape);
+    for (size_t i = 0; i < servers->group_count; i++) {
+        const struct server_group *group = &servers->groups[i];
+        if (group->container)
+            record_unseen_variables(walk, group->container->entry, shape);
+        for (size_t k = 0; k < walk->layers.count; k++) {
+            const struct entry *document = walk->layers.items[k].document;
+            if (is_kustomization(outline_source(walk->outline, document->line)->path))
+                record_kustomization(walk->outline, document, group, shape);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+# Tests which edits of a deployment stop a comparison, and that harmless ones pass.
+. tests/cli/lib/deployments.sh
+
+# Starts a deployment in the folder "old". Arguments: preset, file name, its lines.
+begin() { preset=$1 && rm -rf old && mkdir old && printf '%s\n' "${@:3}" >"old/$2"; }
+# Runs a command in a copy of "old", and compares the two. Arguments: claim, exit status, part of the output, command.
+edit()
+{
+    rm -rf new && cp -r old new && (cd new && "${@:4}")
+    expect "$1" "$2" "$program" compare --preset "$preset" --settings old --settings new --runs 1 --jobs 1 --only crash
+    tells "  and the output explains it" "$3"
+}
+replace() { sed "$2" "../old/$1" >"$1"; }
+append() { mkdir -p "$(dirname "$1")" && echo "$2" >>"$1"; }
+
+begin etcd db.yaml 'kind: StatefulSet' 'metadata: {name: etcd}' \
+    'spec: {replicas: 5, selector: {}, volumeClaimTemplates: [{metadata: {name: state}}],' \
+    ' template: {metadata: {labels: {tier: db}}, spec: {affinity: {podAntiAffinity: {a: b}},' \
+    ' topologySpreadConstraints: [{maxSkew: 1}],' \
+    ' containers: [{name: etcd, image: etcd, args: [--data-dir=/srv/db, --quota-backend-bytes=6000000000],' \
+    ' volumeMounts: [{name: state, mountPath: /srv}]}]}}}' \
+    '--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {tier: db}}, maxUnavailable: 1}}' \
+    '--- {kind: Job, spec: {template: {spec: {affinity: {podAntiAffinity: {a: b}}}}}}'
+edit "zero replicas are a contradiction" 6 "starts no server" replace db.yaml 's/replicas: 5/replicas: 0/'
+edit "a smaller quota is dangerous" 6 "is lowered" replace db.yaml s/=6/=3/
+edit "so is a deleted budget" 6 "PodDisruptionBudget is removed" replace db.yaml /Budget/d
+edit "so is data beside its volume" 6 "data-volume is removed" replace db.yaml s,/srv/db,/db,
+reads "  which is lost with the pod" etcd new "lose their disks"
+edit "unseen variables are undecided" 6 "envFrom more" replace db.yaml 's/args:/envFrom: [{secretRef: {name: more}}], &/'
+edit "so are Kustomize's replicas" 6 "5 to unknown" append kustomization.yaml 'replicas: [{name: etcd, count: 2}]'
+edit "so is its patch of the servers" 6 "Kustomize patch" append kustomization.yaml 'patches: [{target: {name: etcd}, patch: x}]'
+edit "a patch of another object passes" 0 patch append kustomization.yaml 'patches: [{target: {name: web}, patch: x}]'
+edit "a job and a second spreading rule may go" 0 maxSkew replace db.yaml '/Job/d; /maxSkew/d'
+edit "another chart's values are only named" 0 "values.yaml (not read)" append values.yaml 'replicaCount: 2'
+echo 'Keep election-timeout low.' >old/README
+seq 200000 >old/large.yaml
+reads "notes and large unrelated files are skipped" etcd old "(read db.yaml)"
+
+begin etcd values.yaml 'image: {repository: example/etcd}' 'replicaCount: 5' 'extraVolumes: [{name: certs, hostPath: {}}]'
+edit "values in a subfolder are undecided" 6 "--accept-change unread" append eu/values.yaml 'replicaCount: 2'
+edit "a chart's anti-affinity may be cleared" 6 podAntiAffinity append values.yaml 'podAntiAffinityPreset: ""'
+echo 'replicaCount: 3' >old/values-trial.yaml
+edit "an override does not hide a change" 6 "replicaCount in values.yaml" replace values.yaml s/5/2/
+echo 'persistence: {enabled: false}' >old/live.yaml
+reads "values of any name count, and an unrelated volume keeps no data" etcd old "lose their disks"
+echo 'image: etcd' >ours.yaml
+echo 'colour: red' >foreign.yaml
+expect "a file that is no longer the system's is undecided" 6 compare_etcd_settings ours foreign --runs 1 --only crash
+
+begin etcd compose.yaml 'services: {etcd: {image: etcd, env_file: [./.env]}}'
+echo ETCD_ELECTION_TIMEOUT=3000 >old/.env
+reads "a hidden file is read if Compose names it" etcd old "3000 (.env:1)"
+begin etcd etcd.yaml 'listen-client-urls: http://a:1' 'initial-cluster-state: existing'
+expect "a member that rejoins is not alone" 0 "$program" test --preset etcd --settings old --runs 1 --only crash
+
+begin consul all.hcl 'server = true' 'bootstrap_expect = 3' 'datacenter = "east"'
+edit "a later file may turn the server off" 6 last.hcl append last.hcl 'server = false'
+reads "  which is a contradiction" consul new/last.hcl "is turned off"
+for i in 1 2 3 4; do echo "bind_addr = \"192.0.2.$i\"" >old/host$i.hcl; done
+reads "a shared file applies to each address" consul old "4 voters"
+
+begin kraft 1.properties node.id=1 process.roles=broker,controller controller.quorum.voters=1@a:1,2@b:1,3@c:1 \
+    default.replication.factor=3
+for i in 2 3; do sed s/id=1/id=$i/ old/1.properties >old/$i.properties; done
+edit "a repeated node ID is a contradiction" 6 "the same in two files" cp 1.properties 2.properties
+edit "a deleted server is undecided" 6 "at least 3" rm 3.properties
+edit "transactions need a spare replica" 6 "is raised" append 1.properties transaction.state.log.min.isr=3
+edit "and enough brokers" 6 "too few brokers" append 1.properties transaction.state.log.replication.factor=4
+begin kraft k.yaml '--- {kind: KafkaNodePool, metadata: {name: p}, spec: {replicas: 4, roles: [broker]}}' \
+    '--- {kind: PodDisruptionBudget, spec: {selector: {matchLabels: {strimzi.io/pool-name: p}}, maxUnavailable: 2}}'
+reads "a budget may select Strimzi's pods" kraft old "2 brokers can go down together"
+
+begin vault values.yaml 'server:' ' ha: {enabled: true, replicas: 3, raft: {enabled: true, config: '\''storage "raft" {}'\''}}'
+edit "a label named dev is harmless" 0 dev append values.yaml ' nodeSelector: {dev: "true"}'
+sed 's/storage/storage "file" {} # &/' old/values.yaml >file.yaml
+refused "a comment does not select Raft" "does not use Raft" new --preset vault --settings file.yaml
