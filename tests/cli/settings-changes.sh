@@ -26,6 +26,8 @@ edit "a smaller quota is dangerous" 6 "is lowered" replace db.yaml s/=6/=3/
 edit "so is a deleted budget" 6 "PodDisruptionBudget is removed" replace db.yaml /Budget/d
 edit "so is data beside its volume" 6 "data-volume is removed" replace db.yaml s,/srv/db,/db,
 reads "  which is lost with the pod" etcd new "lose their disks"
+edit "a renamed claim is dangerous" 6 "data-volume is changed" replace db.yaml s/state/disk/
+edit "so is a moved directory" 6 "data-directory is changed" replace db.yaml s,/srv/db,/srv/new,
 edit "unseen variables are undecided" 6 "envFrom more" replace db.yaml 's/args:/envFrom: [{secretRef: {name: more}}], &/'
 edit "so are Kustomize's replicas" 6 "5 to unknown" append kustomization.yaml 'replicas: [{name: etcd, count: 2}]'
 edit "so is its patch of the servers" 6 "Kustomize patch" append kustomization.yaml 'patches: [{target: {name: etcd}, patch: x}]'
@@ -54,10 +56,24 @@ begin etcd etcd.yaml 'listen-client-urls: http://a:1' 'initial-cluster-state: ex
 expect "a member that rejoins is not alone" 0 "$program" test --preset etcd --settings old --runs 1 --only crash
 
 begin consul all.hcl 'server = true' 'bootstrap_expect = 3' 'datacenter = "east"'
+edit "a renamed datacenter is dangerous" 6 "datacenter is changed" replace all.hcl s/east/west/
 edit "a later file may turn the server off" 6 last.hcl append last.hcl 'server = false'
 reads "  which is a contradiction" consul new/last.hcl "is turned off"
 for i in 1 2 3 4; do echo "bind_addr = \"192.0.2.$i\"" >old/host$i.hcl; done
 reads "a shared file applies to each address" consul old "4 voters"
+echo 'data_dir = "/tmp/state"' >>old/all.hcl
+reads "data below /tmp does not last" consul old "lose their disks (data_dir"
+begin consul run.sh 'consul agent -dev'
+reads "nor does a development server's" consul old "lose their disks (dev"
+
+begin nats a.conf 'port: 1' 'jetstream {' ' store_dir: "/srv"' '}'
+reads "NATS's own syntax is read" nats old "default timers"
+begin nats values.yaml 'config: {jetstream: {enabled: true}, cluster: {enabled: false}}'
+reads "NATS without clustering is one server" nats old "1 voter"
+begin nats values.yaml 'config: {jetstream: {enabled: false}}'
+refused "NATS without JetStream is an error" "does not use Raft" new --preset nats --settings old
+begin nats values.yaml 'config: {cluster: {enabled: true, replicas: 3}}' 'podTemplate: {merge: {spec: {nodeName: big}}}'
+reads "NATS's chart may pin its pods" nats old "3 voters can go down together"
 
 begin kraft 1.properties node.id=1 process.roles=broker,controller controller.quorum.voters=1@a:1,2@b:1,3@c:1 \
     default.replication.factor=3

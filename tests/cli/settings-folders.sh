@@ -15,7 +15,7 @@ cp -r agent single
 echo 'bootstrap_expect = 1' >single/z.hcl
 expect "compare takes two folders" 1 "$program" compare --preset consul --settings agent --settings single --runs 12 --only crash
 expect "test takes a folder" 1 "$program" test --preset consul --settings single --runs 1 --only crash
-tells "  and names the file and line of a size" "single/z.hcl:1"
+tells "  and names the file and line of a size" "z.hcl:1"
 
 for i in {1..1000}; do echo "colour: $i" >"agent/other$i.yaml"; done
 printf 'a\0b' >agent/logo.png

@@ -286,6 +286,8 @@ static void add_key_to_size_evidence(const struct outline_walk *walk, const stru
             shape->lose_disks[SHAPE_VOTERS] = count_with_source(occurrence, 1);
         break;
     case CLUE_NO_RAFT:
+    case CLUE_CLUSTERED:
+    case CLUE_USES_RAFT:
     case CLUE_DATA:
     case CLUE_HA_CHART:
     case CLUE_REPLICAS:
@@ -438,7 +440,9 @@ static const struct entry *chart_mode_without_raft(struct outline *outline,
     const struct entry *storage = entry_member(config, "ha_storage");
     storage = storage ? storage : entry_member(config, "storage");
     if (storage)
-        return entry_member(storage, "raft") ? NULL : mode;
+        return entry_member(storage, "raft") ? NULL : text;
+    if (!is_ha && entry_member(config, "listener")) /* replaces the chart's, and has no storage */
+        return text;
     return is_ha && !is_raft && (config || !strstr(word_of(text), "raft")) ? mode : NULL;
 }
 
@@ -462,7 +466,8 @@ bool check_servers_use_raft(const struct outline_walk *walk, struct error *error
                 ? chart_mode_without_raft(walk->outline, entry_member(section, "server"))
                 : NULL;
         bool selects = key->needs ? choice && choice->kind == ENTRY_MAP : is_set_and_on(occurrence);
-        if (mode || (key->kind == CLUE_NO_RAFT && selects)) {
+        if (mode || (key->kind == CLUE_USES_RAFT && !is_set_and_on(occurrence)) ||
+            (key->kind == CLUE_NO_RAFT && selects)) {
             other = mode ? (struct occurrence){.word = mode->key, .line = mode->line} : *occurrence;
             note = key->note;
         }

@@ -69,6 +69,16 @@ static uint64_t last_safe_value(const struct danger *danger, const struct outlin
     return danger->counts_servers && servers ? min_u64(danger->limit, servers) : danger->limit;
 }
 
+void danger_add_value(struct danger_state *state, const char *value, size_t size)
+{
+    uint32_t hash = 0;
+    size -= size && value[size - 1] == '/';
+    for (size_t i = 0; i < size; i++)
+        hash = hash * 131 + (unsigned char)value[i];
+    if (size && state->count < DANGER_VALUES_MAX && !strstr(value, TEMPLATE_EXPRESSION))
+        state->values[state->count++] = hash;
+}
+
 bool danger_add_occurrence(struct danger_state *state, const struct outline_walk *walk,
                            const struct occurrence *occurrence, uint32_t servers)
 {
@@ -87,6 +97,10 @@ bool danger_add_occurrence(struct danger_state *state, const struct outline_walk
         break;
     case DANGER_ABOVE:
         level = number > limit ? number - limit : 0;
+        break;
+    case DANGER_CHANGED:
+        if (value)
+            danger_add_value(state, value, strlen(value));
         break;
     case DANGER_REMOVED:
         count_protection(state, walk, occurrence);

@@ -10,5 +10,7 @@ bool danger_matches(const struct danger *danger, struct occurrence *occurrence);
  * Returns true if the value is dangerous. */
 bool danger_add_occurrence(struct danger_state *state, const struct outline_walk *walk,
                            const struct occurrence *occurrence, uint32_t servers);
+/* Adds a value to the state of a DANGER_CHANGED row. */
+void danger_add_value(struct danger_state *state, const char *value, size_t size);
 
 #endif

@@ -443,6 +443,8 @@ static bool record_danger(const struct resolver *resolver, struct occurrence occ
             snprintf(state->place, sizeof state->place, "%.79s",
                      outline_line(&lookup->outline, occurrence.line).text);
             lookup_add_unused(lookup, occurrence.word, occurrence.line, danger->why);
+            if (danger->loses_data)
+                lookup->shape.lose_disks[SHAPE_VOTERS] = count_with_source(&occurrence, 1);
         }
         is_danger = true;
     }

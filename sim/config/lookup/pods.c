@@ -7,6 +7,7 @@
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/config/lookup/clues.h"
+#include "sim/config/lookup/dangers.h"
 #include "sim/config/lookup/words.h"
 
 #define HOST_LABEL "kubernetes.io/hostname"
@@ -39,10 +40,21 @@ static void raise_facts(struct shape_count facts[SHAPE_ROLES], unsigned roles,
 static void record_protection(struct cluster_shape *shape, const char *name, bool is_on)
 {
     for (uint32_t i = 0; i < shape->danger_count; i++)
-        if (strcmp(shape->dangers[i].danger->name, name) == 0) {
+        if (strcmp(shape->dangers[i].danger->name, name) == 0 &&
+            shape->dangers[i].danger->when == DANGER_REMOVED) {
             shape->dangers[i].count += is_on;
             shape->dangers[i].level += !is_on;
         }
+}
+
+/* Records where data is kept, for the DANGER row `name`. */
+static void record_location(struct cluster_shape *shape, const char *name, const char *value,
+                            size_t size)
+{
+    for (uint32_t i = 0; i < shape->danger_count; i++)
+        if (strcmp(shape->dangers[i].danger->name, name) == 0 &&
+            shape->dangers[i].danger->when == DANGER_CHANGED)
+            danger_add_value(&shape->dangers[i], value, size);
 }
 
 /* ---- disks ---- */
@@ -86,25 +98,51 @@ static const struct entry *ephemeral_storage_of_chart(const struct entry *sectio
                                                                : entry_member(storage, "emptyDir");
 }
 
-/* Returns the absolute data directory that the container or a shared file states, or NULL. */
-static const char *data_directory(const struct outline_walk *walk,
-                                  const struct config_scope *container)
+static bool states_data_directory(const struct outline_walk *walk, const struct clue *clue)
 {
-    const char *shared = NULL;
+    return !clue->is_ignored && clue->key->kind == CLUE_DATA && clue->occurrence.value &&
+           (!clue->key->within ||
+            is_one_of(clue->key->within, walk->scopes.items[clue->occurrence.scope].name));
+}
+
+/* Returns the absolute data directory that the container or the shared files state, or NULL. */
+static const struct occurrence *data_directory(const struct outline_walk *walk,
+                                               const struct config_scope *container)
+{
+    const struct occurrence *shared = NULL;
+    bool agree = true;
     for (size_t i = 0; i < walk->clue_count; i++) {
-        const struct clue *clue = &walk->clues[i];
-        const char *path = clue->occurrence.value;
-        if (clue->is_ignored || clue->key->kind != CLUE_DATA || !path || *path != '/' ||
-            (clue->key->within &&
-             !is_one_of(clue->key->within, walk->scopes.items[clue->occurrence.scope].name)))
+        const struct occurrence *key = &walk->clues[i].occurrence;
+        if (!states_data_directory(walk, &walk->clues[i]) || *key->value != '/')
             continue;
         const struct config_scope *owner =
-            scopes_find_enclosing(&walk->scopes, clue->occurrence.scope, SCOPE_PROGRAM);
+            scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_PROGRAM);
         if (owner == container)
-            return path;
-        shared = owner ? shared : path;
+            return key;
+        agree &= owner || !shared || strcmp(shared->value, key->value) == 0;
+        shared = owner ? shared : key;
     }
-    return shared;
+    return agree ? shared : NULL;
+}
+
+/* Records the data directories. Without containers, one below /tmp does not last. */
+static void read_data_directories(const struct outline_walk *walk,
+                                  const struct server_count *servers, struct cluster_shape *shape)
+{
+    for (size_t i = 0; i < walk->clue_count; i++) {
+        const struct occurrence *key = &walk->clues[i].occurrence;
+        if (!states_data_directory(walk, &walk->clues[i]))
+            continue;
+        bool is_on_host = (key->in_own_file || !servers->group_count) &&
+                          !scopes_find_enclosing(&walk->scopes, key->scope, SCOPE_OBJECT);
+        for (const char *at = key->value; *(at += strspn(at, ", ")); at += strcspn(at, ","))
+            record_location(shape, "data-directory", at, strcspn(at, ","));
+        if (walk->scopes.has_server || !is_on_host || !starts_with(key->value, "/tmp/"))
+            continue;
+        shape->lose_disks[SHAPE_VOTERS] = count_with_source(key, 1);
+        if (system_has_key_of_kind(walk, CLUE_ROLES))
+            shape->lose_disks[SHAPE_BROKERS] = count_with_source(key, 1);
+    }
 }
 
 /* The search for the mount that holds a server's data. */
@@ -112,12 +150,13 @@ struct data_mount {
     const char *directory; /* NULL if unknown; the mount's name or path must then show it */
     const char *system_words;
     size_t fit;
+    const struct entry *item;      /* the best mount */
     bool has_variable;             /* a path depends on a variable, so it may fit too */
     const struct entry *ephemeral; /* the key that makes the best mount ephemeral, or NULL */
 };
 
-static void consider_mount(struct data_mount *best, const char *path, const char *name,
-                           const struct entry *ephemeral)
+static void consider_mount(struct data_mount *best, const struct entry *item, const char *path,
+                           const char *name, const struct entry *ephemeral)
 {
     if (!path)
         return;
@@ -128,8 +167,12 @@ static void consider_mount(struct data_mount *best, const char *path, const char
         fit = looks_like_data(best->system_words, name, path);
     else if (strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size]))
         fit = size;
+    else if (starts_with(path, best->directory) && !ephemeral &&
+             is_one_of("raft member server jetstream", base_name(path)))
+        fit = size; /* the subdirectory that holds the log */
     if (fit > best->fit || (fit == best->fit && !ephemeral)) {
         best->fit = fit;
+        best->item = item;
         best->ephemeral = ephemeral;
     }
 }
@@ -152,22 +195,52 @@ static struct data_mount find_data_mount(const struct outline_walk *walk,
 {
     const struct entry *container = group->container->entry;
     const struct entry *tmpfs = entry_member(container, "tmpfs");
-    struct data_mount best = {.directory = data_directory(walk, group->container),
+    const struct occurrence *directory = data_directory(walk, group->container);
+    struct data_mount best = {.directory = directory ? directory->value : NULL,
                               .system_words = walk->program->words};
     for (const struct entry *item = first_in(container, "volumeMounts"); item; item = item->next) {
         const char *name = entry_text(item, "name");
-        consider_mount(&best, entry_text(item, "mountPath"), name, ephemeral_volume(group, name));
+        consider_mount(&best, item, entry_text(item, "mountPath"), name,
+                       ephemeral_volume(group, name));
     }
     for (const struct entry *item = first_in(container, "volumes"); item; item = item->next) {
         const char *colon = strstr(word_of(item), ":/");
         const struct entry *type = entry_member(item, "type");
-        consider_mount(&best, colon ? colon + 1 : entry_text(item, "target"), NULL,
+        bool is_named = colon && strchr(word_of(item), '/') > colon;
+        const char *path = colon         ? colon + 1
+                           : item->first ? entry_text(item, "target")
+                                         : word_of(item);
+        consider_mount(&best, item, path, is_named ? word_of(item) : NULL,
                        is_one_of("tmpfs", word_of(type)) ? type : NULL);
     }
-    consider_mount(&best, word_of(tmpfs), NULL, tmpfs);
+    consider_mount(&best, tmpfs, word_of(tmpfs), NULL, tmpfs);
     for (const struct entry *item = first_in(container, "tmpfs"); item; item = item->next)
-        consider_mount(&best, word_of(item), NULL, tmpfs);
+        consider_mount(&best, item, word_of(item), NULL, tmpfs);
     return best;
+}
+
+/* Returns the name of the claim, host path or Compose volume behind a mount, or NULL. */
+static const char *lasting_source(const struct server_group *group, const struct entry *mount)
+{
+    if (!group->object)
+        return strchr(word_of(mount), ':') ? word_of(mount) : entry_text(mount, "source");
+    const char *name = entry_text(mount, "name");
+    const struct entry *item = first_in(entry_member(pod_template(group), "spec"), "volumes");
+    while (item && !is_one_of(name, entry_text(item, "name")))
+        item = item->next;
+    if (item)
+        return entry_text(entry_member(item, "persistentVolumeClaim hostPath nfs"),
+                          "claimName path");
+    return first_in(entry_member(group->section, "spec"), "volumeClaimTemplates") ? name : NULL;
+}
+
+/* Returns false for a patch, or for a service that may get volumes from another one. */
+static bool lists_all_mounts(const struct server_group *group)
+{
+    if (group->object)
+        return entry_member(entry_member(group->section, "spec"),
+                            "selector volumeClaimTemplates") != NULL;
+    return !entry_member(group->section, "extends volumes_from");
 }
 
 static void read_disks(const struct outline_walk *walk, const struct server_group *group,
@@ -180,13 +253,25 @@ static void read_disks(const struct outline_walk *walk, const struct server_grou
         return;
     }
     struct data_mount mount = find_data_mount(walk, group);
-    const struct entry *evidence = mount.ephemeral;
-    if (mount.fit)
-        record_protection(shape, "data-volume", true);
-    else if (mount.directory && !strchr(mount.directory, '$') && !mount.has_variable)
-        /* The pod claims a disk, but keeps its data elsewhere. */
-        evidence = entry_member(entry_member(group->section, "spec"), "volumeClaimTemplates");
-    raise_facts(shape->lose_disks, group->roles, evidence, 1);
+    const struct occurrence *directory = data_directory(walk, group->container);
+    if (!mount.fit) {
+        if (directory && !strchr(directory->value, '$') && !mount.has_variable &&
+            lists_all_mounts(group))
+            raise_facts(shape->lose_disks, group->roles,
+                        &(struct entry){.key = directory->word, .line = directory->line}, 1);
+        return;
+    }
+    record_protection(shape, "data-volume", true);
+    raise_facts(shape->lose_disks, group->roles, mount.ephemeral, 1);
+    const char *source = mount.ephemeral ? NULL : lasting_source(group, mount.item);
+    if (!source)
+        return;
+    record_location(shape, "data-volume", source, strcspn(source, ":"));
+    /* Without the directory, it remains an assumption that the data is on this volume. */
+    for (unsigned role = 0; directory && role < SHAPE_ROLES; role++)
+        if (group->roles >> role & 1 && !shape->lose_disks[role].state)
+            shape->lose_disks[role] = count_with_source(
+                &(struct occurrence){.word = "volume", .line = mount.item->line}, 0);
 }
 
 /* ---- hosts ---- */
@@ -320,6 +405,7 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
                        struct cluster_shape *shape)
 {
     struct map on_host = {0};
+    read_data_directories(walk, servers, shape);
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
         read_disks(walk, group, shape);

@@ -50,7 +50,7 @@ static enum file_relevance relevance_of_clue(const struct clue *clue)
 {
     const struct occurrence *key = &clue->occurrence;
     if (clue->is_ignored || clue->key->kind == CLUE_DATA || clue->key->kind == CLUE_CLUSTER ||
-        clue->key->kind == CLUE_HA_CHART)
+        clue->key->kind == CLUE_HA_CHART || clue->key->kind == CLUE_CLUSTERED)
         return FILE_UNKNOWN;
     /* Much other software has keys of one word, such as "server" or "listeners". */
     if (key->in_own_file || strpbrk(key->word, "-_."))

@@ -203,6 +203,14 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
         if (object && object->server) /* a workload, whose containers form the groups */
             continue;
         text_clear(&path);
+        /* NATS's chart describes its pods apart from their number. */
+        const struct entry *pod =
+            entry_member(entry_member(entry_member(scope->entry, "podTemplate"), "merge"), "spec");
+        if (pod && build_section_path(walk, scope, false, &path) && !path.count)
+            add_group(servers, (struct server_group){.section = pod,
+                                                     .roles = SERVER_VOTES,
+                                                     .size = servers->voters.value});
+        text_clear(&path);
         if (scope->entry && !scope->is_disabled && build_section_path(walk, scope, false, &path))
             add_group_of_section(walk, scope->entry, object ? object->entry : NULL,
                                  path.count ? text_of(&path) : "/", servers);
@@ -210,11 +218,14 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
     text_close(&path);
 }
 
-/* Counts one server if Vault's chart is in dev or standalone mode. */
+/* Counts one server if a chart's clustering is off, or Vault's is in dev or standalone mode. */
 static void count_standalone_server(const struct outline_walk *walk, struct server_count *servers)
 {
     for (size_t i = 0; i < walk->clue_count; i++) {
         const struct clue *clue = &walk->clues[i];
+        if (!clue->is_ignored && clue->key->kind == CLUE_CLUSTERED && !servers->voters.state &&
+            is_one_of("false", clue->occurrence.value))
+            servers->voters = count_with_source(&clue->occurrence, 1);
         if (clue->is_ignored || clue->key->kind != CLUE_HA_CHART)
             continue;
         const struct entry *server =
@@ -536,12 +547,6 @@ static void count_servers_from_containers(const struct outline_walk *walk,
     free(all);
 }
 
-static struct shape_count as_contradiction(struct shape_count count, const char *why)
-{
-    count.is_contradiction = true;
-    return mark_value_unreadable(count, "%s", why);
-}
-
 /* Counts the servers by their configuration files, if there are several. */
 static void count_servers_from_files(const struct outline_walk *walk, struct server_count *servers)
 {
@@ -556,12 +561,8 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
         if (!id || (walk->program->role && (!role || is_one_of("false", word_of(role)))))
             continue;
         struct occurrence occurrence = occurrence_from_entry(id);
-        if (*map_put(&seen, name_hash(word_of(id)), 0, i) != i) {
-            if (walk->layers.items[i].syntax == SYNTAX_PROPERTIES && !strchr(word_of(id), '$'))
-                files.voters = servers->voters =
-                    as_contradiction(count_with_source(&occurrence, 0), "is the same in two files");
+        if (*map_put(&seen, name_hash(word_of(id)), 0, i) != i)
             continue;
-        }
         add_servers(walk, &files, count_with_source(&occurrence, 1),
                     system_has_key_of_kind(walk, CLUE_ROLES)
                         ? kafka_roles_in_setting(&(struct occurrence){.value = word_of(role)})
@@ -569,6 +570,28 @@ static void count_servers_from_files(const struct outline_walk *walk, struct ser
     }
     if (seen.count > 1)
         *servers = files;
+    map_close(&seen);
+}
+
+static struct shape_count as_contradiction(struct shape_count count, const char *why)
+{
+    count.is_contradiction = true;
+    return mark_value_unreadable(count, "%s", why);
+}
+
+/* Marks the voters as a contradiction if two of Kafka's files have the same node ID. */
+static void mark_repeated_ids(const struct outline_walk *walk, struct server_count *servers)
+{
+    struct map seen = {0};
+    for (size_t i = 0; i < walk->layers.count; i++) {
+        const struct entry *id = server_identity(walk->program, &walk->layers.items[i]);
+        if (!id || !is_one_of("node.id", id->key) || strchr(word_of(id), '$') ||
+            *map_put(&seen, name_hash(word_of(id)), 0, i) == i)
+            continue;
+        struct occurrence occurrence = occurrence_from_entry(id);
+        servers->voters =
+            as_contradiction(count_with_source(&occurrence, 0), "is the same in two files");
+    }
     map_close(&seen);
 }
 
@@ -603,6 +626,7 @@ struct server_count count_deployed_servers(const struct outline_walk *walk)
         count_servers_from_containers(walk, &servers);
     if (!servers.voters.value && !servers.brokers.value)
         count_servers_from_files(walk, &servers);
+    mark_repeated_ids(walk, &servers);
     mark_missing_servers(walk, &servers);
     discard_counts_if_two_clusters(walk, &servers);
     return servers;

@@ -294,9 +294,29 @@ static void report_overridden_difference(struct shape_pair *pair, const char *ke
         add_way_to_accept(pair->text, OVERRIDDEN);
 }
 
+/* Returns true if a value gave way to another one. Servers may come and go with their values. */
+static bool is_value_replaced(const struct danger_state *a, const struct danger_state *b)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < a->count; i++) {
+        bool found = false;
+        for (uint32_t k = 0; k < b->count; k++)
+            found |= a->values[i] == b->values[k];
+        kept += found;
+    }
+    return kept < min_u64(a->count, b->count);
+}
+
 static bool is_more_dangerous(const struct shape_pair *pair, const struct danger_state *a,
                               const struct danger_state *b)
 {
+    /* Servers that are gone are reported as a size. */
+    if (b->danger->is_derived && pair->b->facts[SHAPE_VOTERS].is_contradiction &&
+        !pair->a->facts[SHAPE_VOTERS].is_contradiction)
+        return false;
+    if (b->danger->when == DANGER_CHANGED) /* Moving data off an ephemeral disk is the fix. */
+        return is_value_replaced(a, b) &&
+               !(b->danger->is_derived && pair->a->lose_disks[SHAPE_VOTERS].value);
     /* A file may repeat a setting for each server, so counts mean little if the size changes. */
     bool same_size = true;
     for (size_t role = 0; role < SHAPE_ROLES; role++)
@@ -316,16 +336,15 @@ static bool is_more_dangerous(const struct shape_pair *pair, const struct danger
 static void report_danger(struct shape_pair *pair, const struct danger_state *a,
                           const struct danger_state *b)
 {
-    static const char *const changes[] = {[DANGER_ON] = "turned on",
-                                          [DANGER_OFF] = "turned off",
-                                          [DANGER_REMOVED] = "removed",
-                                          [DANGER_BELOW] = "lowered",
-                                          [DANGER_ABOVE] = "raised"};
+    static const char *const changes[] = {
+        [DANGER_ON] = "turned on",    [DANGER_OFF] = "turned off", [DANGER_REMOVED] = "removed",
+        [DANGER_CHANGED] = "changed", [DANGER_BELOW] = "lowered",  [DANGER_ABOVE] = "raised"};
     const struct danger *danger = b->danger;
     bool is_risk = is_more_dangerous(pair, a, b) && !b->is_accepted;
     /* A setting with two limits has two adjacent rows, but is listed once. */
     bool is_repeated = b > pair->b->dangers && strcmp(b[-1].danger->name, danger->name) == 0;
-    bool differs = a->number != b->number || a->level != b->level ||
+    bool differs = (danger->when == DANGER_CHANGED && is_value_replaced(a, b)) ||
+                   a->number != b->number || a->level != b->level ||
                    (danger->is_derived ? !a->count != !b->count : a->count != b->count);
     if (!(is_risk || (differs && !is_repeated)) || !begin_difference(pair, is_risk))
         return;

@@ -48,6 +48,7 @@ enum {
     SHAPE_TOPICS_MAX = 12, /* kinds of topics */
     TOPIC_NAMES_MAX = 4000,
     DANGERS_MAX = 16,
+    DANGER_VALUES_MAX = 32,
     UNSIMULATED_MAX = 32,
     OTHER_KEYS_MAX = 400
 };
@@ -68,7 +69,7 @@ struct topic_name {
 /* A setting that can take a cluster down or lose its data, but is not simulated. */
 struct danger {
     const char *systems, *name;
-    enum { DANGER_ON, DANGER_OFF, DANGER_REMOVED, DANGER_BELOW, DANGER_ABOVE } when;
+    enum { DANGER_ON, DANGER_OFF, DANGER_REMOVED, DANGER_BELOW, DANGER_ABOVE, DANGER_CHANGED } when;
     const char *why;
     const char *alias;     /* another name, or NULL */
     uint64_t limit;        /* the last safe value, for DANGER_BELOW and DANGER_ABOVE */
@@ -76,6 +77,7 @@ struct danger {
     const char *less_than; /* a setting whose value, if stated, replaces limit + 1 */
     bool is_derived;       /* found by pods.c, not by a key of this name */
     bool counts_servers;   /* the limit is at most the number of brokers, or else of voters */
+    bool loses_data;       /* the server then keeps nothing on disk */
     bool of_pods;          /* a key of Kubernetes, not of the server */
     bool of_topics;        /* counts only in a topic's configuration */
 };
@@ -86,6 +88,7 @@ struct danger_state {
     uint32_t count;         /* the dangerous values; for DANGER_REMOVED, the protections */
     uint32_t last_pod;      /* the scope of the pod whose protection was counted last */
     char place[80];         /* of a dangerous value, such as "line 7" */
+    uint32_t values[DANGER_VALUES_MAX]; /* for DANGER_CHANGED, `count` hashes */
     bool is_accepted;
 };
 

@@ -16,10 +16,12 @@ enum clue_kind {
     CLUE_ROLES,
     CLUE_SERVER, /* only a server has this key, unless its value is false */
     CLUE_ZONE,
-    CLUE_CLUSTER,  /* a name that all servers of one cluster share */
-    CLUE_DATA,     /* the data directory */
-    CLUE_PERSISTS, /* if it is false, a chart keeps the servers' data on an emptyDir */
-    CLUE_HA_CHART, /* the "server" section of Vault's chart, which selects one of several modes */
+    CLUE_CLUSTER,   /* a name that all servers of one cluster share */
+    CLUE_DATA,      /* the data directory */
+    CLUE_PERSISTS,  /* if it is false, a chart keeps the servers' data on an emptyDir */
+    CLUE_CLUSTERED, /* if it is false, a chart starts one server */
+    CLUE_USES_RAFT, /* if it is false, the servers do not use Raft; `note` says why */
+    CLUE_HA_CHART,  /* the "server" section of Vault's chart, which selects one of several modes */
 
     /* A key that shows that the server does not use Raft, such as zookeeper.connect. `note` gives
      * the reason. If `needs` is set, the key has this effect only if it selects something else:

@@ -106,6 +106,10 @@ enum syntax syntax_of(const char *name, const char *text)
     for (enum syntax syntax = SYNTAX_YAML; dot && syntax < countof(syntaxes); syntax++)
         if (is_one_of(syntaxes[syntax].endings, dot + 1))
             return syntax;
+    /* NATS's .conf files have "key: value" lines, as YAML does, but blocks in braces. */
+    if (dot && is_one_of("conf", dot + 1) && strstr(text, "\n}") &&
+        syntax_of(NULL, text) == SYNTAX_YAML)
+        return SYNTAX_HCL;
     enum syntax syntax = SYNTAX_UNKNOWN, likely = SYNTAX_UNKNOWN;
     for (; !syntax && *(text += strspn(text, " \t\n")); text += strcspn(text, "\n"))
         syntax = syntax_of_line(text, &likely);
