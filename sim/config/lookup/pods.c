@@ -163,13 +163,12 @@ static void consider_mount(struct data_mount *best, const struct entry *item, co
     best->has_variable |= strchr(path, '$') != NULL;
     size_t size = strcspn(path, ":"), fit = 0;
     size -= size && path[size - 1] == '/';
+    bool is_log_folder = !ephemeral && is_one_of("raft member server jetstream", base_name(path));
     if (!best->directory)
         fit = looks_like_data(best->system_words, name, path);
-    else if (strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size]))
+    else if ((strncmp(best->directory, path, size) == 0 && strchr("/,", best->directory[size])) ||
+             (is_log_folder && starts_with(path, best->directory)))
         fit = size;
-    else if (starts_with(path, best->directory) && !ephemeral &&
-             is_one_of("raft member server jetstream", base_name(path)))
-        fit = size; /* the subdirectory that holds the log */
     if (fit > best->fit || (fit == best->fit && !ephemeral)) {
         best->fit = fit;
         best->item = item;
