@@ -8,7 +8,7 @@ replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c bac
 left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
             $(patsubst %,sim/analysis/%/%,compare diagnose explore live matrix report schedule shrink \
                 standard starter suite tune) \
-            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c sim/cli/cluster_flags.c
+            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c sim/cli/cluster_%.c sim/cli/junit_times.c
 sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \
             $(commands:%=sim/cli/commands/%.c)
 borrowed := $(out)/cjson/cJSON.c $(wildcard $(out)/libyaml/src/*.c) $(out)/templates.c $(out)/no-scenarios.c

@@ -26,7 +26,8 @@ NEEDED = {"explain": [RUNS, JOBS], "sweep": [RUNS, JOBS], "report": [RUNS, JOBS]
           "compare": [RUNS, JOBS, ["--set", "--with", "--matrix", "--settings", "--with-backend", "--with-elector"]],
           "tune": [RUNS, JOBS, ["--budget"]], "explore": [RUNS, JOBS, ["--max-events"]], "diagnose": [RUNS],
           "shrink": [JOBS, ["--out"], ["--budget"]], "bench": [["--trials"], ["--seconds"], ["--partitions"]]}
-PRESET_FLAGS = {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip"}
+PRESET_FLAGS = {"--preset", "--nodes", "--zones", "--rtt", "--metrics", "--client", "--client-timeout", "--only", "--skip",
+                "--storage", "--together"}
 USER_CODE = {"--backend": "../shared/libminimal.so", "--elector": "../shared/elector.py"}
 
 
@@ -72,6 +73,7 @@ class Case:
                              "one-way", "hung-disk"],
             "--client KIND": ["rotate", "one", "leader"], "--client-timeout TIME": ["1ms", "2s"],
             "--only NAMES": ["crash", "pause,full-restart"], "--skip NAMES": ["*-disk"],
+            "--storage KIND": ["persistent", "ephemeral"], "--together N": [1, 2],
             "--accept-change NAME": ["force-new-cluster"], "--also-for FILE": ["../shared/etcd.yaml"],
             "--format NAME": ["text", "json", "json", *FORMATS.get(self.command, [])],
             "--jobs N": [2, 3] if "--jobs" in self.tested_flags else [1], "--junit FILE": ["junit.xml"],

@@ -413,7 +413,10 @@ class ScenarioBuilder:
             given |= dict.fromkeys(["endpoints", "reconnect", "retry_after", "retries", "hold"])
         else:
             given |= {kind: self.random_workload(kind) for kind in kinds}
-            given |= {"retry_after": f"{self.chance.randint(1, 500)}ms"} if self.flip_coin(0.3) else {"retry_after": None, "retries": None}
+            if self.flip_coin(0.3):
+                given["retry_after"] = f"{self.chance.randint(1, 500)}ms"
+            else:
+                given |= dict.fromkeys(["retry_after", "retries"])
         self.reads |= "read" in kinds
         return self.random_object("client", given | ({} if "read" in kinds else {"keys": None}))
 

@@ -16,7 +16,7 @@ from pathlib import Path
 program, folder, chance = sys.argv[1], Path(sys.argv[2]), random.Random(int(sys.argv[3]))
 SETTINGS = {"etcd": ("yaml", "election-timeout: %d000"), "consul": ("hcl", "performance { raft_multiplier = %d }"),
             "nomad": ("hcl", "server { raft_multiplier = %d }"), "kraft": ("properties", "broker.session.timeout.ms=%d5000")}
-lengths = {}
+lengths: dict = {}
 
 
 def raftsim(*words):
@@ -61,7 +61,7 @@ def broken_laws(preset):
         compared = json.loads(raftsim("compare", *size, *old, *new, *seeds, "--format", "json").stdout)["faults"]
         yield from (f"compare differs under {one['fault']}" for one, row in zip(compared, rows) if one.get("b") != row)
     if all(row["light"] != "red" for row in rows):
-        suggested = re.search(r"--objective '.*?'( --skip \S+)?", raftsim("test", *size, *new, *seeds).stdout)[0]
+        suggested = re.findall(r"--objective '.*?'(?: --skip \S+)?", raftsim("test", *size, *new, *seeds).stdout)[0]
         if raftsim("test", *size, *new, *seeds, *shlex.split(suggested)).returncode:
             yield f"it does not pass {suggested}"
 

@@ -135,7 +135,8 @@ def longest_client_wait(records):
     Assumes that the scenario has one client, so every log entry except a new leader's no-op is a command from it.
     Also assumes that a working leader commits a command before the next is sent. The pause before that one is no wait."""
     since, longest, committed = None, None, 0
-    serving, idle, asked = None, None, 0
+    serving: int | None = None
+    idle, asked = None, 0
     leader, leader_down = None, True
     empty: set = set()
     for r in records:
