@@ -31,10 +31,8 @@ static void add_time_statistics(cJSON *object, const struct result_times *times)
     add_time(object, "p50", times->p50);
     add_time(object, "p99", times->p99);
     add_time(object, "longest", times->longest);
-    if (times->p50_bounds.known)
-        tree_add_bounds(object, "p50_interval", times->p50_bounds);
-    if (times->p99_bounds.known)
-        tree_add_bounds(object, "p99_interval", times->p99_bounds);
+    tree_add_bounds(object, "p50_interval", times->p50_bounds);
+    tree_add_bounds(object, "p99_interval", times->p99_bounds);
 }
 
 static void add_count_statistics(cJSON *parent, const char *name, struct result_count count,
