@@ -116,19 +116,26 @@ static const char *strip_flag_prefix(const char *name)
     return argument ? argument + 1 : name + strspn(name, "-");
 }
 
-/* Returns true if this broker setting should be read from the file. Settings of the offsets topic
- * matter only if the scenario has a consumer. The exception is that topic's replication factor when
- * the cluster's size is still to be chosen, as in `raftsim new`: the factor affects the number of
- * brokers. */
-static bool is_broker_setting_relevant(const struct deployment *deployment,
-                                       const struct broker_setting *setting)
+/* Looks for a broker setting. Those of the offsets topic apply only if the scenario has a consumer.
+ * If the cluster's size is still to be chosen, as in `raftsim new`, only that topic's replication
+ * factor matters, because it affects the number of brokers. */
+static void add_wanted_broker_setting(struct deployment *deployment,
+                                      const struct broker_setting *setting, bool has_topics)
 {
-    return !setting->of_offsets || deployment->offsets ||
-           (deployment->caller_sizes_cluster && strcmp(setting->key, "replication_factor") == 0);
+    struct wanted wanted = {.name = setting->name};
+    bool lacks_consumer = setting->of_offsets && !deployment->offsets;
+    if (!has_topics)
+        wanted.why_unused = "the scenario has no topics";
+    else if (lacks_consumer && !deployment->caller_sizes_cluster)
+        wanted.why_unused = "the scenario has no consumer";
+    else if (lacks_consumer && strcmp(setting->key, "replication_factor") != 0)
+        return;
+    add_wanted_name(deployment, wanted,
+                    (struct setting_definition){.name = setting->name, .broker = setting});
 }
 
 /* Lists the preset's settings and cluster size keys to look for in a configuration file. If the
- * scenario has topics, also lists the broker settings and the topics. Adds the offsets topic to the
+ * scenario has topics, also lists them. Adds the offsets topic to the
  * scenario if a consumer needs it. */
 static void list_settings_to_search(struct deployment *deployment)
 {
@@ -151,19 +158,16 @@ static void list_settings_to_search(struct deployment *deployment)
             continue;
         add_wanted_name(deployment,
                         (struct wanted){strip_flag_prefix(name), system_setting_is_switch(i),
-                                        setting_at(i)->section, setting_at(i)->key},
+                                        setting_at(i)->section, .key = setting_at(i)->key},
                         (struct setting_definition){.name = name, .position = i});
     }
     cJSON *topics = json_member(deployment->json->root, "topics");
+    deployment->offsets = topics ? offsets_topic_find_or_add(deployment->json) : NULL;
+    for (size_t i = 0; i < countof(broker_settings); i++)
+        if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS))
+            add_wanted_broker_setting(deployment, &broker_settings[i], topics != NULL);
     if (!topics)
         return;
-    deployment->offsets = offsets_topic_find_or_add(deployment->json);
-    for (size_t i = 0; i < countof(broker_settings); i++)
-        if (preset_has_row(broker_settings[i].systems, lookup->preset, INHERITS_SETTINGS) &&
-            is_broker_setting_relevant(deployment, &broker_settings[i]))
-            add_wanted_name(deployment, (struct wanted){.name = broker_settings[i].name},
-                            (struct setting_definition){.name = broker_settings[i].name,
-                                                        .broker = &broker_settings[i]});
     /* Skip malformed topics here; they are refused later, when the scenario is validated. */
     deployment->topics = allocate((size_t)cJSON_GetArraySize(topics) + 1, sizeof(struct topic));
     for (cJSON *topic = cJSON_IsArray(topics) ? topics->child : NULL; topic; topic = topic->next)

@@ -97,6 +97,9 @@ done
 expect "a settings file is read without consumers" 0 \
     "$program" run "$file" --set 'clients=[]' --settings "$folder/server.properties"
 tells "its offsets settings are listed as unused" "not used: offsets.topic.replication.factor" offsets.topic.num.partitions
+sed 's/num.partitions=.*/num.partitions=17/' "$folder/server.properties" >"$folder/changed.properties"
+expect "and a change to them is not judged" 6 "$program" compare "$file" --both 'clients=[]' --runs 2 \
+    --settings "$folder/server.properties" --settings "$folder/changed.properties"
 
 expect "one offsets replica fails the comparison" 1 "$program" compare "$file" --set "$one" --strict --runs 12
 expect "a baseline is saved" 0 "$program" baseline save "$file" --runs 12

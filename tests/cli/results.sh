@@ -38,7 +38,8 @@ plan dead '{"duration": "8s", "cluster": {"nodes": 3}, "timeline": [{"at": "2s",
 tells "a failover without an end is at least its length so far" "1 election did not converge" "Failover crash: at least 6 s"
 "$program" sweep "$folder/dead.json" --runs 3 --format json >"$folder/out"
 holds "and is marked in the JSON" results_satisfy "r['convergence']['not_converged'] == 3 and r['failover']['causes'] == [dict(cause='crash',
-    count=3, p50_ms=6000, p50_at_least=True, p99_ms=None, longest_ms=6000, longest_at_least=True, not_ended=3)]"
+    count=3, p50_ms=6000, p50_at_least=True, p99_ms=None, longest_ms=6000, longest_at_least=True, not_ended=3,
+    p50_interval=None, p99_interval=None)]"
 "$program" run scenarios/kraft-zone-lost.json --set duration=30s --set 'expect={}' --set 'timeline[0].for=15s' >"$folder/out"
 holds "a producer's wait that outlasts the duration has its full length" said "producers waited up to [23][0-9]"
 

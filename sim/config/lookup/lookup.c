@@ -555,6 +555,14 @@ static void locate_counts(const struct outline *outline, struct cluster_shape *s
         locate_count(outline, &shape->topics[i].replicas);
 }
 
+/* Another scenario could test a change to this setting, so a comparison must not pass it. */
+static void record_inapplicable_setting(struct lookup *lookup, const struct occurrence *occurrence)
+{
+    lookup_add_unused(lookup, occurrence->word, occurrence->line,
+                      lookup->wanted[occurrence->setting].why_unused);
+    shape_add_unsimulated(&lookup->shape, occurrence->word, occurrence->value, occurrence->line);
+}
+
 /* Sorts each occurrence of a setting into lookup->found or lookup->unused, and derives the
  * cluster's size. Returns false, with an error, if the file is refused. */
 static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_config)
@@ -581,6 +589,8 @@ static bool resolve_settings_and_size(struct resolver *resolver, bool is_whole_c
             lookup->relevance = FILE_OF_SYSTEM;
         if (reason.given)
             lookup_add_unused(lookup, occurrence->word, occurrence->line, reason.text);
+        else if (lookup->wanted[occurrence->setting].why_unused)
+            record_inapplicable_setting(lookup, occurrence);
         else if (!check_and_store_setting(resolver, occurrence))
             return false;
     }

@@ -15,6 +15,7 @@ struct wanted {
     /* The setting's section and key in the system's own configuration file. A NULL `section` means
      * the program's usual section, and a NULL `key` means `name`. */
     const char *section, *key;
+    const char *why_unused; /* set if the scenario has nothing that the setting applies to */
 };
 
 /* Returns the section of the program's own configuration file in which the setting belongs. */
