@@ -136,12 +136,15 @@ def longest_client_wait(records):
     Also assumes that a working leader commits a command before the next is sent. The pause before that one is no wait."""
     since, longest, committed = None, None, 0
     serving: int | None = None
-    idle, asked = None, 0
+    idle: int | None = None
+    asked: int = 0
     leader, leader_down = None, True
     empty: set = set()
     for r in records:
         if r["record"] == "proposed":
-            idle = None if since is None or serving is None else max(asked, serving)
+            idle = None
+            if since is not None and serving is not None:
+                idle = serving if serving > asked else asked
             asked = r["at_ns"]
             since = asked if since is None else since
         elif r["record"] == "not_received" and since is None and leader_down:
