@@ -102,17 +102,18 @@ struct job {
     struct error error;
 };
 
-/* The results of all files. They are printed last, because the gravest decides the first line. */
+/* The results of all files. They are printed last, because the most serious one decides the first
+ * line. */
 struct baseline_output {
     cJSON *json;
     struct doc doc;
-    struct judgement gravest;
-    int status; /* of `gravest` */
+    struct judgement most_serious;
+    int status; /* of `most_serious` */
     uint32_t judged;
 };
 
 /* The order of `raftsim test`; and a signal ends all. */
-static int graver(int one, int other)
+static int more_serious(int one, int other)
 {
     if (one >= STATUS_SIGNAL || other >= STATUS_SIGNAL)
         return one > other ? one : other;
@@ -123,12 +124,13 @@ static int graver(int one, int other)
 }
 
 /* Takes ownership of the judgement. */
-static void keep_if_gravest(struct baseline_output *output, struct judgement judgement, int status)
+static void keep_if_most_serious(struct baseline_output *output, struct judgement judgement,
+                                 int status)
 {
-    if (output->judged++ == 0 || graver(output->status, status) != output->status ||
-        (output->gravest.word == JUDGED_PASS && judgement.word == JUDGED_WARN)) {
-        judgement_close(&output->gravest);
-        output->gravest = judgement;
+    if (output->judged++ == 0 || more_serious(output->status, status) != output->status ||
+        (output->most_serious.word == JUDGED_PASS && judgement.word == JUDGED_WARN)) {
+        judgement_close(&output->most_serious);
+        output->most_serious = judgement;
         output->status = status;
     } else {
         judgement_close(&judgement);
@@ -241,7 +243,7 @@ static int judge_saved(const struct job *job, struct baseline_output *output)
         struct judgement judgement = {.word = judgement_word_for(status, LIGHT_RED)};
         text_add(&judgement.reason, "%s: ", job->scenario.name);
         objective_reason_text(deciding_objective(&job->objectives), &judgement.reason);
-        keep_if_gravest(output, judgement, status);
+        keep_if_most_serious(output, judgement, status);
     }
     return status;
 }
@@ -337,7 +339,7 @@ static int report_check(struct job *job, struct baseline_output *output)
         print_check(job, check, &output->doc);
     }
     int status = verdict_status(objectives_verdict(&check->objectives, check->verdict));
-    keep_if_gravest(output, judgement, status);
+    keep_if_most_serious(output, judgement, status);
     if (is_broken(check->verdict))
         print_user_failures(check->runs);
     return status;
@@ -401,12 +403,12 @@ static int run_jobs(const char *program, const struct paths *files,
     int status = STATUS_HELD;
     while (begun < files->count && status < STATUS_SIGNAL) {
         jobs[begun] = (struct job){.program = program, .file = files->items[begun], .given = given};
-        status = graver(status, begin_job(&jobs[begun++], saves, &exercised, output));
+        status = more_serious(status, begin_job(&jobs[begun++], saves, &exercised, output));
         if (!jobs[ended].check.change.unexercised.count)
-            status = graver(status, end_job(&jobs[ended++], output));
+            status = more_serious(status, end_job(&jobs[ended++], output));
     }
     while (ended < begun)
-        status = graver(status, end_job(&jobs[ended++], output));
+        status = more_serious(status, end_job(&jobs[ended++], output));
     paths_close(&exercised);
     free(jobs);
     return status;
@@ -415,7 +417,7 @@ static int run_jobs(const char *program, const struct paths *files,
 static struct judgement judge_all(const struct baseline_output *output, int status)
 {
     struct judgement all = {
-        .word = judgement_word_for(status, judgement_word_light(output->gravest.word))};
+        .word = judgement_word_for(status, judgement_word_light(output->most_serious.word))};
     if (status >= STATUS_SIGNAL)
         text_add(&all.reason, "raftsim was interrupted before it finished all scenarios");
     else if (status != output->status)
@@ -423,7 +425,7 @@ static struct judgement judge_all(const struct baseline_output *output, int stat
     else if (all.word == JUDGED_PASS && output->judged > 1)
         text_add(&all.reason, "none of %u scenarios is worse than its baseline", output->judged);
     else
-        text_add(&all.reason, "%s", text_of(&output->gravest.reason));
+        text_add(&all.reason, "%s", text_of(&output->most_serious.reason));
     return all;
 }
 
@@ -451,7 +453,7 @@ static void print_results(struct baseline_output *output, int status, bool saves
     doc_write(&output->doc, stdout);
     cJSON_Delete(object);
     judgement_close(&all);
-    judgement_close(&output->gravest);
+    judgement_close(&output->most_serious);
 }
 
 static bool can_have_baseline(const struct suite_files *found, bool saves, struct error *error)
@@ -572,7 +574,7 @@ static int command(int argc, char **argv)
         paths_close(&files); /* save nothing */
     interrupt_watch();
     struct baseline_output output = {.json = cJSON_CreateArray(), .doc = doc_terminal()};
-    status = graver(status, run_jobs(argv[0], &files, &given, saves, &output));
+    status = more_serious(status, run_jobs(argv[0], &files, &given, saves, &output));
     paths_close(&files);
     print_results(&output, status, saves, &given);
     return status;
