@@ -55,5 +55,5 @@ expect "a page more than the limit fails" 1 check_readme ''
 tells "  and so does a dead link in a page that was not named" "docs/ has 23 pages" "docs/1.md:1: dead link"
 
 holds "the changelog's latest release is this program's version" \
-    test "raftsim $(sed -n 's/^## \([0-9]\)/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"
+    test "raftsim $(sed -n 's/^## \([0-9][^ ]*\).*/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"
 holds "  and no release is listed twice" test -z "$(grep -o '^## [0-9.]*' CHANGELOG.md | sort | uniq -d)"
