@@ -1,8 +1,10 @@
-# Runs .ci/run on every push and pull request, and the slow repeats on each release tag.
+# Runs .ci/run for every branch and pull request. For a release tag, release.yml calls it.
 name: ci
 on:
   push:
+    branches: ["**"]
   pull_request:
+  workflow_call:
 permissions:
   contents: read
 concurrency:
@@ -31,15 +33,3 @@ jobs:
           cache: false
       - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
       - run: .ci/run
-  release-check:
-    if: github.ref_type == 'tag'
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: debian:12
-      options: --init --privileged
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends make git ca-certificates etcd-server
-      - uses: actions/checkout@v7
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make setup release-check

@@ -1,10 +1,9 @@
-# Builds and tests the playground, and publishes it on GitHub Pages for each release tag.
+# Builds and tests the playground, and publishes it on GitHub Pages. release.yml calls it for each release tag.
 # In the repository's settings, choose "GitHub Actions" as the source of Pages, and allow the tags v*
 # to deploy to the environment github-pages.
 name: playground
 on:
-  push:
-    tags: ["v*"]
+  workflow_call:
   workflow_dispatch:
 permissions:
   contents: read
@@ -19,6 +18,10 @@ jobs:
       - uses: actions/checkout@v7
       # wasm-test alone would pass if it could not install its tools.
       - run: make setup playground wasm-test
+      - uses: actions/upload-artifact@v7
+        with:
+          name: release-playground
+          path: build/playground.html
       - run: mkdir site && cp build/playground.html site/index.html
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -57,3 +57,15 @@ tells "  and so does a dead link in a page that was not named" "docs/ has 23 pag
 holds "the changelog's latest release is this program's version" \
     test "raftsim $(sed -n 's/^## \([0-9][^ ]*\).*/\1/p' CHANGELOG.md | head -n 1)" = "$("$program" --version)"
 holds "  and no release is listed twice" test -z "$(grep -o '^## [0-9.]*' CHANGELOG.md | sort | uniq -d)"
+
+version=$("$program" --version | cut -d ' ' -f 2)
+release_notes() { scripts/package/notes "$program" "$1" https://example.org/r; }
+printf '%s\n' '# Changes' "## $version - 2027-01-01" '- [a](docs/a.md#b) and' '  [c](https://example.org/c)' \
+    '  - [d](#d)' '## 0.1.0' '- old' >"$folder/changes.md"
+expect "the tag of this version has release notes" 0 release_notes "v$version" <"$folder/changes.md"
+holds "  which are its section, with joined lines and absolute links" diff - "$folder/out" <<EOF
+- [a](https://example.org/r/blob/v$version/docs/a.md#b) and [c](https://example.org/c)
+  - [d](https://example.org/r/blob/v$version/CHANGELOG.md#d)
+EOF
+expect "the tag of another version is refused" 2 release_notes v0.1.0 <"$folder/changes.md"
+expect "a version without a section is refused" 2 release_notes "v$version" <<<$'## 0.1.0\n- old'
