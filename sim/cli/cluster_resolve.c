@@ -170,13 +170,20 @@ static void note_contradiction(struct resolved_cluster *cluster, struct spec_ori
     cluster->cluster_spec.contradiction = text_of(text);
 }
 
-/* Notes a count on which the files disagree, unless a flag has replaced it. */
+/* Notes a count on which the files disagree. Prefers one that no flag has replaced. */
 static void note_contradicting_counts(struct resolved_cluster *cluster)
 {
     for (size_t i = 0; i < SPEC_PROPERTIES; i++) {
         const struct shape_count *count = cluster->cluster_spec.origins[i].unclear;
         if (count && count->is_contradiction)
             note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
+    }
+    for (size_t part = 0; part < SHAPE_PARTS && !cluster->contradiction.count; part++) {
+        const struct shape_count *count = &cluster->found.shape.facts[part];
+        if (!count->is_contradiction)
+            continue;
+        note_contradiction(cluster, origin_of_count(cluster, count), count->key, count->why);
+        cluster->cluster_spec.flag_overrides_contradiction = true;
     }
 }
 

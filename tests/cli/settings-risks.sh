@@ -41,7 +41,14 @@ write_pods a consul 'agent, -server' '' '--- {kind: DaemonSet, metadata: {name: 
     "--- {kind: ConfigMap, metadata: {name: consul-extra}, data: {a.hcl: 'leave_on_terminate = true'}}"
 reads "a client's setting is not the servers'" consul a.yaml "not used: leave_on_terminate"
 holds "  and the summary says so" complained "applies to a client"
-echo 'server: {ha: {enabled: false, replicas: 5}}' >a.yaml
+for values in 'ha: {enabled: false, replicas: 5}' 'dataStorage: {size: 1Gi}'; do
+    echo "server: {$values}" >a.yaml
+    refused "Vault's chart defaults to file storage with $values" "does not use Raft" test --preset vault --settings a.yaml --nodes 3
+done
+mkdir layers && cp a.yaml layers/override.yaml
+echo 'server: {ha: {enabled: true, raft: {enabled: true}}}' >layers/values.yaml
+reads "  unless other values turn Raft on" vault layers "3 voters"
+echo "server: {ha: {enabled: false, replicas: 5}, standalone: {config: 'storage \"raft\" {}'}}" >a.yaml
 reads "Vault without HA is one server" vault a.yaml "1 voter"
 echo 'zookeeper.connect=zk:2181' >a.properties
 refused "ZooKeeper mode is an error" "a.properties:1: zookeeper.connect" new --preset kraft --settings a.properties
@@ -52,8 +59,8 @@ reads "a command declares a topic" kraft a.sh "topic mail: 2 replicas, min ISR 2
 printf 'controller: {replicaCount: 3}\nprovisioning: {topics: [{name: mail, replicationFactor: 4}]}\n' >a.yaml
 reads "more replicas than brokers are a contradiction" kraft a.yaml "a.yaml:2: topic mail needs 4 replicas"
 
-# Compares two YAML files. Arguments: preset, their names without ".yaml".
-compare_files() { "$program" compare --preset "$1" --settings "$2.yaml" --settings "$3.yaml" --runs 1 --only crash; }
+# Compares two YAML files. Arguments: preset, their names without ".yaml", flags.
+compare_files() { "$program" compare --preset "$1" --settings "$2.yaml" --settings "$3.yaml" --runs 1 --only crash "${@:4}"; }
 write_pods plain etcd --name=a
 write_pods forced etcd '--force-new-cluster, --name=a'
 write_pods secret etcd '--name=a, --auth-token=hunter2'
@@ -70,6 +77,26 @@ expect "adding it passes" 0 compare_files vault manual auto
 write_pods five consul 'agent, -server, -bootstrap-expect=5'
 write_pods eager consul 'agent, -server, -bootstrap-expect=1'
 expect "several servers that each expect only themselves are dangerous" 6 compare_files consul five eager
+
+write_pods a etcd --initial-cluster=a=http://a:1
+test_with_size() { "$program" test --preset etcd --settings a.yaml --nodes 3 --runs 1 --only crash "$@"; }
+expect "--nodes lets contradictory files be tested" 0 test_with_size
+holds "  with a warning that names the contradiction" judged WARN "initial-cluster gives 1, but replicas on line 3 gives 5"
+expect "  which is undecided under --strict" 6 test_with_size --strict
+sed 's/image: etcd/&:v3.6.1/' a.yaml >b.yaml
+expect "  and stops no harmless change" 0 compare_files etcd a b --nodes 3
+
+for system in cockroachdb keeper kudu mongodb pd tikv yugabytedb redpanda; do
+    write_pods a $system '' 'volumes: [{name: data, hostPath: {path: /disk}}]'
+    sed 's/replicas: 5/replicas: 2/' a.yaml >b.yaml
+    expect "$system may not shrink to two pods" 6 compare_files $system a b
+done
+expect "  unless that is accepted" 0 compare_files redpanda a b --accept-change redundancy
+expect "  but may grow" 0 compare_files redpanda b a
+sed 's/replicas: 5/replicas: 3/' a.yaml >b.yaml
+expect "  or shrink to three" 0 compare_files redpanda a b
+sed 's/name: state/name: data/; s/hostPath: {[^}]*}/emptyDir: {}/' a.yaml >b.yaml
+reads "its disks are read too" redpanda b.yaml "lose their disks (emptyDir"
 
 mkdir chart scripted base patched
 echo 'kafka-topics.sh --create --topic mail' >chart/topics.sh

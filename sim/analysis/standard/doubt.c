@@ -60,10 +60,11 @@ static void describe_unsimulated_inputs(const struct cluster_shape *shape, struc
 struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict)
 {
     struct cluster_doubt doubt = {0};
+    bool is_unsettled = cluster->contradiction && !cluster->flag_overrides_contradiction;
     if (cluster->contradiction)
         text_add(&doubt.reason, "%s%s", cluster->contradiction,
                  ends_with(cluster->contradiction, ".") ? "" : ".");
-    else if (cluster->file)
+    if (cluster->file && !is_unsettled)
         describe_assumed_sizes(cluster, NULL, &doubt.reason);
     if (cluster->unread_topic) {
         text_add(begin_sentence(&doubt.reason), "Topic ");
@@ -73,6 +74,6 @@ struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool
     }
     if (cluster->shape)
         describe_unsimulated_inputs(cluster->shape, &doubt.reason);
-    doubt.forbids_pass = cluster->contradiction || (strict && doubt.reason.count);
+    doubt.forbids_pass = is_unsettled || (strict && doubt.reason.count);
     return doubt;
 }

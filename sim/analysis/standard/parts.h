@@ -20,7 +20,7 @@ void standard_faults_judge(struct standard *standard);
 
 /* ---- doubt.c ---- */
 
-/* A contradiction forbids a pass. An assumed size does so only if `strict`. */
+/* A contradiction that no flag overrides forbids a pass. Other doubts do so only if `strict`. */
 struct cluster_doubt find_cluster_doubt(const struct cluster_spec *cluster, bool strict);
 
 /* ---- judge.c ---- */

@@ -66,6 +66,7 @@ struct cluster_spec {
     uint64_t voters_together, brokers_together;
     const struct cluster_shape *shape; /* what the files say, or NULL */
     const char *contradiction; /* a sentence on how the files contradict themselves, or NULL */
+    bool flag_overrides_contradiction;
     struct zones zones;
     const char *rtt, *fsync;   /* histogram buckets from --metrics, or NULL */
     struct system_setup setup; /* the preset's options, with the user's settings */

@@ -460,6 +460,8 @@ static const struct entry *chart_mode_without_raft(struct outline *outline,
     bool is_raft = is_ha && is_one_of("true", entry_text(entry_member(mode, "raft"), "enabled"));
     mode = is_raft ? entry_member(mode, "raft") : is_ha ? mode : entry_member(server, "standalone");
     const struct entry *text = entry_member(mode, "config");
+    if (!is_ha && !text) /* The chart's own standalone configuration has file storage. */
+        return find_standalone_mode(server) ? server : NULL;
     const struct entry *config = parse_embedded_config(outline, text);
     const struct entry *storage = entry_member(config, "ha_storage");
     storage = storage ? storage : entry_member(config, "storage");

@@ -53,6 +53,10 @@ void record_unread_inputs(const struct outline_walk *walk, const struct server_c
 /* Decides which containers are servers. Sizes, settings and disks all follow this decision. */
 void mark_server_containers(struct outline_walk *walk);
 
+/* Returns the key in the `server` section of Vault's chart which shows that the chart runs in
+ * standalone mode, or NULL. */
+const struct entry *find_standalone_mode(const struct entry *server);
+
 struct server_count count_deployed_servers(const struct outline_walk *walk);
 /* Fills in the cluster's numbers of voters, brokers, zones and replicas from the keys that `walk`
  * found. If `is_whole` is true, the file is a server's whole configuration, so omitted keys have

@@ -16,6 +16,8 @@
 #define CONFIG_WORDS "certs conf config hcl json properties ro secrets sh sock tls yaml yml"
 #define BUDGET_KEYS "pdb podDisruptionBudget disruptionBudget"
 
+enum { SMALLEST_REDUNDANT_SIZE = 3 };
+
 static const struct entry *first_in(const struct entry *map, const char *keys)
 {
     const struct entry *member = entry_member(map, keys);
@@ -532,6 +534,8 @@ void read_pod_failures(const struct outline_walk *walk, const struct server_coun
     for (size_t i = 0; i < servers->group_count; i++) {
         const struct server_group *group = &servers->groups[i];
         is_mounted |= read_disks(walk, group, &disk_users, shape);
+        for (uint32_t pod = 0; pod < min_u64(group->size, SMALLEST_REDUNDANT_SIZE); pod++)
+            record_protection(shape, "redundancy", true);
         if (clears_anti_affinity(group->section))
             record_protection(shape, "podAntiAffinity", false);
         const char *host;

@@ -218,6 +218,14 @@ static void add_groups_of_charts(const struct outline_walk *walk, struct server_
     text_close(&path);
 }
 
+const struct entry *find_standalone_mode(const struct entry *server)
+{
+    const struct entry *ha = entry_member(server, "ha");
+    if (is_enabled(ha) || is_enabled(entry_member(server, "dev")))
+        return NULL;
+    return ha ? ha : entry_member(server, "standalone dataStorage");
+}
+
 /* Counts one server if a chart's clustering is off, or Vault's is in dev or standalone mode. In HA
  * mode, the values.yaml of Vault's chart defaults to three. */
 static void count_servers_of_chart_mode(const struct outline_walk *walk,
@@ -234,7 +242,7 @@ static void count_servers_of_chart_mode(const struct outline_walk *walk,
             entry_member(walk->scopes.items[clue->occurrence.scope].entry, "server");
         const struct entry *ha = entry_member(server, "ha"), *mode = entry_member(server, "dev");
         if (!is_enabled(mode))
-            mode = is_enabled(ha) ? NULL : ha ? ha : entry_member(server, "standalone dataStorage");
+            mode = find_standalone_mode(server);
         if (mode) {
             struct occurrence occurrence = occurrence_from_entry(mode);
             servers->voters = count_with_source(&occurrence, 1);
@@ -447,14 +455,16 @@ static void mark_used_objects(struct config_scopes *scopes)
     map_close(&verdicts);
 }
 
-static bool can_count_servers(const struct outline_walk *walk)
+/* Returns false if the number of servers does not give the number of voters, as in a system with
+ * many Raft groups. */
+static bool can_count_voters(const struct outline_walk *walk)
 {
     return system_has_key_of_kind(walk, CLUE_REPLICAS) || system_has_key_of_kind(walk, CLUE_SERVER);
 }
 
 void mark_server_containers(struct outline_walk *walk)
 {
-    if (!can_count_servers(walk))
+    if (!walk->program)
         return;
     struct container *all = settings_of_containers(walk);
     struct config_scope *scopes = walk->scopes.items;
@@ -463,6 +473,12 @@ void mark_server_containers(struct outline_walk *walk)
         if (!workload)
             continue;
         enum server_verdict verdict = classify_container(walk, &scopes[i], workload, &all[i]);
+        /* Such systems have stateless parts with the servers' image, and clients that configure the
+         * cluster. So only the servers of StatefulSets are told apart. */
+        if (!can_count_voters(walk) &&
+            (verdict == NO_SERVER ||
+             !is_one_of("StatefulSet", entry_text(workload->entry, "kind"))))
+            continue;
         scopes[i].server = verdict;
         if (verdict > workload->server)
             scopes[workload - scopes].server = verdict;
@@ -544,7 +560,7 @@ static void count_servers_from_containers(const struct outline_walk *walk,
             continue;
         const struct config_scope *scope = &walk->scopes.items[i];
         bool stateful = is_one_of("StatefulSet", entry_text(workload->entry, "kind"));
-        if (scope->server == NO_SERVER || scope->server < workload->server ||
+        if (scope->server < MAYBE_SERVER || scope->server < workload->server ||
             is_one_of("DaemonSet", entry_text(workload->entry, "kind")))
             continue;
         struct shape_count count = replica_count_of(walk, workload);
@@ -640,8 +656,11 @@ static void mark_missing_servers(const struct outline_walk *walk, struct server_
 struct server_count count_deployed_servers(const struct outline_walk *walk)
 {
     struct server_count servers = {0};
-    if (!can_count_servers(walk))
+    if (!can_count_voters(walk)) {
+        count_servers_from_containers(walk, &servers);
+        servers.voters = (struct shape_count){0};
         return servers;
+    }
     sum_chart_and_operator_replicas(walk, &servers);
     count_servers_of_chart_mode(walk, &servers);
     add_groups_of_charts(walk, &servers);
