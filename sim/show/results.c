@@ -464,10 +464,13 @@ static void add_convergence_caption(const struct results *results, struct text *
     const struct leader_results *leaders = results_leaders_of(results, cause);
     const struct result_times *times = results_convergence_of(results, cause);
     text_add(text, "%s", leader_prefix(results, leaders));
-    if (times->count)
+    const char *cold =
+        leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "";
+    if (times->count == 1)
+        text_add(text, "1 election%s", cold);
+    else if (times->count)
         text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
-                 leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "",
-                 result_time_text(times->longest).text);
+                 cold, result_time_text(times->longest).text);
     else if (!leaders->unconverged)
         text_add(text, "the leader resumed without an election");
     add_unconverged_count(leaders, times->count, text);
@@ -494,14 +497,17 @@ static void add_churn_caption(const struct results *results, struct text *text)
 static void add_failover_caption(const struct results *results, struct text *text)
 {
     const struct result_cause *cause = results_main_failover(results);
-    if (cause) {
-        bool of_partitions = cause == results->partitions.failover;
-        text_add(text, "%sp50 of %s (%s); ",
-                 leader_prefix(results, of_partitions ? &results->partitions : &results->raft),
-                 short_counted(cause->times.count, "failover").text, cause->words.text);
-        add_p99_and_longest(&cause->times, text);
-    } else {
+    if (!cause) {
         text_add(text, "%s", why_no_failover(results));
+        return;
+    }
+    bool several = cause->times.count > 1;
+    text_add(text, "%s%s%s (%s)", leader_prefix(results, results_leaders_of(results, cause)),
+             several ? "p50 of " : "", short_counted(cause->times.count, "failover").text,
+             cause->words.text);
+    if (several) {
+        text_add(text, "; ");
+        add_p99_and_longest(&cause->times, text);
     }
 }
 

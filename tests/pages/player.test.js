@@ -133,7 +133,7 @@ async function checkOfferedFaults(page, place, atSeconds) {
   assert.ok(past.length > 1000);
   for (const name of names) {
     await page.locator('#offers').getByText(name, {exact: true}).click();
-    await page.locator('#copied').getByText('Copied').waitFor();
+    await page.locator('#answer').getByText('Copied').waitFor();
     const command = await page.evaluate(() => navigator.clipboard.readText());
     assert.equal(command, await page.locator('#command').textContent());
     assert.match(execFileSync('/bin/sh', ['-c', command], {cwd: place, encoding: 'utf8', env: {PATH: '/nowhere'}}), /-what-if-seed\d+\.html\n/);
@@ -164,11 +164,11 @@ for (const [scenario, at, some] of [['split-vote', 1.5, ['crash', 'transfer', 'l
     assert.deepEqual(page.wrong, []);
   });
 
-test('a node that is down says so, and "heal all" mends its links too', async () => {
+test('a node that is down offers only repairs, and "heal all" restores its links too', async () => {
   const timeline = 'timeline=[{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "isolate", "node": "n1"}]';
   const [page] = await openWithClipboardAndTempDir(`${plot('split-vote', '--set', timeline)}#at=2s`, 'healed');
   await page.locator('#ring .down').click();
-  assert.match(await text(page, '#copied'), /^n1 is not running/);
+  assert.deepEqual(await page.locator('#offers button').allInnerTexts(), ['start', 'reconnect', 'heal all']);
   await page.locator('#offers').getByText('heal all').click();
   const command = await page.locator('#command').textContent();
   const healed = execFileSync('/bin/sh', ['-c', `${command} --out ${folder}`], {cwd: top, encoding: 'utf8', env: {PATH: '/nowhere'}});

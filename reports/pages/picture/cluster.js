@@ -1,5 +1,5 @@
 /* Shows the cluster's state at the time cursor as text: a table row per node, then cut links, messages in flight and
- * Kafka partitions. page.js calls makeCluster once, and player.js calls showCluster whenever that cursor moves. */
+ * Kafka partitions. page.js calls makeCluster for each run, and player.js calls showCluster whenever that cursor moves. */
 
 const UNKNOWN = '?';
 
@@ -41,7 +41,8 @@ function describeCutLinks(cuts, name) {
 function explainUnknowns({facts, states}, {nodes}) {
   if (!states) return 'Each node is shown in its last logged state. Logs do not show timers, log ends, cut links, heartbeats or every vote.';
   if (nodes.some(({leftOut}) => leftOut))
-    return 'This long run keeps timers, logs and heartbeats only around its longest outages. Use raftsim explain --at to see them at any other time.';
+    return 'This long run keeps timers, logs and heartbeats only around its longest outages.' +
+      (inPlayground ? '' : ' Use raftsim explain --at to see them at any other time.');
   return facts.nodes.some(({timed}) => !timed) ? 'A Raft library does not report when its election timer expires.' : '';
 }
 
@@ -51,7 +52,7 @@ function showCluster(scene, cluster) {
     nodeTableCells(state, cluster.time, name).forEach((text, column) => setText(rows[i].cells[column + 1], text)));
   const lines = {
     flying: summarizeList(cluster.messages, ({sent}) =>
-      `${facts.messages[records.message[sent]].replaceAll('_', ' ')} ${name(records.node[sent])} \u2192 ${name(records.peer[sent])}`),
+      `${messageName(run, sent)} ${name(records.node[sent])} \u2192 ${name(records.peer[sent])}`),
     cut: describeCutLinks(cluster.cuts, name),
     faults: summarizeList(cluster.faults, fault => fault.words),
     troubled: cluster.partitions.join('\n'),
@@ -59,20 +60,21 @@ function showCluster(scene, cluster) {
   };
   for (const [id, text] of Object.entries(lines)) setText($(id), text);
   showRing(scene.ring, run, cluster);
+  showLogs(scene, cluster);
 }
 
-/* Builds the ring diagram and the table of nodes. Clicking a node calls `pick(node)`, and clicking a link calls
- * `pick(from, to)`. */
+/* Builds the ring diagram, the logs and the table of nodes. Clicks call `pick` with their target (choices.js). */
 function makeCluster(scene, pick) {
   const {facts} = scene.run, COLUMNS = 6;
   scene.ring = makeRing($('ring'), facts, pick);
   scene.rows = facts.nodes.map(({name}, i) => {
     const row = element('tr'), head = element('th', undefined, {scope: 'row'});
-    head.append(facts.whatIf ? element('button', name, {className: 'link', onclick: () => pick(i + 1)}) : name);
+    head.append(facts.whatIf ? element('button', name, {className: 'link', onclick: () => pick({from: i + 1})}) : name);
     row.append(head, ...Array.from({length: COLUMNS}, () => element('td')));
     return row;
   });
-  $('nodes').append(...scene.rows);
+  $('nodes').replaceChildren(...scene.rows);
+  makeLogs(scene, pick);
   $('cluster').classList.toggle('brokers', Boolean(facts.partitions));
   $('arc').hidden = !facts.nodes.some(({timed}) => timed);
   $('cluster').classList.toggle('simulated', Boolean(facts.whatIf));

@@ -70,7 +70,8 @@ function readStates(next, {states: count, nodes}, records) {
   };
   const change = () => decodeSigned(next()), at = summed(next).map(after => (after ? records.at[after - 1] : 0) + next());
   const all = {at, status: plain(Uint8Array), role: plain(Uint8Array), vote: plain(Uint16Array), lead: plain(Uint16Array),
-    term: summed(change), due: summed(change), last: summed(change), lastTerm: summed(change), since: at.slice()};
+    term: summed(change), due: summed(change), last: summed(change), lastTerm: summed(change), commit: summed(change),
+    since: at.slice()};
   for (let i = 1; i < count; i++)
     if (node[i] === node[i - 1] && all.due[i] === all.due[i - 1]) all.since[i] = all.since[i - 1];
   return arrayByNode(nodes, id => Object.fromEntries(Object.entries(all).map(([name, column]) =>
@@ -178,6 +179,7 @@ async function unpackRun(base64) {
     run.flights.endless = [];
   } else {
     run.states = readStates(next, facts, records);
+    run.logTerms = arrayByNode(facts.nodes, node => facts.logTerms.filter(([, owner]) => owner === node));
   }
   return Object.assign(run, {waits: findWaitingPeriods(run)});
 }

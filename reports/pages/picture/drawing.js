@@ -38,7 +38,7 @@ function computeLayout(scene, width) {
   g.font = nameFont(narrow);
   const widest = Math.max(...facts.nodes.map(({name}) => widthOf(g, name)),
     ...narrow ? [] : partitionRows(scene).map(({name}) => .75 * widthOf(g, name)));
-  const room = (inPlayground ? 330 : 430) - partitionRows(scene).length * PARTITION;
+  const room = (inPlayground ? 370 : 430) - partitionRows(scene).length * PARTITION;
   const lane = Math.max(count > 12 ? 40 : narrow ? 64 : 60, Math.min(88, Math.floor(room / count)));
   const left = Math.round(narrow ? Math.max(34, Math.min(widest + 8, 60)) : Math.max(60, Math.min(widest + 8, 130)));
   const rows = Math.min(3, scene.faultRows);

@@ -16,7 +16,7 @@ function redraw(scene) {
     scene.frame = 0;
     drawScene(scene);
     drawOverview(scene);
-    placeCursorLineAndPostView(scene);
+    placeCursorLine(scene);
   });
 }
 

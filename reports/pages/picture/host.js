@@ -1,48 +1,121 @@
-/* Connects this page, the plot of a run, to the playground, which shows each plot in a new iframe. The playground
- * passes the previous plot's time cursor and zoom in the iframe's name. Outside the playground, no messages are sent or
- * received. */
+/* Connects this page to the playground, which loads it once into an iframe (../playground/frame.js). The playground
+ * then sends the page of each new run, from which this one takes the data. Elsewhere, no messages are exchanged. */
 
-const FRAME_NAME_PREFIX = 'raftsim-playground:';
-const inPlayground = window !== parent && window.name.startsWith(FRAME_NAME_PREFIX);
-
-function postToPlayground(message) {
-  if (inPlayground) parent.postMessage(message, '*');
-}
+const inPlayground = window !== parent && window.name === 'raftsim-playground';
 
 /* Sets the URL's fragment to `place`, such as "at=2.1s". Does nothing in the playground, whose iframe has no URL. */
 function setUrlFragment(place) {
   if (!inPlayground) history.replaceState(null, '', `#${place}`);
 }
 
-function postViewToPlayground({cursor, view, scale, playing, routine}) {
-  postToPlayground({view: {cursor, from: scale.time(view.from), to: scale.time(view.to), playing: Boolean(playing),
-    shortened: scale.shortened, routine, speed: $('speed').value}});
+/* Sends a message to the playground, and returns its reply. */
+function askPlayground(message) {
+  const {port1, port2} = new MessageChannel();
+  parent.postMessage(message, '*', [port2]);
+  return new Promise(resolve => { port1.onmessage = ({data}) => resolve(data); });
 }
 
-/* Restores the previous plot's time cursor, zoom and toolbar settings, and resumes playback if it was playing. */
-function restoreView(scene, {cursor, from, to, playing, shortened, routine, speed}) {
-  $('shorten').checked = scene.scale.shortened = shortened;
-  $('routine').checked = scene.routine = routine;
-  $('speed').value = speed;
-  showInstant(scene, Math.min(cursor, scene.run.facts.end), false);
-  moveView(scene, scene.scale.place(from), scene.scale.place(to), false);
-  if (playing) play(scene);
+/* ---- showing another run ---- */
+
+async function readPage(html) {
+  const page = new DOMParser().parseFromString(html, 'text/html'), text = selector => page.querySelector(selector).textContent;
+  return {name: text('h1'), description: text('#description'), run: await unpackRun(text('#data'))};
 }
 
-/* In the playground, restores the previous plot's view, or starts playback if asked to. Then reports that the page is
- * ready, and from then on forwards height changes and Ctrl+Z, and accepts requests for the focus. */
+function loadPage(scene, {name, description, run}) {
+  setText(document.querySelector('h1'), name);
+  setText($('description'), description);
+  setText($('crash-leader'), run.facts.partitions?.controller ? 'Crash the controller' : 'Crash the leader');
+  setText($('done'), '');
+  $('write').hidden = !offerNamed(run, 'propose');
+  loadRun(scene, run);
+}
+
+/* Plays a new scenario from its longest outage. If nothing happens in it, shows the heartbeats of its first leader. */
+function showNewScenario(scene, page) {
+  const {facts} = page.run, leader = !facts.faults.length && facts.outages.length === 1 && workingLeaderFrom(page.run, 0);
+  $('routine').checked = Boolean(leader);
+  loadPage(scene, page);
+  if (facts.broken) return showViolation(scene);
+  if (leader) {
+    moveView(scene, 0, scene.scale.place(leader.at) + scene.scale.usual * scene.size.span / 45, false);
+    setCursor(scene, leader.at);
+  }
+  return autoplay(scene);
+}
+
+/* Shows an edited scenario with the same zoom. The cursor moves to `time`, but keeps its place on the screen. */
+function showEditedScenario(scene, page, time) {
+  const {view, scale} = scene, unitOf = ({shortened, usual}) => shortened ? usual : 1;
+  const [before, after] = [view.from, view.to].map(edge => (edge - scale.place(time)) / unitOf(scale));
+  loadPage(scene, page);
+  showInstant(scene, Math.min(time, page.run.facts.end), false);
+  const place = scene.scale.place(scene.cursor), unit = unitOf(scene.scale);
+  moveView(scene, place + before * unit, place + after * unit, false);
+}
+
+async function showPage(scene, {html, isNew}) {
+  const page = await readPage(html), {playing} = scene;
+  if (isNew) return showNewScenario(scene, page);
+  showEditedScenario(scene, page, scene.cursor);
+  return playing && autoplay(scene);
+}
+
+/* ---- changing the scenario ---- */
+
+/* Describes the action that was just added at `time`, in raftsim's words. */
+function describeAddedAction({facts, records, kinds}, time) {
+  const action = facts.faults.findLast(({at}) => at === time), {idle} = facts.whatIf;
+  const dropped = records.kind.indexOf(kinds.proposal_dropped, firstIndexWhere(records.at, at => at >= time));
+  const but = idle ? `. It has no effect yet, because ${idle.because}`
+    : records.at[dropped] === time ? `, but ${facts.sentences[records.sentence[dropped]]}` : '';
+  return `Added at ${formatClock(time)}${action ? `: ${action.words}` : ''}${but}.`;
+}
+
+/* Has the playground run the changed scenario. Keeps the change if it does something, and otherwise returns why not. */
+async function changeScenario(scene, change, plays) {
+  const {html, refusal} = await askPlayground({try: change});
+  if (!html) return refusal;
+  const page = await readPage(html), {idle} = page.run.facts.whatIf;
+  if (idle && !idle.waiting) return `That would change nothing, because ${idle.because}.`;
+  if (!await askPlayground({keep: change})) return 'The scenario was edited in the meantime. Try again.';
+  showEditedScenario(scene, page, change.at);
+  /* Leave most of the view for what follows. */
+  const span = scene.view.to - scene.view.from, from = scene.scale.place(change.at) - span * .15;
+  if (plays) moveView(scene, from, from + span, false);
+  else keepCursorInView(scene);
+  setText($('done'), describeAddedAction(page.run, change.at));
+  if (plays) autoplay(scene);
+  return '';
+}
+
+/* Applies an action to the working leader. During an election, waits for the winner. Returns a refusal or ''. */
+function actOnLeader(scene, name) {
+  const {run} = scene, leader = workingLeaderFrom(run, scene.cursor);
+  if (!leader) return 'No leader is elected from here on. Click a node to start or reconnect it, or undo.';
+  const at = actionStartTime(run, leader.at), {action} = nodeChoice(run, offerNamed(run, name), leader.node);
+  pause(scene);
+  return whyUnreachable(run, at) || changeScenario(scene, changeToAdd(run, action, at), true);
+}
+
 function connectToPlayground(scene) {
-  if (!inPlayground) return;
-  const {view, plays} = JSON.parse(window.name.slice(FRAME_NAME_PREFIX.length));
-  if (view) restoreView(scene, view);
-  else if (plays && !scene.run.facts.broken && !prefersReducedMotion()) play(scene);
-  drawScene(scene);
-  const height = () => Math.ceil(document.documentElement.getBoundingClientRect().height);
-  new ResizeObserver(() => postToPlayground({height: height()})).observe(document.body);
-  addEventListener('keydown', event => {
-    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) postToPlayground({undo: true});
+  /* Each task needs the run that the previous one leaves, so quick clicks and edits wait their turn. */
+  let tasks = Promise.resolve();
+  const enqueue = task => tasks = tasks.then(task).catch(reportError);
+  for (const [id, action] of [['crash-leader', 'crash'], ['write', 'propose']])
+    $(id).onclick = () => enqueue(async () => {
+      const refusal = await actOnLeader(scene, action);
+      if (refusal) $('done').replaceChildren(element('strong', refusal));
+    });
+  addEventListener('message', ({source, data, ports}) => {
+    if (source !== parent) return;
+    if (data.html) enqueue(() => showPage(scene, data).then(() => ports[0].postMessage(null)));
+    if ('allControls' in data) document.documentElement.classList.toggle('all-controls', data.allControls);
+    if (data.pause) pause(scene);
   });
-  addEventListener('message', ({source, data}) => source === parent && data.focus && scene.canvas.focus({preventScroll: true}));
-  postViewToPlayground(scene);
-  postToPlayground({ready: true, height: height()});
+  addEventListener('keydown', event => {
+    if (event.key === 'z' && (event.ctrlKey || event.metaKey) && !event.target.matches('input')) askPlayground({undo: true});
+  });
+  new ResizeObserver(() => askPlayground({height: Math.ceil(document.documentElement.getBoundingClientRect().height)})).observe(document.body);
+  askPlayground({ready: true});
 }

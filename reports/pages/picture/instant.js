@@ -14,7 +14,7 @@ function simulatedNodeState({facts, states}, node, time) {
   const state = {process, role: facts.roles[track.role[i]], term: track.term[i], vote: track.vote[i],
     lead: track.lead[i], member: ['not a member', 'learner', ''][track.status[i] >> 2 & 3]};
   if (track.status[i] & LEFT_OUT) return {...state, leftOut: true};
-  state.log = {last: track.last[i], term: track.lastTerm[i]};
+  state.log = {last: track.last[i], term: track.lastTerm[i], commit: track.commit[i]};
   if (facts.nodes[node - 1].timed) state.timer = track.due[i] ? {since: track.since[i], due: track.due[i]} : null;
   return state;
 }
@@ -58,6 +58,15 @@ function clusterAt(run, time) {
     faults: facts.faults.filter(({at, end}) => at <= time && (end ?? Infinity) > time),
     partitions: lastAtOrBefore(facts.troubled ?? [], time)?.[1].split('\n') ?? [],
   };
+}
+
+/* Returns {node, at}: the working leader at `time`, or else the next one and when it begins to work. Returns null if
+ * there is none for the rest of the run. */
+function workingLeaderFrom({records, kinds}, time) {
+  let node = 0, at = time;
+  for (let i = 0; i < records.count && !(node && records.at[i] > at); i++)
+    if (records.kind[i] === kinds.serving) [node, at] = [records.node[i], Math.max(time, records.at[i])];
+  return node ? {node, at} : null;
 }
 
 /* ---- events ---- */

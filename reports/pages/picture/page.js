@@ -40,6 +40,9 @@ function selectEvent(scene, chosen) {
     $('why').append(element('p', 'Click an arrow, a band or a mark to see its causes.', {className: 'lead'}));
   else
     $('why').append(makeEventList(scene, scene.story));
+  if (run.facts.whatIf && records.kind[chosen] === run.kinds.delivered && run.flights.end[records.cause[chosen]] === chosen)
+    $('why').append(element('button', 'What if this message were lost?',
+      {onclick: () => openWhatIf(scene, messageTarget(run, records.cause[chosen]))}));
   $('why').scrollTop = $('why').scrollHeight; // Scroll to the selected event, which is listed last.
   if (chosen >= 0) setCursor(scene, records.at[chosen]);
   if (chosen >= 0 && (x < scene.size.left || x > scene.size.width - 10))
@@ -130,6 +133,8 @@ function showOutage(scene, i, glides) {
   const name = outageName(facts, i), told = outage.told ?? facts.partitions?.told ?? [];
   scene.outage = i;
   $('which').textContent = name;
+  $('before').disabled = i === 0;
+  $('after').disabled = i === facts.outages.length - 1;
   $('told').textContent = told.length ? `What happened: ${name}` : '';
   fillExplanationList($('story'), told);
   setCursor(scene, outage.at);
@@ -154,6 +159,8 @@ function fillTable(scene, body, items, rowOf) {
     row.append(cell, ...cells.map(text => element('td', text)));
     return row;
   }));
+  body.replaceChildren();
+  body.parentElement.nextElementSibling?.remove();
   add(items.slice(0, FIRST));
   if (items.length <= FIRST) return;
   const more = element('button', `show all ${items.length}`);
@@ -272,11 +279,17 @@ function showTooltip(scene, hit, x, y) {
 function handleClick(scene, hit, x) {
   const {facts} = scene.run;
   if (hit?.outage !== undefined) return navigateTo(scene, outageFragment(facts, hit.outage));
-  if (hit?.node) return pickFaultTarget(scene, hit.node);
+  if (hit?.node) return openWhatIf(scene, {from: hit.node});
   const record = hit?.campaign >= 0 ? findCampaignEvent(scene.run, facts.campaigns[hit.campaign]) : hit?.record;
   if (record >= 0) return navigateTo(scene, `record=${record}`);
   selectEvent(scene, -1);
   return seek(scene, xToTime(scene, Math.max(x, scene.size.left)));
+}
+
+function makeResultTile({what, value, caption, text}) {
+  const tile = element('li');
+  tile.append(element('b', what), ...inPlayground ? [element('strong', value), element('span', caption, {title: text})] : [element('span', text)]);
+  return tile;
 }
 
 function showVerdictAndResults({facts}) {
@@ -288,31 +301,36 @@ function showVerdictAndResults({facts}) {
   $('notes').hidden = !facts.notes?.length;
   fillExplanationList($('objectives'), facts.objectives ?? []);
   for (const word of $('objectives').querySelectorAll('b')) word.className = word.textContent;
-  fillExplanationList($('results'), facts.results ?? []);
+  $('results').replaceChildren(...(facts.results ?? []).map(makeResultTile));
   $('gist').textContent = facts.gist;
   $('settings').textContent = facts.settings;
   $('replay').textContent = facts.replay;
 }
 
+/* Rebuilds the time axis for the toolbar's checkboxes. Time is not compressed while a visible message travels. */
+function resetScale(scene) {
+  scene.routine = $('routine').checked;
+  scene.scale = makeScale(scene, $('shorten').checked);
+}
+
 /* Connects the toolbar's controls. Returns the buttons' actions by button id, so that keys can trigger them too. */
 function listenToToolbar(scene) {
-  const {facts} = scene.run, last = facts.outages.length - 1;
+  const goToOutage = way => {
+    const {facts} = scene.run;
+    navigateTo(scene, outageFragment(facts, Math.max(0, Math.min(facts.outages.length - 1, scene.outage + way))));
+  };
   const does = {
-    before: () => navigateTo(scene, outageFragment(facts, Math.max(0, scene.outage - 1))),
-    after: () => navigateTo(scene, outageFragment(facts, Math.min(last, scene.outage + 1))),
+    before: () => goToOutage(-1),
+    after: () => goToOutage(1),
     in: () => zoom(scene, .6),
     out: () => zoom(scene, 1.6),
-    whole: () => showTimeRange(scene, 0, facts.end),
+    whole: () => showTimeRange(scene, 0, scene.run.facts.end),
   };
   for (const [id, act] of Object.entries(does)) $(id).onclick = act;
-  $('shorten').onchange = event => {
+  $('shorten').onchange = $('routine').onchange = () => {
     const {from, to} = scene;
-    scene.scale.shortened = event.target.checked;
+    resetScale(scene);
     moveView(scene, scene.scale.place(from), scene.scale.place(to), false);
-  };
-  $('routine').onchange = event => {
-    scene.routine = event.target.checked;
-    redraw(scene);
   };
   $('find').onkeydown = event => {
     if (event.key === 'Enter') jumpToSearchMatch(scene, event.target.value);
@@ -325,7 +343,7 @@ function listenToKeys(scene, does, player) {
   const keys = {
     ArrowLeft: () => pan(scene, -.25), ArrowRight: () => pan(scene, .25), '+': does.in, '=': does.in,
     '-': does.out, 0: does.whole, p: does.before, n: does.after, '/': () => $('find').focus(),
-    Escape: () => scene.picked ? pickFaultTarget(scene) : selectEvent(scene, -1), ...player,
+    Escape: () => scene.picked ? cancelWhatIf(scene) : selectEvent(scene, -1), ...player,
   };
   addEventListener('keydown', event => {
     const {key, target} = event, act = keys[key], types = target.matches('[type=search], [type=text]') && key !== 'Escape';
@@ -343,7 +361,7 @@ function listenToDisplayChanges(scene) {
     readColours(scene);
     drawScene(scene);
     drawOverview(scene);
-    placeCursorLineAndPostView(scene);
+    placeCursorLine(scene);
   };
   new ResizeObserver(() => {
     if (scene.canvas.parentElement.clientWidth !== scene.size.width) refresh();
@@ -353,40 +371,50 @@ function listenToDisplayChanges(scene) {
   addEventListener('afterprint', () => refresh());
 }
 
-async function main() {
-  const run = await unpackRun($('data').textContent), {records, kinds, facts} = run;
-  $('data').remove();
-  if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
-  origin = facts.origin ?? null;
-  document.documentElement.classList.toggle('hosted', inPlayground);
-  /* In the playground, each edit of the scenario changes the results, so move the results up to where they are
-   * visible. */
-  if (inPlayground) $('notes').before($('results'));
-  if (facts.kraft) {
-    TERM = 'epoch';
-    for (const word of document.querySelectorAll('[data-kraft]')) word.textContent = word.dataset.kraft;
-  }
-  const COMMANDS = [kinds.proposed, kinds.proposal_dropped], commands = [], logged = [];
+/* Returns the indexes of the trace events that are drawn in the lanes: marks, client commands and log lines. */
+function findMarks({records, kinds}) {
+  const COMMANDS = [kinds.proposed, kinds.proposal_dropped], marks = [], commands = [], logged = [];
   const marked = ['campaign', 'voted', 'became_leader', 'crashed', 'started', 'paused', 'resumed',
     'serving', 'disconnected', 'action_begin', 'action_end'].map(name => kinds[name]);
-  const marks = [];
   for (let i = 0; i < records.count; i++) {
     if (marked.includes(records.kind[i]) || records.flags[i] & EVIDENCE) marks.push(i);
     if (COMMANDS.includes(records.kind[i])) commands.push(i);
     if (records.kind[i] === kinds.user_log) logged.push(i);
   }
-  const canvas = $('picture'), scene = {
-    run, marks, commands, logged, canvas, g: canvas.getContext('2d'), overview: $('overview'),
-    scale: makeScale(run, marks), events: findEvents(run), lanes: assignLanes(facts), cursor: 0,
-    story: new Set(), chosen: -1, routine: false, view: {from: 0, to: 1},
-  };
+  return {marks, commands, logged};
+}
+
+/* Replaces everything that depends on the run, and shows its longest outage. */
+function loadRun(scene, run) {
+  const {facts} = run;
+  pause(scene);
+  origin = facts.origin ?? null;
+  TERM = facts.kraft ? 'epoch' : 'term';
+  for (const word of document.querySelectorAll('[data-kraft]')) {
+    word.dataset.raft ??= word.textContent;
+    word.textContent = word.dataset[facts.kraft ? 'kraft' : 'raft'];
+  }
+  Object.assign(scene, {run, ...findMarks(run), events: findEvents(run), lanes: assignLanes(facts), hits: [], wholeRun: null});
+  $('found').textContent = '';
+  resetScale(scene);
   assignFaultRows(scene);
-  readColours(scene);
   resizeCanvases(scene);
   showVerdictAndResults(run);
   fillOutageAndCampaignTables(scene);
-  makeCluster(scene, (from, to) => pickFaultTarget(scene, from, to));
-  setUpAddFaultPanel(scene);
+  makeCluster(scene, target => openWhatIf(scene, target));
+  showOutage(scene, longestOutageIndex(facts), false);
+  selectEvent(scene, -1);
+}
+
+async function main() {
+  document.documentElement.classList.toggle('hosted', inPlayground);
+  const run = await unpackRun($('data').textContent), canvas = $('picture');
+  const scene = {canvas, g: canvas.getContext('2d'), overview: $('overview')};
+  $('data').remove();
+  if (!innerWidth) await new Promise(resolve => addEventListener('resize', resolve, {once: true})); // a new frame may have no size yet
+  readColours(scene);
+  loadRun(scene, run);
+  listenToWhatIf(scene);
   listenToDownloadButtons(scene);
   listenToKeys(scene, listenToToolbar(scene), listenToPlayer(scene));
   listenToWheel(scene, canvas);
@@ -395,12 +423,10 @@ async function main() {
   });
   listenToOverviewStrip(scene);
   listenToDisplayChanges(scene);
-  showOutage(scene, longestOutageIndex(facts), false);
-  selectEvent(scene, -1);
-  if (!showFragment(scene, location.hash.slice(1), false) && facts.broken) showViolation(scene);
+  if (!showFragment(scene, location.hash.slice(1), false) && run.facts.broken) showViolation(scene);
   addEventListener('hashchange', () => showFragment(scene, location.hash.slice(1)));
   drawScene(scene);
-  connectToPlayground(scene);
+  if (inPlayground) connectToPlayground(scene);
   document.documentElement.dataset.ready = Math.round(performance.now());
 }
 main();

@@ -7,13 +7,11 @@ const DELAY_MS = 450, STILL_MS = 1000;
 
 const prefersReducedMotion = () => matchMedia('(prefers-reduced-motion: reduce)').matches;
 
-/* Moves the vertical line that marks the time cursor, or hides the line if it is out of view. Also sends the cursor and
- * zoom to the playground, which restores them in the next run's plot. */
-function placeCursorLineAndPostView(scene) {
+/* Moves the vertical line that marks the time cursor, or hides the line if it is out of view. */
+function placeCursorLine(scene) {
   const x = timeToX(scene, scene.cursor), {style} = $('cursor');
   style.display = x < scene.size.left || x > scene.size.width ? 'none' : '';
   style.transform = `translateX(${x}px)`;
-  postViewToPlayground(scene);
 }
 
 /* Shows the time cursor's time, the latest event at or before it, and how long ago that event was. */
@@ -34,10 +32,10 @@ function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
   if (blur > scene.scale.usual) cluster.messages = [];
-  pickFaultTarget(scene);
+  closeWhatIf(scene);
   showCluster(scene, cluster);
   showCurrentEvent(scene);
-  placeCursorLineAndPostView(scene);
+  placeCursorLine(scene);
 }
 
 /* Scrolls the view by almost its whole width when the time cursor is about to leave it. */
@@ -86,10 +84,11 @@ function stepToEvent(scene, way) {
 /* Starts playback at the time cursor, or from the beginning if the run is over. If the user prefers reduced motion,
  * playback jumps from event to event. */
 function play(scene) {
-  const {scale, run: {facts}} = scene;
-  if (scene.cursor >= facts.end) setCursor(scene, 0);
+  if (scene.playing) return;
+  setCursor(scene, scene.cursor < scene.run.facts.end ? scene.cursor : 0);
   let before = performance.now(), waited = 0, time = scene.cursor;
   const frame = now => {
+    const {scale, run: {facts}} = scene;
     const passed = Math.max(0, Math.min(now - before, 100)) * $('speed').value, from = time;
     before = now;
     waited += passed;
@@ -106,6 +105,11 @@ function play(scene) {
   };
   scene.playing = requestAnimationFrame(frame);
   updatePlayButton(scene);
+}
+
+/* Starts playback that the user did not ask for directly. */
+function autoplay(scene) {
+  if (!prefersReducedMotion() && scene.cursor < scene.run.facts.end) play(scene);
 }
 
 /* Selects the next (`way` is 1) or the previous (-1) entry in the menu of playback speeds. */

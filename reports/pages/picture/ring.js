@@ -33,15 +33,15 @@ function addZones(ring, nodes, angles) {
 }
 
 /* Draws a line between each pair of nodes, unless there are more than MAX_NODES_WITH_LINKS nodes. Clicking a line calls
- * `onClick(from, to)`. */
-function addLinksIfFewNodes(ring, nodes, onClick) {
+ * `pick({from, to})`. */
+function addLinksIfFewNodes(ring, nodes, pick) {
   for (let from = 1; from <= nodes.length && nodes.length <= MAX_NODES_WITH_LINKS; from++)
     for (let to = from + 1; to <= nodes.length; to++) {
       const d = `M${ring.places[from]} L${ring.places[to]}`, link = svgElement('g', {class: 'wire'}, ring.svg);
       svgElement('path', {d, class: 'grip'}, link);
       svgElement('path', {d}, link);
       svgElement('title', {}, link).textContent = `the link between ${nodes[from - 1].name} and ${nodes[to - 1].name}`;
-      link.onclick = () => onClick(from, to);
+      link.onclick = () => pick({from, to});
     }
 }
 
@@ -63,20 +63,21 @@ function addNode(ring, {name, zone}, node, angle) {
   return {group, timer, term};
 }
 
-/* Builds the ring diagram of the nodes. Clicking a node calls `pick(node)`; clicking a link calls `pick(from, to)`. */
+/* Builds the ring diagram of the nodes. Clicking a node, link or message calls `pick` with its target (choices.js). */
 function makeRing(svg, {nodes}, pick) {
+  svg.replaceChildren();
   const {angles, apart} = nodeAnglesOnRing(nodes), radius = nodes.length > MAX_NODES_WITH_NAMES ? RING.unnamedRadius : RING.radius;
   const size = Math.min(21, apart * radius * .36);
-  const ring = {svg, size, radius, places: [null, ...angles.map(angle => pointOnRing(angle, radius))]};
+  const ring = {svg, pick, size, radius, places: [null, ...angles.map(angle => pointOnRing(angle, radius))]};
   addZones(ring, nodes, angles);
   addLinksIfFewNodes(ring, nodes, pick);
   ring.cuts = svgElement('path', {class: 'cuts'}, svg);
   ring.picked = svgElement('path', {class: 'picked'}, svg);
+  ring.messages = svgElement('g', {class: 'messages'}, svg);
   ring.nodes = nodes.map((node, i) => addNode(ring, node, i + 1, angles[i]));
-  ring.nodes.forEach(({group}, i) => group.onclick = () => pick(i + 1));
+  ring.nodes.forEach(({group}, i) => group.onclick = () => pick({from: i + 1}));
   const lowest = Math.max(...ring.places.slice(1).map(([, y]) => y), RING.y);
   svg.setAttribute('viewBox', `0 0 ${2 * RING.x} ${lowest + size + 32}`);
-  ring.messages = svgElement('g', {class: 'messages'}, svg);
   return ring;
 }
 
@@ -93,7 +94,9 @@ function showMessages(ring, run, messages) {
   const MOST = 200, {records} = run;
   ring.messages.replaceChildren(...messages.slice(-MOST).map(({sent, part}) => {
     const [cx, cy] = messagePosition(ring, records.node[sent], records.peer[sent], part), arrow = records.flags[sent] & ARROW;
-    return svgElement('circle', {cx, cy, r: arrow ? 5.5 : 3, class: arrow ? messageColour(run, sent) : 'quiet'});
+    const dot = svgElement('circle', {cx, cy, r: arrow ? 5.5 : 3.5, class: arrow ? messageColour(run, sent) : 'quiet'});
+    dot.onpointerdown = () => ring.pick(messageTarget(run, sent)); // A moving dot is replaced before a click ends.
+    return dot;
   }));
 }
 

@@ -76,10 +76,9 @@ function renderPng(scene) {
 
 /* Makes the SVG and PNG buttons download the visible part of the plot. */
 function listenToDownloadButtons(scene) {
-  const name = document.querySelector('h1').textContent;
   for (const [ending, render] of [['svg', renderSvg], ['png', renderPng]])
     $(ending).onclick = async () => {
-      const href = URL.createObjectURL(await render(scene, name));
+      const name = document.querySelector('h1').textContent, href = URL.createObjectURL(await render(scene, name));
       element('a', undefined, {href, download: `${name.replace(/[^\w.-]+/g, '-')}-votes.${ending}`}).click();
       setTimeout(() => URL.revokeObjectURL(href), 60e3);
     };

@@ -11,9 +11,9 @@ function interpolate(from, to, x) {
 }
 
 /* Returns the sorted times of arrows, marks, waits and outages, and of the run's start and end. */
-function timesOfDrawnEvents(run, marks) {
+function timesOfDrawnEvents({run, marks, routine}) {
   const {facts, records, arrows} = run, times = [0, facts.end];
-  for (const i of arrows.drawn) times.push(records.at[i], records.at[records.cause[i]]);
+  for (const i of routine ? arrows.drawn.concat(arrows.rest) : arrows.drawn) times.push(records.at[i], records.at[records.cause[i]]);
   for (const i of marks) times.push(records.at[i]);
   for (const {from, to} of run.waits) times.push(from, to);
   for (const {at, end, parts} of facts.outages)
@@ -33,9 +33,9 @@ function longestUncompressedGap(run) {
 
 /* Returns an object that converts between times and axis positions. Its field `gaps` lists the idle periods that are
  * strongly compressed. */
-function makeScale(run, marks) {
-  const usual = longestUncompressedGap(run), times = [0], places = [0], gaps = [];
-  for (const time of timesOfDrawnEvents(run, marks)) {
+function makeScale(scene, shortened) {
+  const usual = longestUncompressedGap(scene.run), times = [0], places = [0], gaps = [];
+  for (const time of timesOfDrawnEvents(scene)) {
     const last = times.length - 1, gap = time - times[last];
     if (gap <= 0) continue;
     if (gap > 4 * usual) gaps.push([times[last], time]);
@@ -43,7 +43,7 @@ function makeScale(run, marks) {
     places.push(places[last] + (gap <= usual ? gap : usual * (1 + Math.log(gap / usual))));
   }
   return {
-    usual, gaps, shortened: true,
+    usual, gaps, shortened,
     paced: time => interpolate(times, places, time),
     unpaced: place => interpolate(places, times, place),
     place(time) { return this.shortened ? this.paced(time) : time; },

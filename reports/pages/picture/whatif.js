@@ -1,93 +1,106 @@
-/* Implements the "What if?" panel, which offers faults to inject into a node or link at the time cursor. Choosing a
- * fault copies a raftsim command that reruns the scenario with that fault. In the playground, the fault is added to the
- * scenario instead. */
+/* Implements the "What if?" panel, which offers faults and repairs for a node, link or message (choices.js). In the
+ * playground, a choice changes the scenario. Elsewhere, it copies a raftsim command that plots the changed run. */
 
 const shellQuote = text => `'${text.replaceAll("'", "'\\''")}'`;
 
-/* Returns the start time for a fault added at `time`. If an event happens at exactly `time`, the fault starts 1
- * microsecond later: faults run first within an instant, and would otherwise change that event. */
-function faultStartTime({records}, time) {
-  return records.at[firstIndexWhere(records.at, at => at >= time)] === time ? time + 1 : time;
-}
-
-/* Builds the timeline entry that applies the offered action to the picked node or link. A heal gets no target and so
- * heals everything, because healing one node would not restore its links. */
-function buildFault({facts}, offer, {at, lasts, from, to, both}) {
-  const name = node => facts.nodes[node - 1].name, fault = {at: formatExactTime(at), do: offer.name, ...offer.example};
-  if (!offer.heals) Object.assign(fault, to ? {from: name(from), to: name(to), both} : {[offer.aim]: name(from)});
-  if (fault.for) fault.for = lasts ? formatExactTime(lasts) : undefined;
-  return fault;
-}
-
-/* Returns the actions that would affect the picked node or link at the time cursor. */
-function applicableActions(scene, {from, to}) {
-  const {facts} = scene.run, {nodes, faults} = clusterAt(scene.run, scene.cursor), {role, member} = nodes[from - 1];
-  const suitsNode = ({aim, brokers, voters, heals}) => heals ? faults.length > 0
-    : role && (!brokers || facts.nodes[from - 1].broker) && (!voters || !member) && (aim !== 'to' || role !== 'leader');
-  return facts.whatIf.offers.filter(offer => offer.aim === 'from' ? to : !to && suitsNode(offer));
-}
-
-/* Builds the offered fault at the time cursor, and sends it to the playground. Outside the playground, copies a command
- * that reruns the scenario with it. Shows a message instead if the duration is invalid or the run is over. */
-function addFault(scene, offer) {
-  const {run} = scene, {whatIf} = run.facts, length = $('lasts').value.trim(), lasts = parseDuration(length);
-  const at = faultStartTime(run, scene.cursor);
-  $('command').textContent = '';
-  if (length && !lasts) return setText($('copied'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
-  if (at > run.facts.end || at >= (whatIf.duration ?? Infinity)) return setText($('copied'), 'The run is over at this point. Move the cursor back.');
-  const fault = buildFault(run, offer, {...scene.picked, at, lasts, both: $('both').checked});
-  if (!inPlayground) return copyCommand(whatIf, offer, fault);
-  const endless = 'for' in fault && !fault.for;
-  /* The playground reruns the scenario and keeps the time cursor, so move the cursor to where the fault begins. */
-  setCursor(scene, at);
-  return postToPlayground({fault, endless});
-}
-
-/* Shows the raftsim command that plots the run with the fault added, and copies it to the clipboard. If copying fails,
- * selects the command for the user to copy. */
-async function copyCommand(whatIf, offer, fault) {
-  const command = `${whatIf.command} --set ${shellQuote(`timeline[${whatIf.position}]=${JSON.stringify(fault)}`)}`;
-  const then = `plots this run with "${offer.name}" added (${offer.help}).`;
+/* Shows the command and copies it to the clipboard. If copying fails, selects the command for the user to copy. */
+async function copyCommand(run, {entry, keys}) {
+  const {whatIf} = run.facts, settings = {...keys, [`timeline[${whatIf.position}]`]: JSON.stringify(entry)};
+  const command = [whatIf.command, ...Object.entries(settings).map(([key, value]) => `--set ${shellQuote(`${key}=${value}`)}`)].join(' ');
+  const then = `plots this run with "${entry.do}" added (${offerNamed(run, entry.do).help}).`;
   $('command').textContent = command;
   $('command').scrollIntoView({block: 'nearest'});
   try {
     await navigator.clipboard.writeText(command);
-    return setText($('copied'), `Copied. Run it where you ran raftsim. It ${then}`);
+    return setText($('answer'), `Copied. Run it where you ran raftsim. It ${then}`);
   } catch {
     getSelection().selectAllChildren($('command'));
-    return setText($('copied'), `Copy this command. It ${then}`);
+    return setText($('answer'), `Copy this command. It ${then}`);
   }
 }
 
-/* Opens the "What if?" panel for the link between `from` and `to`, or for the node `from` if `to` is 0. Closes the
- * panel if `from` is 0. */
-function pickFaultTarget(scene, from = 0, to = 0) {
-  const {nodes, whatIf} = scene.run.facts;
-  if (!whatIf || (!from && !scene.picked)) return;
-  if (from) pause(scene);
-  scene.picked = from ? {from, to} : null;
-  highlightInRing(scene.ring, from, to);
-  $('whatif').hidden = !from;
-  $('command').textContent = $('copied').textContent = '';
-  if (!from) return;
-  $('asked').textContent = `What if a fault began at ${formatClock(scene.cursor)}?`;
-  $('target').replaceChildren(...nodes.map(({name}, i) => element('option',
-    i + 1 === from ? name : `the link from ${nodes[from - 1].name} to ${name}`, {value: i + 1 === from ? 0 : i + 1})));
+/* Returns a sentence if a longer duration would not let the run reach `time`, and otherwise ''. */
+function whyUnreachable({facts: {broken, end}}, time) {
+  return broken && time > end ? `The run stops here, because the rule ${broken.rule} was broken. Move the cursor back.` : '';
+}
+
+async function submitChange(scene, change) {
+  const {run, picked: {resumes}} = scene;
+  $('command').textContent = $('answer').textContent = '';
+  const refusal = whyUnreachable(run, change.at) || await (inPlayground ? changeScenario(scene, change, resumes) : copyCommand(run, change));
+  if (!refusal) return;
+  setText($('answer'), refusal);
+  $('answer').scrollIntoView({block: 'nearest'});
+}
+
+function submitChoice(scene, {action}) {
+  const {run, cursor} = scene, length = $('lasts').value.trim(), lasts = parseDuration(length);
+  if (action.for && length && !lasts)
+    return setText($('answer'), 'Enter a duration such as 800ms or 5s, or leave it empty for a fault that never ends.');
+  return submitChange(scene, changeToAdd(run, {...action, ...action.from && {both: $('both').checked}}, actionStartTime(run, cursor), lasts));
+}
+
+function offerToDropMessage(scene, target) {
+  const {run} = scene;
+  $('asked').textContent = `The ${messageName(run, target.sent)} from ${nodeName(run, target.from)} to ${nodeName(run, target.to)}`;
+  $('offers').replaceChildren(element('button', 'drop it', {onclick: () => submitChange(scene, changeToDropMessage(run, target))}),
+    element('button', 'faults of its link', {onclick: () => openWhatIf(scene, {from: target.from, to: target.to})}));
+}
+
+/* Returns what the user should know before choosing, or ''. */
+function adviceOnChoices({run, cursor}, {from, to}, choices) {
+  const {nodes, faults} = clusterAt(run, cursor);
+  if (!to) return nodes[from - 1].process === 'not started' ? `${nodeName(run, from)} has not started yet.` : '';
+  const affected = [from, to].filter(node => faults.some(fault => fault.nodes.includes(node)));
+  return affected.length && choices.some(({label}) => label === 'repair')
+    ? `A repair also ends any crash, pause or disk fault of ${affected.map(node => nodeName(run, node)).join(' and ')}.` : '';
+}
+
+function offerChoices(scene, target) {
+  const {run, cursor} = scene, {from, to = 0} = target, choices = choicesFor(run, cursor, target);
+  $('asked').textContent = `What if this happened at ${formatClock(cursor)}?`;
+  $('target').replaceChildren(...run.facts.nodes.map(({name}, i) => element('option',
+    i + 1 === from ? name : `link ${nodeName(run, from)} \u2192 ${name}`, {value: i + 1 === from ? 0 : i + 1})));
   $('target').value = to;
   $('both').parentElement.hidden = !to;
-  $('offers').replaceChildren(...applicableActions(scene, scene.picked).map(offer =>
-    element('button', offer.heals ? `${offer.name} all` : offer.name, {title: offer.help, onclick: () => addFault(scene, offer)})));
-  if (!to && !clusterAt(scene.run, scene.cursor).nodes[from - 1].role)
-    setText($('copied'), `${nodes[from - 1].name} is not running at this instant. Move the cursor to add a fault to this node.`);
+  $('offers').replaceChildren(...choices.map(choice => element('button', choice.label,
+    {title: choice.help, className: choice.repairs ? 'repair' : '', onclick: () => submitChoice(scene, choice)})));
+  $('answer').textContent = adviceOnChoices(scene, target, choices);
+}
+
+/* Pauses playback and opens the panel. Playback resumes after a change, unless the user had paused it. */
+function openWhatIf(scene, target) {
+  const {whatIf, end} = scene.run.facts, isMessage = 'sent' in target;
+  if (!whatIf) return;
+  const resumes = Boolean(scene.playing || scene.picked?.resumes || scene.cursor >= end);
+  pause(scene);
+  scene.picked = {...target, resumes};
+  highlightInRing(scene.ring, target.from, target.to);
+  $('whatif').hidden = false;
+  $('options').hidden = isMessage;
+  $('command').textContent = $('answer').textContent = '';
+  (isMessage ? offerToDropMessage : offerChoices)(scene, target);
   $('whatif').scrollIntoView({block: 'nearest'});
 }
 
-/* Prepares the "What if?" panel, in which the user adds a fault to the run: fills in the default duration, and connects
- * the target menu and the close button. */
-function setUpAddFaultPanel(scene) {
+function closeWhatIf(scene) {
+  if (!scene.picked) return;
+  if ($('whatif').contains(document.activeElement)) scene.canvas.focus({preventScroll: true});
+  scene.picked = null;
+  highlightInRing(scene.ring, 0, 0);
+  $('whatif').hidden = true;
+}
+
+function cancelWhatIf(scene) {
+  const {resumes} = scene.picked;
+  closeWhatIf(scene);
+  if (resumes) autoplay(scene);
+}
+
+function listenToWhatIf(scene) {
   const {whatIf} = scene.run.facts;
-  if (!whatIf) return;
-  $('lasts').value = formatExactTime(whatIf.lasts);
-  $('target').onchange = event => pickFaultTarget(scene, scene.picked.from, Number(event.target.value));
-  $('close').onclick = () => pickFaultTarget(scene);
+  /* In the playground, a fault lasts until the user repairs it. */
+  if (whatIf && !inPlayground) $('lasts').value = formatExactTime(whatIf.lasts);
+  $('target').onchange = event => openWhatIf(scene, {from: scene.picked.from, to: Number(event.target.value)});
+  $('close').onclick = () => cancelWhatIf(scene);
 }

@@ -39,15 +39,15 @@ const FAILURES = {'log older': 'its log lacks entries', 'priority lower': 'its p
 
 /* Returns wordings of the votes that a candidate got and needed, roughly from longest to shortest. */
 function campaignLabels({facts}, campaign) {
-  const {node, prevote, term, votes, needs, won, failure} = campaign, MANY = 5;
+  const {node, prevote, term, votes, voters, needs, won, failure} = campaign, MANY = 5;
   const others = votes.filter(voter => voter !== node).map(voter => facts.nodes[voter - 1].name);
   const from = !others.length ? 'only its own'
     : `its own + ${others.length < MANY ? others.join(' + ') : `${others.length} others`}`;
-  const wins = won && !prevote;
+  const wins = won && !prevote, share = voters ? `${votes.length} of ${voters}` : `gets ${votes.length}`;
   const count = `gets ${votes.length}, needs ${needs}`, end = won || !failure ? '' : ` (${FAILURES[failure] ?? failure})`;
   return [`${prevote ? 'asks for pre-votes' : 'asks for votes'} in ${TERM} ${term}: ${count}, ${from}${end}`,
     `${TERM} ${term}: ${count}, ${from}${end}`, `${count}, ${from}${end}`, `${count}${end}`,
-    ...wins ? [`wins ${TERM} ${term}`] : end ? [`${votes.length} of ${needs}${end}`] : [], count, ...wins ? ['wins'] : [], `${votes.length} of ${needs}`, `${votes.length}/${needs}`];
+    ...wins ? [`wins ${TERM} ${term}`] : end ? [`${share}${end}`] : [], count, ...wins ? ['wins'] : [], share];
 }
 
 /* Returns wordings for the bar that shows a node's state `look`, such as 'LEADER'. Some states have none. */
@@ -75,6 +75,8 @@ const REFUSALS = {
   'leader lease': 'my leader is alive', priority: 'your priority is lower', 'term older': 'your term is over',
 };
 
+const messageName = ({facts, records}, sent) => facts.messages[records.message[sent]].replaceAll('_', ' ');
+
 /* Returns whether this delivered message made the receiver follow the sender. */
 function madeReceiverFollow({records, kinds}, arrival) {
   for (let i = arrival + 1; i < records.count && records.cause[i] === arrival; i++)
@@ -100,7 +102,7 @@ function messageLabels(run, arrival) {
   case messages.metadata_fetch: return ['fetch'];
   case messages.metadata_fetch_reply: return [no ? 'I do not lead your epoch' : 'fetch reply', no ? 'no' : 'reply'];
   case messages.append_reply: return [no ? 'no' : 'stored'];
-  default: return [facts.messages[message].replaceAll('_', ' ')];
+  default: return [messageName(run, sent)];
   }
 }
 

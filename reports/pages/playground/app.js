@@ -1,211 +1,223 @@
-/* Connects the playground's parts. Each edit runs `raftsim plot`; the other tabs run their command on request. */
-import {CurveChart} from './curve.js';
-import {$, columnsOf, download, element, showOutput} from './dom.js';
+/* Connects the playground's parts. The editor owns the scenario, and each edit reruns the command of the open tab. */
+import {ClusterTest} from './cluster/view.js';
+import {$, element} from './dom.js';
 import {Editor} from './editor.js';
-import {changesToAddToTimeline, changesToSetKey, valueAt} from './edits.js';
+import {withChange, withValues} from './edits.js';
 import {Engine} from './engine.js';
 import {PlotFrame} from './frame.js';
-import {parseFragment, gunzipBase64, scenarioToFragment} from './link.js';
+import {gunzipBase64, parseFragment} from './link.js';
 import {fillPicker} from './picker.js';
+import {Sharing} from './sharing.js';
+import {TABS} from './tabs/tabs.js';
+import {WELCOME} from './welcome.js';
 
 const PLOT_LIMIT_S = 20, TAB_LIMIT_S = 120, STATUS_REFUSED = 2;
-const TAB_COMMANDS = {
-  details: {words: ['run', '-v']},
-  explain: {words: ['explain']},
-  sweep: {words: ['sweep', '--curves', 'curves.json'], keep: 'curves.json'},
-};
+const PLOT = {words: ['plot', '--out', '.'], keep: '.html'};
 
 const showMessage = message => { $('message').textContent = message; };
+
+/* Presses one of the buttons in `group`, and closes the panels of the others. */
+function openPanel(group, id) {
+  for (const button of $(group).querySelectorAll('[aria-controls]')) {
+    const panel = $(button.getAttribute('aria-controls'));
+    button.ariaPressed = panel.id === id;
+    panel.classList.toggle('closed', panel.id !== id);
+  }
+}
+
+/* Shows or hides the element that a button controls. Returns true if it is now shown. */
+function expand(button, open = button.ariaExpanded !== 'true') {
+  button.ariaExpanded = open;
+  $(button.getAttribute('aria-controls')).hidden = !open;
+  return open;
+}
 
 class Playground {
   #tab = 'election';
   #sourceOf = {}; // This maps each tab to the scenario text whose result it shows.
-  #resetView = true; // True after choosing another scenario or seed: the next plot resets its time cursor and zoom.
+  #isNew = true; // True until a newly chosen scenario or seed is plotted, which resets the time cursor and zoom.
   #loadedAt = 0; // The editor's undo depth right after the current scenario was loaded.
-  #plotTimer = 0;
-  #fragment = '';
+  #tried = null; // The scenario text of the latest click, which is not in the editor yet.
+  #refreshTimer = 0; // It is 0 once the latest refresh has finished.
 
   constructor(module, catalogue) {
-    this.catalogue = catalogue;
-    this.engines = {plot: new Engine(module, WORKER_SOURCE), tab: new Engine(module, WORKER_SOURCE)};
-    this.editor = new Editor($('editor'), catalogue.schema, () => this.#onScenarioEdited());
-    this.chart = new CurveChart();
+    this.version = catalogue.version;
+    this.engine = new Engine(module, WORKER_SOURCE);
+    this.editor = new Editor($('editor'), catalogue.schema, () => queueMicrotask(() => this.#onScenarioEdited()));
+    this.sharing = new Sharing(this.version, this.editor, showMessage);
     this.frame = new PlotFrame($('election'), {
-      fault: message => this.#addFault(message),
-      undo: () => this.#undo(),
-      shown: () => {
-        this.#resetView = false;
-        this.#markResultCurrent('election', this.editor.text);
-      },
+      try: change => this.#tryChange(change), keep: change => this.#keepChange(change), undo: () => this.editor.undo(),
     });
+    this.tabs = {election: {command: PLOT, show: result => this.#showPlot(result)}};
+    for (const [name, Tab] of Object.entries(TABS)) this.tabs[name] = new Tab($(name), {edit: values => this.#editFromTab(values)});
     this.resetPicker = fillPicker(catalogue, text => this.#load(text));
-    for (const tab of ['election', ...Object.keys(TAB_COMMANDS)]) $(`show-${tab}`).onclick = () => this.#openTab(tab);
-    $('again').onclick = () => this.#tab === 'election' ? this.#plot() : this.#openTab(this.#tab);
-    $('stop').onclick = () => Object.values(this.engines).forEach(engine => engine.stop('Stopped.'));
-    $('edit').onclick = () => { $('edit').ariaExpanded = $('scenario').classList.toggle('open'); };
-    $('undo').onclick = () => this.#undo();
-    $('copy').onclick = () => this.#copyLink();
-    $('download').onclick = () => this.#download();
+    this.clusterTest = new ClusterTest($('cluster-test'), {catalogue, engine: new Engine(module, WORKER_SOURCE),
+      openRun: (text, {fromSettings}) => {
+        this.resetPicker();
+        this.#load(text, fromSettings);
+        scrollTo(0, 0);
+      }});
+    this.#listenToControls();
+  }
+
+  #listenToControls() {
+    for (const tab of Object.keys(this.tabs)) $(`show-${tab}`).onclick = () => this.#openTab(tab);
+    $('show-simulation').onclick = () => openPanel('views', 'simulation');
+    $('show-cluster-test').onclick = () => {
+      this.frame.pause();
+      openPanel('views', 'cluster-test');
+    };
+    $('edit').onclick = () => expand($('edit'));
+    $('more').onclick = () => {
+      this.frame.showAllControls(expand($('more')));
+      if (this.#tab !== 'election') this.#openTab('election');
+    };
+    $('again').onclick = () => this.#refresh();
+    $('stop').onclick = () => this.engine.stop('Stopped.');
+    $('undo').onclick = () => this.editor.undo();
     addEventListener('hashchange', () => this.openLink());
   }
 
   /* ---- changing the scenario ---- */
 
   async openLink() {
-    const {hash} = location, {version, scenarios} = this.catalogue, link = hash && await parseFragment(hash);
-    if (hash && hash === this.#fragment) return;
-    this.resetPicker(link ? '' : 'split-vote');
-    this.#load(link ? link.scenario : scenarios.find(({name}) => name === 'split-vote').text);
-    if (link === null) showMessage('This link is damaged or too large, so the page shows the split vote instead.');
-    else if (link && link.version !== version) showMessage(`This link is from raftsim ${link.version}. This page has ${version}, so its run may differ.`);
+    const link = location.hash && await parseFragment(location.hash);
+    this.resetPicker();
+    this.sharing.isPrivate = false;
+    this.editor.reset(link ? link.scenario : WELCOME);
+    this.#showNewScenario();
+    if (link === null) showMessage('This link is damaged or too large, so the page shows a healthy cluster instead.');
+    else if (link && link.version !== this.version) showMessage(`This link is from raftsim ${link.version}. This page has ${this.version}, so its run may differ.`);
   }
 
-  #load(text) {
-    this.#resetForNewScenario();
-    this.editor.replace(text);
+  #load(text, isPrivate = false) {
+    /* Undo must not bring a private scenario back once links are written again. */
+    if (isPrivate || this.sharing.isPrivate) this.editor.reset(text);
+    else this.editor.change(text);
+    if (isPrivate) this.sharing.leaveLink();
+    this.sharing.isPrivate = isPrivate;
+    this.#showNewScenario();
+  }
+
+  #showNewScenario() {
+    this.#forgetResults();
     this.#loadedAt = this.editor.steps;
+    showMessage('');
+    openPanel('views', 'simulation');
     this.#openTab('election');
   }
 
-  /* Forgets the previous scenario's sweep results, and makes the next plot start with a fresh time cursor and zoom. */
-  #resetForNewScenario() {
-    this.#resetView = true;
-    this.#loadedAt = 0;
-    delete this.#sourceOf.sweep;
-    this.chart.forget();
+  #forgetResults() {
+    this.#isNew = true;
+    this.#sourceOf = {};
+    for (const tab of Object.values(this.tabs)) tab.forget?.();
   }
 
-  /* Adds a fault to the timeline. */
-  #addFault({fault, endless}) {
-    const {text} = this.editor;
-    if (this.#sourceOf.election !== text) return showMessage('This picture is of an earlier edit, so the fault was not added.');
-    this.editor.change(changesToAddToTimeline(text, fault));
-    return showMessage(`Added "${fault.do}" at ${fault.at}${endless ? ' with no end' : ''}.`);
+  /* Plots the scenario with a change from a click, and leaves the editor alone. Returns {html} or {refusal}. */
+  async #tryChange(change) {
+    if (this.#sourceOf.election !== this.editor.text) return {refusal: 'This picture is of an earlier edit. Fix or undo that edit first.'};
+    this.#tried = withChange(this.editor.text, change);
+    const {result, errors, failure} = await this.#execute(PLOT, this.#tried);
+    return {html: result?.file, refusal: errors?.replace(/^\S+:\d+:\d+: /gm, '') ?? failure};
   }
 
-  #showSeed(seed) {
-    if (this.#sourceOf.sweep !== this.editor.text) return showMessage('This sweep is of an earlier edit. Run it again first.');
-    this.#resetView = true;
-    this.editor.change(changesToSetKey(this.editor.text, 'seed', seed));
-    this.#markResultCurrent('sweep', this.editor.text); // The sweep stays valid: it ignores the scenario's seed.
+  /* Puts the change into the editor, because the picture is about to show it. Returns false if it is outdated. */
+  #keepChange(change) {
+    if (!this.#tried || withChange(this.editor.text, change) !== this.#tried) return false;
+    this.editor.change(this.#sourceOf.election = this.#tried);
+    return true;
+  }
+
+  #editFromTab(values) {
+    this.#isNew = true;
+    delete this.#sourceOf.election;
+    this.editor.change(withValues(this.editor.text, values));
     this.#openTab('election');
     $('show-election').focus();
-    return showMessage(`Set the scenario's seed to ${seed}.`);
-  }
-
-  #undo() {
-    if (!this.editor.steps) return;
-    this.editor.undo();
-    showMessage('Undid the last change.');
   }
 
   #onScenarioEdited() {
-    for (const engine of Object.values(this.engines)) engine.stop();
-    this.frame.cancel();
+    this.#tried = null;
     if (this.editor.steps < this.#loadedAt) {
-      this.resetPicker('');
-      this.#resetForNewScenario();
+      this.#loadedAt = 0;
+      this.resetPicker();
+      this.#forgetResults();
     }
     showMessage('');
-    $('undo').ariaDisabled = !this.editor.steps;
-    this.#markStaleResults();
-    clearTimeout(this.#plotTimer);
-    this.#plotTimer = setTimeout(() => this.#plot()); // Defer: the editor is still applying the change.
+    this.sharing.updateLink();
+    this.#refresh();
   }
 
   /* ---- running commands ---- */
 
-  /* Runs a raftsim command on the editor's scenario and returns the result. On failure, shows the error and returns
-   * null. */
-  async #execute(kind, command, limitSeconds) {
+  /* Returns {result}, {errors} if the scenario is invalid, {failure}, or {} if a later command took over. */
+  async #execute(command, scenario) {
     const show = progress => { $('progress').textContent = `${command.words[0]}: ${progress}`; };
-    const running = this.engines[kind].run({...command, scenario: this.editor.text}, limitSeconds, show);
+    const running = this.engine.run({...command, scenario}, command === PLOT ? PLOT_LIMIT_S : TAB_LIMIT_S, show);
     show('running');
-    this.#markStaleResults();
+    this.#showStatus();
     const {result, failure} = await running;
-    const refused = result?.status === STATUS_REFUSED, empty = result && !(command.keep ? result.file : result.out);
-    if (failure || (empty && !refused)) showMessage(failure ?? result.err.trim());
-    if (refused || (result && kind === 'plot')) this.#showErrors(refused ? result.err : '');
-    this.#markStaleResults();
-    return empty || refused ? null : result ?? null;
+    this.#showStatus();
+    if (!result) return {failure};
+    if (result.status === STATUS_REFUSED) return {errors: result.err};
+    return (command.keep ? result.file : result.out) ? {result} : {failure: result.err.trim()};
   }
 
-  async #plot() {
-    this.#updateLink();
-    const result = await this.#execute('plot', {words: ['plot', '--out', '.'], keep: '.html'}, PLOT_LIMIT_S);
-    if (result) this.frame.show(result.file, this.#resetView);
-    this.#markStaleResults();
-  }
-
-  async #openTab(tab) {
-    const {text} = this.editor, output = $(`${tab}-output`);
+  #openTab(tab) {
     this.#tab = tab;
-    for (const button of $('tabs').querySelectorAll('[aria-controls]')) {
-      const open = button.id === `show-${tab}`;
-      button.ariaPressed = open;
-      $(button.getAttribute('aria-controls')).classList.toggle('closed', !open);
-    }
-    this.#markStaleResults();
-    if (tab === 'election' || this.#sourceOf[tab] === text) return;
-    const result = await this.#execute('tab', {...TAB_COMMANDS[tab], columns: Math.min(100, columnsOf(output))}, TAB_LIMIT_S);
-    if (!result) return;
-    showOutput(output, result.err + result.out);
-    if (tab === 'sweep') this.#showSweep(JSON.parse(result.file));
-    this.#markResultCurrent(tab, text);
+    if (tab !== 'election') this.frame.pause();
+    openPanel('tabs', tab);
+    this.#refresh();
+  }
+
+  /* Brings the open tab up to date with the editor. Calls within one event lead to a single run. */
+  #refresh() {
+    this.engine.stop();
+    clearTimeout(this.#refreshTimer);
+    const timer = this.#refreshTimer = setTimeout(async () => {
+      await this.#runTab(this.#tab, this.editor.text);
+      if (timer === this.#refreshTimer) this.#refreshTimer = 0;
+      this.#showStatus();
+    });
+    this.#showStatus();
+  }
+
+  async #runTab(name, text) {
+    if (this.#sourceOf[name] === text) return this.#showErrors('');
+    const {result, errors, failure} = await this.#execute(this.tabs[name].command, text);
+    if (failure) showMessage(failure);
+    if (result || errors) this.#showErrors(errors);
+    if (!result) return undefined;
+    delete this.#sourceOf[name];
+    await this.tabs[name].show(result);
+    this.#sourceOf[name] = text;
+    return undefined;
   }
 
   /* ---- showing results ---- */
 
-  #showSweep(sweep) {
-    $('chart').hidden = !sweep.curves.length;
-    this.chart.add(sweep);
-    $('worst').replaceChildren(...sweep.worst.map(({seed, why}) =>
-      element('li', {}, element('button', {className: 'link', onclick: () => this.#showSeed(seed)}, `Show seed ${seed}`), `: ${why}`)));
+  #showPlot({file}) {
+    const shown = this.frame.show(file, this.#isNew);
+    this.#isNew = false;
+    return shown;
   }
 
   #showErrors(stderr) {
+    if (stderr) expand($('edit'), true);
     $('errors').replaceChildren(...this.editor.markErrors(stderr).map(error => element('li', {},
       error.line ? element('button', {className: 'link', onclick: () => this.editor.select(error)}, `Line ${error.line}`) : '',
       `${error.line ? ': ' : ''}${error.message}`)));
   }
 
-  #markResultCurrent(tab, text) {
-    this.#sourceOf[tab] = text;
-    this.#markStaleResults();
-  }
-
-  /* Dims and labels results computed before the latest edit, so that an old verdict is not taken for the current
-   * one. */
-  #markStaleResults() {
-    const {text} = this.editor, busy = Object.values(this.engines).some(engine => engine.busy);
-    for (const panel of document.querySelectorAll('.panel')) panel.classList.toggle('stale', this.#sourceOf[panel.id] !== text);
-    $('running').hidden = !busy;
-    $('outdated').hidden = busy || this.frame.loading || this.#sourceOf[this.#tab] === text;
-  }
-
-  /* ---- sharing ---- */
-
-  async #updateLink() {
-    const {text} = this.editor, fragment = await scenarioToFragment(this.catalogue.version, text);
-    if (text === this.editor.text && (location.hash || this.editor.steps)) history.replaceState(null, '', this.#fragment = fragment);
-    return new URL(fragment, location).href;
-  }
-
-  async #copyLink() {
-    const link = await this.#updateLink(), local = location.protocol === 'file:' ? ' It opens this file, so others need their own copy of the page.' : '';
-    try {
-      await navigator.clipboard.writeText(link);
-      showMessage(`Copied the link.${local}`);
-    } catch {
-      history.replaceState(null, '', link);
-      showMessage(`Copy the link from the address bar.${local}`);
-    }
-  }
-
-  #download() {
-    const {text} = this.editor, name = `${String(valueAt(text, 'name') ?? '').replace(/[^\w.-]+/g, '-').replace(/^[.-]+/, '').slice(0, 80) || 'scenario'}.json`;
-    download(name, text);
-    showMessage(`Saved ${name}. To check it in CI, run: raftsim test ${name}`);
+  /* Dims and labels results from before the latest edit, so that an old verdict is not taken for the current one. */
+  #showStatus() {
+    const isStale = tab => this.#sourceOf[tab] !== this.editor.text;
+    for (const tab of Object.keys(this.tabs)) $(tab).classList.toggle('stale', isStale(tab));
+    for (const tab of Object.keys(TABS)) $(tab).inert = isStale(tab);
+    $('running').hidden = !this.engine.busy;
+    $('outdated').hidden = this.#refreshTimer > 0 || !isStale(this.#tab);
+    $('again').hidden = $('errors').hasChildNodes();
+    $('undo').disabled = !this.editor.steps;
   }
 }
 

@@ -4,7 +4,7 @@ import {isolateHistory, undo, undoDepth} from '@codemirror/commands';
 import {json, jsonLanguage} from '@codemirror/lang-json';
 import {HighlightStyle, syntaxHighlighting} from '@codemirror/language';
 import {lintGutter, setDiagnostics} from '@codemirror/lint';
-import {Transaction} from '@codemirror/state';
+import {EditorState} from '@codemirror/state';
 import {tags} from '@lezer/highlight';
 import {basicSetup, EditorView} from 'codemirror';
 import {getLanguageService} from 'vscode-json-languageservice';
@@ -68,15 +68,18 @@ function parseErrors(doc, stderr) {
 }
 
 export class Editor {
+  #extensions;
+
   /* Creates the editor, which calls `onChange()` after each edit. It lives in a shadow root, where CodeMirror can add
    * styles without a <style> element. The Content Security Policy would block such an element. */
   constructor(parent, schema, onChange) {
     const root = parent.attachShadow({mode: 'open'});
-    this.view = new EditorView({root, parent: root, extensions: [
+    this.#extensions = [
       basicSetup, json(), jsonLanguage.data.of({autocomplete: makeSchemaCompleter(schema)}), lintGutter(), theme,
       EditorView.lineWrapping, EditorView.contentAttributes.of({'aria-label': 'Scenario'}),
       EditorView.updateListener.of(({docChanged}) => docChanged && onChange()),
-    ]});
+    ];
+    this.view = new EditorView({root, parent: root, extensions: this.#extensions});
   }
 
   get text() { return this.view.state.doc.toString(); }
@@ -84,16 +87,18 @@ export class Editor {
   get steps() { return undoDepth(this.view.state); }
   undo() { undo(this.view); }
 
-  /* Applies the changes as one undo step, and scrolls to the first change. */
-  change(changes, annotations = isolateHistory.of('full')) {
-    const {from} = changes[0], at = this.view.state.changes(changes).mapPos(from, from ? 1 : -1);
-    this.view.dispatch({changes, annotations, selection: {anchor: at}, scrollIntoView: true});
+  /* Changes the text as one undo step, and scrolls to the first difference. */
+  change(text) {
+    const old = this.text;
+    let from = 0;
+    while (from < old.length && old[from] === text[from]) from++;
+    this.view.dispatch({changes: {from, to: old.length, insert: text.slice(from)}, annotations: isolateHistory.of('full'),
+      selection: {anchor: from}, scrollIntoView: true});
   }
 
-  /* Replaces the whole text. The user can undo this, unless it is the initial load into an empty editor. */
-  replace(text) {
-    const {length} = this.view.state.doc;
-    this.change([{from: 0, to: length, insert: text}], length || this.steps ? undefined : Transaction.addToHistory.of(false));
+  /* Replaces the text and forgets the undo history. This does not call `onChange`. */
+  reset(text) {
+    this.view.setState(EditorState.create({doc: text, extensions: this.#extensions}));
   }
 
   /* Marks raftsim's errors, or removes all marks if `stderr` is empty. Returns the errors. */

@@ -1,53 +1,38 @@
-/* Shows the output of `raftsim plot` in a sandboxed iframe, where that page's own Content Security Policy applies. This
- * class exchanges messages with ../picture/host.js, which runs inside the iframe. */
+/* Shows the output of `raftsim plot` in a sandboxed iframe, where that page's own Content Security Policy applies. The
+ * iframe is loaded once. After that, this class exchanges messages with ../picture/host.js, which runs inside it. */
 import {element} from './dom.js';
 
 export class PlotFrame {
-  #shown = null;
-  #loading = null;
-  #view = null;
+  #frame = element('iframe', {title: 'The election', name: 'raftsim-playground', sandbox: 'allow-scripts allow-downloads', height: 900});
+  #parent;
+  #ready;
 
-  /* `on` holds the callbacks fault(message), undo() and shown(). */
+  /* `on` holds a callback for each request of the picture: try(change), keep(change) and undo(). Each returns the
+   * reply. */
   constructor(parent, on) {
-    this.parent = parent;
-    addEventListener('message', ({source, data}) => {
-      if (source && source === this.#loading?.contentWindow && data.ready) {
-        this.#swapInLoadedFrame(data.height);
-        on.shown();
-      }
-      if (!source || source !== this.#shown?.contentWindow) return;
-      if (data.view) this.#view = data.view;
-      if (data.height) this.#shown.height = data.height;
-      if (data.fault) on.fault(data);
-      if (data.undo) on.undo();
+    const handlers = {...on, height: height => { this.#frame.height = height; }};
+    this.#parent = parent;
+    this.#ready = new Promise(resolve => { handlers.ready = resolve; });
+    addEventListener('message', async ({source, data, ports}) => {
+      if (!source || source !== this.#frame.contentWindow) return;
+      const [[name, value]] = Object.entries(data);
+      ports[0].postMessage(await handlers[name](value));
     });
   }
 
-  /* Loads `html` into a hidden iframe, which replaces the visible iframe when ready, to avoid flicker. With
-   * `resetView`, the new plot plays the run's longest outage. Otherwise it keeps the previous plot's time cursor and
-   * zoom. */
-  show(html, resetView) {
-    this.cancel();
-    const name = `raftsim-playground:${JSON.stringify(resetView || !this.#view ? {plays: true} : {view: this.#view})}`;
-    this.#loading = element('iframe', {className: 'loading', title: 'The election', name, sandbox: 'allow-scripts allow-downloads',
-      height: this.#shown?.height ?? 900, srcdoc: html});
-    this.parent.append(this.#loading);
+  /* Resolves when the run in the page `html` is shown. Unless `isNew`, the picture keeps its time cursor and zoom. */
+  show(html, isNew) {
+    if (!this.#frame.isConnected) this.#parent.append(Object.assign(this.#frame, {srcdoc: html}));
+    const {port1, port2} = new MessageChannel();
+    this.#post({html, isNew}, port2);
+    return new Promise(resolve => { port1.onmessage = resolve; });
   }
 
-  get loading() { return Boolean(this.#loading); }
+  showAllControls(allControls) { this.#post({allControls}); }
+  pause() { this.#post({pause: true}); }
 
-  cancel() {
-    this.#loading?.remove();
-    this.#loading = null;
-  }
-
-  #swapInLoadedFrame(height) {
-    const hadFocus = document.activeElement === this.#shown;
-    this.#shown?.remove();
-    [this.#shown, this.#loading] = [this.#loading, null];
-    Object.assign(this.#shown, {className: '', height});
-    if (!hadFocus) return;
-    this.#shown.focus({preventScroll: true});
-    this.#shown.contentWindow.postMessage({focus: true}, '*');
+  async #post(message, ...ports) {
+    await this.#ready;
+    this.#frame.contentWindow.postMessage(message, '*', ports);
   }
 }

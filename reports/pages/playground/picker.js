@@ -1,8 +1,14 @@
 /* Fills the menus that choose a shipped scenario, or a system and a fault. app.js calls fillPicker. */
 import {$, element} from './dom.js';
+import {WELCOME} from './welcome.js';
 
-/* Fills the menus. When the user chooses an entry, `onPick` receives the scenario's text. Returns a function
- * reset(name), which makes the menus show the shipped scenario of that name; reset('') clears the selection. */
+/* These examples come first in the menu. */
+const FEATURED = [['split-vote', 'A split vote'], ['leader-crash', 'An etcd leader crashes'],
+  ['back-from-the-cut', 'A cut-off node returns'], ['cloudflare-2020', "Cloudflare's outage of 2020"],
+  ['kraft-broker-crash', 'A Kafka broker crashes'], ['welcome', 'A healthy cluster']];
+
+/* Fills the menus. When the user chooses an entry, `onPick` receives the scenario's text. Returns a function that
+ * clears the selection. */
 export function fillPicker({scenarios, systems}, onPick) {
   const faultsOf = () => systems.find(({name}) => name === $('system').value)?.faults ?? [];
   const fillFaults = () => {
@@ -11,20 +17,21 @@ export function fillPicker({scenarios, systems}, onPick) {
     $('fault').disabled = !$('fault').length;
     if ($('fault').disabled) $('fault').add(new Option('fault', ''));
   };
-  const reset = shipped => {
-    $('shipped').value = shipped;
-    $('system').value = '';
+  const reset = () => {
+    $('shipped').value = $('system').value = '';
     fillFaults();
   };
 
+  $('shipped').append(...FEATURED.map(([name, title]) => new Option(title, name)));
   for (const folder of new Set(scenarios.map(one => one.folder)))
     $('shipped').append(element('optgroup', {label: folder}, ...scenarios.filter(one => one.folder === folder)
       .map(({name, help}) => element('option', {value: name, title: help}, name))));
   $('system').append(...systems.map(({name, help}) => element('option', {value: name, title: help}, name)));
 
   $('shipped').onchange = ({target: {value}}) => {
-    reset(value);
-    onPick(scenarios.find(({name}) => name === value).text);
+    $('system').value = '';
+    fillFaults();
+    onPick(value === 'welcome' ? WELCOME : scenarios.find(({name}) => name === value).text);
   };
   $('system').onchange = $('fault').onchange = () => {
     $('shipped').value = '';

@@ -56,11 +56,12 @@ static uint64_t encode_cause(uint32_t cause, size_t at)
     return cause ? encode_difference(at + 1, cause) : 0;
 }
 
-enum { COLUMNS = 11 };
+enum { COLUMNS = 12 }; /* at most */
 
-static void append_to_columns(struct text columns[COLUMNS], const uint64_t numbers[COLUMNS])
+static void append_to_columns(struct text columns[COLUMNS], const uint64_t *numbers, size_t count)
 {
-    for (size_t column = 0; column < COLUMNS; column++)
+    must(count <= COLUMNS);
+    for (size_t column = 0; column < count; column++)
         add_varint(&columns[column], numbers[column]);
 }
 
@@ -81,7 +82,7 @@ static void encode_trace_events(const struct picture_page *page, struct text *by
     uint64_t before_us = 0;
     for (size_t i = 0; i < page->count; i++) {
         const struct picture_record *record = &page->records[i];
-        const uint64_t numbers[COLUMNS] = {
+        const uint64_t numbers[] = {
             record->at_us - before_us,
             record->kind,
             record->node,
@@ -94,7 +95,7 @@ static void encode_trace_events(const struct picture_page *page, struct text *by
             encode_cause(record->cause, i),
             encode_cause(record->besides, i),
         };
-        append_to_columns(columns, numbers);
+        append_to_columns(columns, numbers, countof(numbers));
         before_us = record->at_us;
     }
     flush_columns(columns, bytes);
@@ -114,7 +115,7 @@ static void encode_node_states(const struct picture_page *page, uint32_t node, s
             continue;
         while (records < page->count && page->records[records].at_us <= state->at_us)
             records++;
-        const uint64_t numbers[COLUMNS] = {
+        const uint64_t numbers[] = {
             node,
             records - from,
             state->at_us - (records ? page->records[records - 1].at_us : 0),
@@ -126,8 +127,9 @@ static void encode_node_states(const struct picture_page *page, uint32_t node, s
             encode_difference(state->due_us, before.due_us),
             encode_difference(state->last, before.last),
             encode_difference(state->last_term, before.last_term),
+            encode_difference(state->commit, before.commit),
         };
-        append_to_columns(columns, numbers);
+        append_to_columns(columns, numbers, countof(numbers));
         before = *state;
     }
 }

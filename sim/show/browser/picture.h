@@ -28,6 +28,7 @@ struct picture_state {
     uint64_t due_us; /* when its election timer fires; 0 if stopped or unknown */
     uint64_t term;
     uint64_t last, last_term; /* index and term of its last log entry */
+    uint64_t commit;
     uint32_t node, vote, lead;
     uint8_t process, role; /* enum picture_process, enum raft_role */
     uint8_t member;        /* 0: no member; 1: a learner; 2: a voter */

@@ -160,6 +160,7 @@ static cJSON *campaign_to_json(const struct page_source *source, uint32_t campai
     cJSON_AddBoolToObject(item, "prevote", campaign->prevote);
     cJSON_AddStringToObject(item, "why", trigger_name(campaign->trigger));
     add_node_id_array(item, "votes", &campaign->votes);
+    tree_add_count(item, "voters", campaign->voters);
     tree_add_count(item, "needs", campaign->voters / 2 + 1);
     cJSON_AddBoolToObject(item, "won", campaign->won);
     cJSON_AddStringToObject(item, "failure",
@@ -305,9 +306,12 @@ static void add_results_json(const struct run *run, cJSON *tree)
     const struct results results = results_of_run(run);
     cJSON *list = cJSON_AddArrayToObject(tree, "results");
     for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
-        struct text text = {0};
+        struct text text = {0}, caption = {0};
         cJSON *item = cJSON_CreateObject();
         cJSON_AddStringToObject(item, "what", result_name(kind));
+        cJSON_AddStringToObject(item, "value", results_main_value(&results, kind).text);
+        results_caption(&results, kind, &caption);
+        move_text_into_json(item, "caption", &caption);
         results_text(&results, kind, &text);
         move_text_into_json(item, "text", &text);
         cJSON_AddItemToArray(list, item);

@@ -1,16 +1,17 @@
 /* Builds the page's "What if?" menu: the faults that can be added at the cursor, and the command
  * that adds one. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/analysis/explain/page/picture/parts.h"
 #include "sim/base/json.h"
+#include "sim/cluster/faults.h"
 
 #define SUFFIX "-what-if"
 
 /* Actions with these effects are not offered: alone, they change nothing that the page shows. */
-#define UNSEEN_EFFECTS                                                                             \
-    (EFFECT(ADDS_MEMBER) | EFFECT(PROPOSES) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
+#define UNSEEN_EFFECTS (EFFECT(ADDS_MEMBER) | EFFECT(DAMAGES_PENDING) | EFFECT(FAKES_DURABILITY))
 
 #define VOTERS_INPUTS                                                                              \
     (1u << RAFT_CAMPAIGN | 1u << RAFT_SET_TIMEOUT | 1u << RAFT_TRANSFER | 1u << RAFT_CONFIGURE)
@@ -26,9 +27,6 @@ static bool can_offer_as_what_if(const struct scenario *scenario, const struct a
      * of the run. If no client waits for replies so far (!any_calls), that would change the run
      * before the stall. */
     if (action_does(action, EFFECT(STALLS_APPLY)) && !scenario->any_calls)
-        return false;
-    /* "heal all" is the menu's only repair. */
-    if (action_does(action, EFFECT(HEALS)) && !action_heals_all(action))
         return false;
     return !action_does(action, UNSEEN_EFFECTS) &&
            (scenario->tcp || !(action->traits & ACTION_NEEDS_TCP)) &&
@@ -89,16 +87,32 @@ static void add_what_if_command(const struct report *report, cJSON *tree)
     report_command(report, "plot", &command);
     text_add(&command, " --seed %" PRIu64, report->run->seed);
     const char *suffix = strstr(text_of(&name), SUFFIX);
-    /* If this is already a what-if run, end the new name with the number of what-if faults, as in
-     * NAME-what-if-2. Each earlier what-if fault added two --set options. */
-    if (suffix)
-        text_add(&command, " --set name=%.*s" SUFFIX "-%u", (int)(suffix - text_of(&name)),
-                 text_of(&name), (report->settings ? report->settings->count : 0) / 2 + 1);
-    else
+    if (suffix) { /* NAME-what-if is followed by NAME-what-if-2, and so on */
+        const char *number = suffix + strlen(SUFFIX);
+        text_add(&command, " --set name=%.*s" SUFFIX "-%lu", (int)(suffix - text_of(&name)),
+                 text_of(&name), *number == '-' ? strtoul(number + 1, NULL, 10) + 1 : 2);
+    } else {
         text_add(&command, " --set name=%.40s" SUFFIX, text_of(&name));
+    }
     cJSON_AddStringToObject(tree, "command", text_of(&command));
     text_close(&name);
     text_close(&command);
+}
+
+/* Adds "idle" if the last of the timeline's `count` actions, which a click may just have added,
+ * changed nothing. It is "waiting" if it only lacked traffic, which a later click may bring. */
+static void add_idle_action(const struct cluster_state *cluster, uint32_t count, cJSON *what_if)
+{
+    const struct deed *deed = fault_next(cluster, &(struct fault_query){.item = count}, NULL);
+    if (deed && action_changed(cluster, deed) != CHANGED_NOTHING)
+        return;
+    const struct no_effect_info *reason = deed ? no_effect_info(deed->no_effect) : NULL;
+    cJSON *idle = cJSON_AddObjectToObject(what_if, "idle");
+    cJSON_AddStringToObject(idle, "because", reason ? reason->words : "it could not begin");
+    cJSON_AddBoolToObject(
+        idle, "waiting",
+        reason && action_is_lasting_fault(deed->action) &&
+            (reason->kind == BECAUSE_TRAFFIC || deed->no_effect == NO_EFFECT_NO_WRITER));
 }
 
 void add_what_if_menu(const struct page_source *source, cJSON *tree)
@@ -114,6 +128,9 @@ void add_what_if_menu(const struct page_source *source, cJSON *tree)
             add_what_if_action(action_at(i), offers);
     add_what_if_command(source->report, what_if);
     cJSON_AddNumberToObject(what_if, "position", position);
+    if (position)
+        add_idle_action(source->report->run->cluster, position, what_if);
+    cJSON_AddBoolToObject(what_if, "until", runs_may_end_early(scenario));
     cJSON_AddItemToObject(what_if, "lasts", microseconds_json(fault_length_ns(scenario)));
     cJSON_AddItemToObject(
         what_if, "duration",

@@ -8,6 +8,8 @@
 #include "sim/analysis/explain/partition_state.h"
 #include "sim/cluster/world/world.h"
 
+enum { LOG_TAIL = 12 }; /* the page shows this many entries of each log */
+
 struct states {
     const struct recording *recording;
     struct picture_state *items;
@@ -15,7 +17,7 @@ struct states {
     struct picture_state *latest; /* [node] */
     struct raft_set *cut;         /* for each node, the nodes that its messages cannot reach */
     struct text troubled;         /* the latest description of unhealthy partitions, one per line */
-    cJSON *cuts, *partitions;
+    cJSON *cuts, *partitions, *log_terms;
     /* A copy of recording->whole_from_ns from the last call of merge_routine_states. Before that
      * time, the recording has discarded most heartbeats and data messages. */
     uint64_t whole_from_ns;
@@ -41,6 +43,7 @@ static struct picture_state current_node_state(const struct cluster_state *clust
     state.lead = node->view->lead;
     state.due_us = due_ns < NS_MAX ? ns_to_us_rounded_up(due_ns) : 0;
     state.last = node->view->last;
+    state.commit = node->view->commit;
     state.last_term = state.last ? node_entry(node, state.last).term : 0;
     return state;
 }
@@ -53,13 +56,31 @@ static bool is_routine_change(const struct picture_state *before, const struct p
            before->vote == state->vote && before->lead == state->lead;
 }
 
+/* Appends [at, node, last index, terms...] for the end of the node's log, newest entry first. This
+ * is not needed while the log only grows within a term. */
+static void store_log_terms(struct states *states, const struct cluster_state *cluster,
+                            const struct picture_state *state)
+{
+    const struct node_state *node = cluster->nodes[state->node];
+    double numbers[3 + LOG_TAIL] = {(double)state->at_us, state->node, (double)state->last,
+                                    (double)state->last_term};
+    size_t count = 4;
+    for (uint64_t index = state->last - 1;
+         index && index >= node->view->first && count < countof(numbers); index--)
+        numbers[count++] = (double)node_entry(node, index).term;
+    cJSON_AddItemToArray(states->log_terms, cJSON_CreateDoubleArray(numbers, (int)count));
+}
+
 static void store_node_state_if_changed(struct states *states, const struct cluster_state *cluster,
                                         uint32_t id)
 {
     struct picture_state state = current_node_state(cluster, id), *latest = &states->latest[id];
     if (is_routine_change(latest, &state) && latest->due_us == state.due_us &&
-        latest->last == state.last && latest->last_term == state.last_term)
+        latest->last == state.last && latest->last_term == state.last_term &&
+        latest->commit == state.commit)
         return;
+    if (state.last && (state.last < latest->last || state.last_term != latest->last_term))
+        store_log_terms(states, cluster, &state);
     states->items =
         make_room(states->items, &states->room, states->count + 1, sizeof *states->items);
     states->items[states->count++] = *latest = state;
@@ -79,7 +100,7 @@ static void merge_routine_states(struct states *states, uint32_t node_count)
             if (before[state.node].left_out)
                 continue;
             state.left_out = true;
-            state.due_us = state.last = state.last_term = 0;
+            state.due_us = state.last = state.last_term = state.commit = 0;
         }
         states->items[kept++] = before[state.node] = state;
     }
@@ -148,6 +169,7 @@ struct states *states_open(const struct recording *recording, const struct clust
                               .latest = allocate(cluster->node_count + 1, sizeof *states->latest),
                               .cut = allocate(cluster->node_count + 1, sizeof *states->cut),
                               .cuts = cJSON_CreateArray(),
+                              .log_terms = cJSON_CreateArray(),
                               .partitions = cJSON_CreateArray()};
     cluster_subscribe(
         cluster,
@@ -183,6 +205,8 @@ void attach_states_to_page(struct states *states, struct picture_page *page)
     cJSON_AddNumberToObject(page->facts, "states", (double)states->count);
     cJSON_AddItemReferenceToObject(page->facts, "cuts", states->cuts);
     cJSON_AddItemReferenceToObject(page->facts, "troubled", states->partitions);
+    cJSON_AddItemReferenceToObject(page->facts, "logTerms", states->log_terms);
+    cJSON_AddNumberToObject(page->facts, "logTail", LOG_TAIL);
     cJSON *roles = cJSON_AddArrayToObject(page->facts, "roles");
     for (enum raft_role role = RAFT_FOLLOWER; role <= RAFT_LEADER; role++)
         cJSON_AddItemToArray(roles, cJSON_CreateString(raft_role_name(role)));
@@ -191,6 +215,7 @@ void attach_states_to_page(struct states *states, struct picture_page *page)
 void states_free(struct states *states)
 {
     cJSON_Delete(states->cuts);
+    cJSON_Delete(states->log_terms);
     cJSON_Delete(states->partitions);
     text_close(&states->troubled);
     free(states->items);

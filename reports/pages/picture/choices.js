@@ -1,0 +1,67 @@
+/* Decides what the user can do to a target at the time cursor, and turns a choice into a change of the scenario.
+ * A target is a node {from}, a link {from, to}, or a message {from, to, sent}, where `sent` is its send event.
+ * A choice is {label, help, action, repairs}, where `action` is a timeline entry without its time. */
+
+const messageTarget = ({records}, sent) => ({from: records.node[sent], to: records.peer[sent], sent});
+const nodeName = ({facts}, node) => facts.nodes[node - 1].name;
+const offerNamed = ({facts}, wanted) => facts.whatIf.offers.find(({name}) => name === wanted);
+
+const choiceOf = ({name, help, example}, keys) => ({label: name, help, action: {do: name, ...example, ...keys}});
+
+function nodeChoice(run, offer, node) {
+  const choice = choiceOf(offer, {[offer.aim]: nodeName(run, node)});
+  return offer.name === 'propose' ? {...choice, label: 'write', action: {...choice.action, count: undefined}} : choice;
+}
+
+/* Returns the repairs that suit the target's state. */
+function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
+  const {process} = nodes[from - 1], name = nodeName(run, from);
+  const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
+  const repairs = to ? [[isCut, 'repair', 'heal', [name, nodeName(run, to)]]] : [
+    [process === 'down', 'start', 'restart', name],
+    [process === 'blocked', 'resume', 'resume', name],
+    [isCut, 'reconnect', 'reconnect', name],
+  ];
+  return [...repairs, [faults.length, 'heal all', 'heal', 'all']].filter(([suits]) => suits)
+    .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
+}
+
+function faultChoices(run, {nodes}, {from, to}) {
+  const {whatIf: {offers}, nodes: plans} = run.facts, {role, member} = nodes[from - 1];
+  if (to) return offers.filter(({aim}) => aim === 'from').map(offer => choiceOf(offer, {from: nodeName(run, from), to: nodeName(run, to)}));
+  const suits = ({aim, brokers, voters, heals}) => role && aim !== 'from' && !heals &&
+    (!brokers || plans[from - 1].broker) && (!voters || !member) && (aim !== 'to' || role !== 'leader');
+  return offers.filter(suits).map(offer => nodeChoice(run, offer, from));
+}
+
+function choicesFor(run, time, target) {
+  const cluster = clusterAt(run, time);
+  return [...repairChoices(run, cluster, target), ...faultChoices(run, cluster, target)];
+}
+
+/* Returns the start time for an action added at `time`. If an event happens at exactly `time`, the action starts 1
+ * microsecond later: actions run first within an instant, and would otherwise change that event. */
+function actionStartTime({records}, time) {
+  return records.at[firstIndexWhere(records.at, at => at >= time)] === time ? time + 1 : time;
+}
+
+/* Returns the top-level keys to set so that the run goes on for long enough after `time`. null removes a key. */
+function keysToExtendRun({facts: {whatIf, end}}, time) {
+  const needed = time + 2 * whatIf.lasts;
+  if (!whatIf.until && needed <= (whatIf.duration ?? end)) return {};
+  return {duration: `${Math.ceil(Math.max(needed, end, whatIf.duration) / 1e6)}s`, ...whatIf.until && {until: null}};
+}
+
+/* Returns the change {at, entry, keys} that adds the action at `at`. A fault without `lasts` has no end. */
+function changeToAdd(run, action, at, lasts = null) {
+  const length = action.for && lasts, entry = {at: formatExactTime(at), ...action, for: length ? formatExactTime(length) : undefined};
+  return {at, entry, keys: keysToExtendRun(run, at + (length ?? 0))};
+}
+
+/* The network decides a message's fate when it is sent, so the fault covers that moment. The page's times are rounded
+ * up to microseconds. */
+function changeToDropMessage(run, {from, to, sent}) {
+  const {facts, records} = run, {action} = choiceOf(offerNamed(run, 'drop'),
+    {from: nodeName(run, from), to: nodeName(run, to), both: false, kinds: [facts.messages[records.message[sent]]]});
+  return changeToAdd(run, action, Math.max(0, records.at[sent] - 1), 2);
+}
