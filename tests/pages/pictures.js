@@ -67,6 +67,10 @@ export async function open(url, options = {}) {
   return page;
 }
 
+export function seededRandom(seed) {
+  return () => (seed = seed * 48271 % 2147483647) / 2147483647;
+}
+
 export const drawnTexts = page => page.evaluate(() => new Promise(resolve =>
   requestAnimationFrame(() => requestAnimationFrame(() => resolve(globalThis.drawn)))));
 export const findLabels = async (page, words) => (await drawnTexts(page)).filter(item => item.words === words);

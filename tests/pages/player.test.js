@@ -6,14 +6,10 @@ import {mkdirSync, readFileSync, readdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {test} from 'node:test';
 import {fileURLToPath, pathToFileURL} from 'node:url';
-import {RAFTSIM, plot, folder, open, text, top} from './pictures.js';
+import {RAFTSIM, plot, folder, open, seededRandom, text, top} from './pictures.js';
 
 const cursorTime = page => page.evaluate(() => location.hash.replace('#at=', ''));
 const seconds = words => parseFloat(words) * {s: 1, ms: 1e-3, us: 1e-6, '\u00b5s': 1e-6, ns: 1e-9}[words.split(' ')[1]];
-
-function seededRandom(seed) {
-  return () => (seed = seed * 48271 % 2147483647) / 2147483647;
-}
 
 const readClusterPanel = page => page.evaluate(() => ({
   rows: [...document.querySelectorAll('#nodes tr')].map(row => [...row.cells].map(cell => cell.textContent)),
@@ -68,6 +64,18 @@ for (const scenario of ['split-vote', 'cloudflare-2020', 'random-members', 'live
     }
     assert.deepEqual(page.wrong, []);
   });
+
+test('the logs of a run with random faults agree on every committed entry, at all times', async () => {
+  const page = await open(plot('random-faults-etcd'));
+  const entries = await page.evaluate(() => Array.from({length: 600}, () => {
+    document.getElementById('forth').click();
+    const [indexes, ...logs] = [...document.querySelectorAll('#logs div')].map(row => [...row.querySelectorAll('i')]);
+    return logs.flatMap(cells => cells.flatMap((cell, i) => cell.className ? [[indexes[i].textContent, Number(cell.textContent)]] : []));
+  }).flat().filter(([index, term]) => index && term));
+  const termAt = new Map(entries);
+  assert.ok(new Set(termAt.values()).size > 2);
+  assert.deepEqual(entries.filter(([index, term]) => termAt.get(index) !== term), []);
+});
 
 test('a broker that leads a partition on in a new epoch counts it once', async () => {
   assertMatchesExplain('random-kafka', '59s', await readClusterPanel(await open(`${plot('random-kafka')}#at=59s`)));
@@ -174,6 +182,14 @@ test('a node that is down offers only repairs, and "heal all" restores its links
   const healed = execFileSync('/bin/sh', ['-c', `${command} --out ${folder}`], {cwd: top, encoding: 'utf8', env: {PATH: '/nowhere'}});
   const {rows, cut} = await readClusterPanel(await open(`${pathToFileURL(healed.split('\n')[0])}#at=3s`));
   assert.deepEqual([rows[0][1] === 'down', cut], [false, '']);
+});
+
+test('the command for a fault at the end of a run extends the run', async () => {
+  const [page] = await openWithClipboardAndTempDir(`${plot('split-vote', '--set', 'until=failover')}#at=1h`, 'extended');
+  await page.locator('#ring .leader').click();
+  await page.locator('#offers').getByText('crash').click();
+  const command = (await page.locator('#command').textContent()).replace(' plot ', ' run ');
+  assert.match(spawnSync('/bin/sh', ['-c', command], {cwd: top, encoding: 'utf8'}).stdout, /2 leader changes/);
 });
 
 test('names with markup or shell characters stay text in the cluster and its commands', async () => {

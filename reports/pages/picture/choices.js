@@ -8,13 +8,14 @@ const offerNamed = ({facts}, wanted) => facts.whatIf.offers.find(({name}) => nam
 
 const choiceOf = ({name, help, example}, keys) => ({label: name, help, action: {do: name, ...example, ...keys}});
 
-function nodeChoice(run, offer, node) {
-  const choice = choiceOf(offer, {[offer.aim]: nodeName(run, node)});
+/* `node` is a name or a role, as in a scenario. */
+function nodeChoice(offer, node) {
+  const choice = choiceOf(offer, {[offer.aim]: node});
   return offer.name === 'propose' ? {...choice, label: 'write', action: {...choice.action, count: undefined}} : choice;
 }
 
 /* Returns the repairs that suit the target's state. */
-function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
+function repairChoices(run, {nodes, cuts}, {from, to}) {
   const {process} = nodes[from - 1], name = nodeName(run, from);
   const isCut = cuts.some(cut => cut.includes(from) && (!to || cut.includes(to)));
   const repairs = to ? [[isCut, 'repair', 'heal', [name, nodeName(run, to)]]] : [
@@ -22,7 +23,7 @@ function repairChoices(run, {nodes, cuts, faults}, {from, to}) {
     [process === 'blocked', 'resume', 'resume', name],
     [isCut, 'reconnect', 'reconnect', name],
   ];
-  return [...repairs, [faults.length, 'heal all', 'heal', 'all']].filter(([suits]) => suits)
+  return repairs.filter(([suits]) => suits)
     .map(([, label, action, node]) => ({...choiceOf(offerNamed(run, action), {node}), label, repairs: true}));
 }
 
@@ -31,12 +32,12 @@ function faultChoices(run, {nodes}, {from, to}) {
   if (to) return offers.filter(({aim}) => aim === 'from').map(offer => choiceOf(offer, {from: nodeName(run, from), to: nodeName(run, to)}));
   const suits = ({aim, brokers, voters, heals}) => role && aim !== 'from' && !heals &&
     (!brokers || plans[from - 1].broker) && (!voters || !member) && (aim !== 'to' || role !== 'leader');
-  return offers.filter(suits).map(offer => nodeChoice(run, offer, from));
+  return offers.filter(suits).map(offer => nodeChoice(offer, nodeName(run, from)));
 }
 
 function choicesFor(run, time, target) {
-  const cluster = clusterAt(run, time);
-  return [...repairChoices(run, cluster, target), ...faultChoices(run, cluster, target)];
+  const cluster = clusterAt(run, time), healAll = {...choiceOf(offerNamed(run, 'heal')), label: 'heal all'};
+  return [...repairChoices(run, cluster, target), ...faultChoices(run, cluster, target), ...cluster.faults.length ? [healAll] : []];
 }
 
 /* Returns the start time for an action added at `time`. If an event happens at exactly `time`, the action starts 1

@@ -23,6 +23,7 @@ function redraw(scene) {
 /* Moves the view to the given range. It animates by default, so that the user sees the direction of the move. */
 function moveView(scene, from, to, glides = true) {
   const target = clampView(scene, from, to), start = scene.view, began = performance.now();
+  $('out').disabled = $('whole').disabled = target.from < 0 && target.to > scene.scale.place(scene.run.facts.end);
   cancelAnimationFrame(scene.gliding);
   if (!glides || prefersReducedMotion()) {
     scene.view = target;

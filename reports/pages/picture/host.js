@@ -15,6 +15,13 @@ function askPlayground(message) {
   return new Promise(resolve => { port1.onmessage = ({data}) => resolve(data); });
 }
 
+/* Runs `task` after the earlier ones, because each click or edit needs the run that the previous one leaves. */
+function enqueue(scene, task) {
+  const main = document.querySelector('main'), done = scene.lastTask = Promise.resolve(scene.lastTask).then(task).catch(reportError);
+  main.ariaBusy = true;
+  return done.finally(() => { main.ariaBusy = done !== scene.lastTask; });
+}
+
 /* ---- showing another run ---- */
 
 async function readPage(html) {
@@ -33,13 +40,15 @@ function loadPage(scene, {name, description, run}) {
 
 /* Plays a new scenario from its longest outage. If nothing happens in it, shows the heartbeats of its first leader. */
 function showNewScenario(scene, page) {
-  const {facts} = page.run, leader = !facts.faults.length && facts.outages.length === 1 && workingLeaderFrom(page.run, 0);
-  $('routine').checked = Boolean(leader);
+  const {facts} = page.run, elected = nextTimeWithLeader(page.run, 0);
+  const isCalm = elected !== null && !facts.faults.length && facts.outages.length === 1;
+  $('routine').checked = isCalm;
   loadPage(scene, page);
   if (facts.broken) return showViolation(scene);
-  if (leader) {
-    moveView(scene, 0, scene.scale.place(leader.at) + scene.scale.usual * scene.size.span / 45, false);
-    setCursor(scene, leader.at);
+  if (isCalm) {
+    const PIXELS_PER_MESSAGE = 45, {scale, size} = scene;
+    moveView(scene, 0, scale.place(elected) + scale.usual * size.span / PIXELS_PER_MESSAGE, false);
+    setCursor(scene, elected);
   }
   return autoplay(scene);
 }
@@ -89,27 +98,25 @@ async function changeScenario(scene, change, plays) {
   return '';
 }
 
-/* Applies an action to the working leader. During an election, waits for the winner. Returns a refusal or ''. */
+/* Applies an action to the leader, or during an election to its winner. Returns a refusal or ''. The entry names the
+ * role and not the node, so that it keeps its meaning with another seed, size or preset. */
 function actOnLeader(scene, name) {
-  const {run} = scene, leader = workingLeaderFrom(run, scene.cursor);
-  if (!leader) return 'No leader is elected from here on. Click a node to start or reconnect it, or undo.';
-  const at = actionStartTime(run, leader.at), {action} = nodeChoice(run, offerNamed(run, name), leader.node);
+  const {run} = scene, time = nextTimeWithLeader(run, scene.cursor);
+  if (time === null) return 'No leader is elected from here on. Click a node to start or reconnect it, or undo.';
+  const at = actionStartTime(run, time), action = {...nodeChoice(offerNamed(run, name), 'leader').action, wait_for_leader: true};
   pause(scene);
   return whyUnreachable(run, at) || changeScenario(scene, changeToAdd(run, action, at), true);
 }
 
 function connectToPlayground(scene) {
-  /* Each task needs the run that the previous one leaves, so quick clicks and edits wait their turn. */
-  let tasks = Promise.resolve();
-  const enqueue = task => tasks = tasks.then(task).catch(reportError);
   for (const [id, action] of [['crash-leader', 'crash'], ['write', 'propose']])
-    $(id).onclick = () => enqueue(async () => {
+    $(id).onclick = () => enqueue(scene, async () => {
       const refusal = await actOnLeader(scene, action);
       if (refusal) $('done').replaceChildren(element('strong', refusal));
     });
   addEventListener('message', ({source, data, ports}) => {
     if (source !== parent) return;
-    if (data.html) enqueue(() => showPage(scene, data).then(() => ports[0].postMessage(null)));
+    if (data.html) enqueue(scene, () => showPage(scene, data).then(() => ports[0].postMessage(null)));
     if ('allControls' in data) document.documentElement.classList.toggle('all-controls', data.allControls);
     if (data.pause) pause(scene);
   });

@@ -60,13 +60,12 @@ function clusterAt(run, time) {
   };
 }
 
-/* Returns {node, at}: the working leader at `time`, or else the next one and when it begins to work. Returns null if
- * there is none for the rest of the run. */
-function workingLeaderFrom({records, kinds}, time) {
-  let node = 0, at = time;
-  for (let i = 0; i < records.count && !(node && records.at[i] > at); i++)
-    if (records.kind[i] === kinds.serving) [node, at] = [records.node[i], Math.max(time, records.at[i])];
-  return node ? {node, at} : null;
+/* Returns the first time from `time` on at which a leader works, or null if there is none. */
+function nextTimeWithLeader({records, kinds}, time) {
+  let found = null;
+  for (let i = 0; i < records.count && (found === null || records.at[i] <= found); i++)
+    if (records.kind[i] === kinds.serving) found = records.node[i] ? Math.max(time, records.at[i]) : null;
+  return found;
 }
 
 /* ---- events ---- */

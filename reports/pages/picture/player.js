@@ -32,6 +32,8 @@ function setCursor(scene, time, blur = 0) {
   scene.cursor = Math.round(Math.max(0, Math.min(time, scene.run.facts.end)));
   const cluster = clusterAt(scene.run, scene.cursor);
   if (blur > scene.scale.usual) cluster.messages = [];
+  $('back').disabled = scene.cursor <= 0;
+  $('forth').disabled = scene.cursor >= scene.run.facts.end;
   closeWhatIf(scene);
   showCluster(scene, cluster);
   showCurrentEvent(scene);

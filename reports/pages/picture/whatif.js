@@ -27,7 +27,8 @@ function whyUnreachable({facts: {broken, end}}, time) {
 async function submitChange(scene, change) {
   const {run, picked: {resumes}} = scene;
   $('command').textContent = $('answer').textContent = '';
-  const refusal = whyUnreachable(run, change.at) || await (inPlayground ? changeScenario(scene, change, resumes) : copyCommand(run, change));
+  const apply = () => scene.run === run && changeScenario(scene, change, resumes); // A double click counts once.
+  const refusal = whyUnreachable(run, change.at) || await (inPlayground ? enqueue(scene, apply) : copyCommand(run, change));
   if (!refusal) return;
   setText($('answer'), refusal);
   $('answer').scrollIntoView({block: 'nearest'});

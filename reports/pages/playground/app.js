@@ -214,6 +214,7 @@ class Playground {
     const isStale = tab => this.#sourceOf[tab] !== this.editor.text;
     for (const tab of Object.keys(this.tabs)) $(tab).classList.toggle('stale', isStale(tab));
     for (const tab of Object.keys(TABS)) $(tab).inert = isStale(tab);
+    $('output').ariaBusy = this.#refreshTimer > 0;
     $('running').hidden = !this.engine.busy;
     $('outdated').hidden = this.#refreshTimer > 0 || !isStale(this.#tab);
     $('again').hidden = $('errors').hasChildNodes();

@@ -1,0 +1,155 @@
+/* Tests the playground's first screen, and what each click on the cluster does. */
+import assert from 'node:assert/strict';
+import {text} from './pictures.js';
+import {WELCOME} from '../../reports/pages/playground/welcome.js';
+import {SPLIT_VOTE, choose, downloadScenario, goToTime, linkTo, picture, playgroundTest, splitVoteWith, typeOver,
+  waitForResult} from './playground.js';
+
+const HEALTHY = {fragment: linkTo(WELCOME)};
+const scenarioOf = async page => JSON.parse(await downloadScenario(page));
+const results = page => picture(page).locator('#results strong').allInnerTexts();
+
+/* Returns each node's log, such as "1 1 (2)". An entry in brackets is not committed. */
+const logs = page => picture(page).locator('#logs div + div').evaluateAll(rows => rows.map(row =>
+  [...row.querySelectorAll('i:not(:empty)')].map(({textContent: term, className}) => className ? term : `(${term})`).join(' ')));
+
+/* Clicks "Crash the leader" or "Send a write", and returns the answer beside it. */
+async function press(page, button) {
+  const answer = picture(page).locator('#done');
+  await answer.evaluate(line => line.replaceChildren());
+  await picture(page).locator(button).click();
+  await answer.filter({hasText: /./}).waitFor();
+  return answer.innerText();
+}
+
+async function pickLink(page, from, to) {
+  await picture(page).locator('#ring .node').nth(from - 1).click();
+  await picture(page).locator('#target').selectOption(String(to));
+}
+
+for (const viewport of [{width: 1366, height: 768}, {width: 390, height: 664}])
+  playgroundTest(`at ${viewport.width} pixels, the first screen has a running cluster, its results and few controls`,
+    {plain: true, viewport, reducedMotion: 'no-preference'}, async page => {
+      const frame = picture(page);
+      await frame.locator('#ring .messages circle').first().waitFor();
+      assert.deepEqual([await text(frame, '#verdict'), await text(frame, '#play'), ...(await results(page)).slice(1)], ['PASS', 'Pause', '1 term', 'none']);
+      for (const part of ['#results', '#crash-leader', '#play', '#ring', ...viewport.width > 1000 ? ['#picture', '#logs'] : []]) {
+        const {y, height} = await frame.locator(part).boundingBox();
+        assert.ok(y + height <= viewport.height, part);
+      }
+      const controls = ':is(button:not(.link), select, input, .cm-content):visible';
+      assert.ok(await page.locator(controls).count() + await frame.locator(controls).count() < 10);
+      assert.equal(await page.locator('#shipped option:enabled').first().getAttribute('value'), 'split-vote');
+      for (const button of ['#edit', '#more']) await page.locator(button).click();
+      await frame.locator('#find').waitFor();
+      for (const one of page.frames()) assert.ok(await one.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    });
+
+playgroundTest('the crash of the leader survives edits of the size and the preset, in the same frame', HEALTHY, async page => {
+  await picture(page).locator('html').evaluate(() => { globalThis.wasLoadedBefore = true; });
+  await goToTime(page, '1s');
+  await press(page, '#crash-leader');
+  for (const [old, words] of [['"nodes": 5', '"nodes": 7'], ['"nodes": 7', '"nodes": 3'], ['paper', 'etcd']]) {
+    await typeOver(page, old, words);
+    await waitForResult(page);
+    assert.match(await text(picture(page), '#judgement'), /^PASS the longest failover took/);
+  }
+  assert.equal(await picture(page).locator('#ring .node').count(), 3);
+  assert.ok(await picture(page).locator('html').evaluate(() => globalThis.wasLoadedBefore));
+});
+
+playgroundTest('a failed check is named beside the verdict', {fragment: linkTo(SPLIT_VOTE.replace('"nodes": 5', '"nodes": 7'))}, async page =>
+  assert.match(await text(picture(page), '#judgement'), /^FAIL.*split_votes/));
+
+for (const keys of [{}, {until: 'failover'}, {duration: undefined, until: {record: 'crashed'}, expect: undefined}])
+  playgroundTest(`a click after the end extends a run with ${JSON.stringify(keys)}`, {fragment: linkTo(splitVoteWith(keys))}, async page => {
+    await goToTime(page, '1h');
+    await picture(page).locator('#ring .node').nth(2).click();
+    await picture(page).locator('#lasts').fill('5s');
+    await choose(page, 'crash');
+    assert.match(await text(picture(page), '#faults'), /crash n3/);
+    await goToTime(page, '1h');
+    assert.deepEqual([await picture(page).locator('#ring .down').count(), await picture(page).locator('#ring .leader').count()], [0, 1]);
+  });
+
+playgroundTest('without a quorum the button says why it cannot crash a leader, until a node is started', HEALTHY, async page => {
+  for (let i = 0; i < 3; i++) assert.match(await press(page, '#crash-leader'), /^Added .*crash n\d/);
+  assert.match(await press(page, '#crash-leader'), /^No leader is elected/);
+  assert.notEqual(await text(picture(page), '#verdict'), 'PASS');
+  await picture(page).locator('#ring .down').first().click();
+  await choose(page, 'start');
+  assert.equal(await picture(page).locator('#ring .down').count(), 2);
+  assert.match(await press(page, '#write'), /^Added/);
+});
+
+playgroundTest('quick clicks each send a write, which every log commits', HEALTHY, async page => {
+  await goToTime(page, '1s');
+  await picture(page).locator('#write').evaluate(button => [1, 2, 3].forEach(() => button.click()));
+  await picture(page).locator('#logs i:nth-of-type(4)').getByText('1', {exact: true}).waitFor();
+  assert.deepEqual((await logs(page)).sort(), ['1', '1', '1', '1', '1 (1) (1) (1)']);
+  await goToTime(page, '2s');
+  assert.deepEqual(await logs(page), Array(5).fill('1 1 1 1'));
+});
+
+playgroundTest("an isolated leader's write is replaced when it is reconnected", HEALTHY, async page => {
+  await goToTime(page, '1s');
+  const leader = picture(page).locator('#ring .leader').filter({has: picture(page).getByText('1', {exact: true})});
+  for (const label of ['isolate', 'write', 'write']) {
+    await leader.click();
+    await choose(page, label);
+  }
+  await goToTime(page, '2s');
+  const [stale, ...others] = (await logs(page)).sort();
+  assert.equal(stale, '1 (1) (1)');
+  await leader.click();
+  await choose(page, 'reconnect');
+  await goToTime(page, '3s');
+  assert.match(others[0], /^1 [2-9]$/);
+  assert.deepEqual(await logs(page), Array(5).fill(others[0]));
+});
+
+playgroundTest('a second cut of a link is refused in the panel, and a repair restores only that link', HEALTHY, async page => {
+  for (const [from, to] of [[1, 2], [1, 4]]) {
+    await pickLink(page, from, to);
+    await choose(page, 'cut');
+  }
+  await pickLink(page, 1, 2);
+  await picture(page).locator('#offers').getByText('cut', {exact: true}).click();
+  await picture(page).locator('#answer').getByText('would change nothing, because its links were already cut').waitFor();
+  assert.equal((await scenarioOf(page)).timeline.length, 2);
+  await choose(page, 'repair');
+  assert.equal(await text(picture(page), '#cut'), 'n1 \u2194 n4');
+});
+
+playgroundTest('a fault that waits for traffic is kept, and says so', HEALTHY, async page => {
+  await goToTime(page, '1s');
+  await picture(page).locator('#ring .follower').first().click();
+  await choose(page, 'disk-full');
+  assert.match(await text(picture(page), '#done'), /no effect yet/);
+  await press(page, '#write');
+  await goToTime(page, '2s');
+  assert.equal(await picture(page).locator('#ring .down').count(), 1);
+});
+
+playgroundTest('a click on a message drops that message and no other', HEALTHY, async page => {
+  const count = words => goToTime(page, words).then(() => text(picture(page), '#found'));
+  await goToTime(page, '0.169s');
+  await picture(page).locator('#ring .messages .ask').last().click();
+  const [, route] = /^The vote (from n\d to n\d)$/.exec(await text(picture(page), '#asked'));
+  await choose(page, 'drop it');
+  assert.deepEqual([await count('lost'), await count(`vote request ${route} lost`)], ['1 of 1', '1 of 1']);
+});
+
+playgroundTest('a click on the picture of a broken edit is refused where it was made', HEALTHY, async page => {
+  await typeOver(page, 'paper', 'papr');
+  await page.locator('#errors li').waitFor();
+  assert.match(await press(page, '#crash-leader'), /earlier edit/);
+});
+
+playgroundTest('Kafka has epochs, and the next example has terms again', {}, async page => {
+  for (const [example, word] of [['kraft-broker-crash', 'epoch'], ['welcome', 'term']]) {
+    await page.locator('#shipped').selectOption(example);
+    await waitForResult(page);
+    assert.match(await text(picture(page), '#log-section .hint'), new RegExp(word));
+  }
+});

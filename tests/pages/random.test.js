@@ -1,0 +1,109 @@
+/* Uses the playground at random, and checks after each step that something changed, that nothing is broken, and that
+ * the verdict has its reason. SEED and STEPS choose another session, and EXAMPLES=all uses every shipped scenario. */
+import assert from 'node:assert/strict';
+import {seededRandom, text} from './pictures.js';
+import {picture, playgroundTest, replaceText} from './playground.js';
+import {withValue} from '../../reports/pages/playground/edits.js';
+import {parseFragment} from '../../reports/pages/playground/link.js';
+import {WELCOME} from '../../reports/pages/playground/welcome.js';
+
+const {SEED = 1, STEPS = 200, EXAMPLES} = process.env;
+const next = seededRandom(Number(SEED) * 7919), oneOf = list => list[Math.floor(next() * list.length)];
+
+/* Returns what a user can see of the page and the picture, including the canvas. */
+const appearance = async page => String(await Promise.all(page.frames().map(frame => frame.evaluate(() =>
+  [location.hash, document.body.innerText, document.getElementById('picture')?.toDataURL()]))));
+
+/* Clicks one of the matching controls. Returns its name, or null if there is none. */
+async function clickOne(scope, selector, options) {
+  const control = oneOf(await scope.locator(`:is(${selector}):not(:disabled, [aria-pressed=true]):visible`).all());
+  const name = await control?.evaluate(one => one.id || one.textContent);
+  await control?.click(options);
+  return name ?? null;
+}
+
+async function selectAnother(menu, selector) {
+  const values = await menu.locator(`${selector}:enabled:not(:checked)`).evaluateAll(options => options.map(({value}) => value));
+  return values.length && await menu.isVisible() ? `select ${await menu.selectOption(oneOf(values))}` : null;
+}
+
+/* Changes the seed, the size or the preset. Only the healthy cluster can take any preset and size. */
+async function editScenario(page) {
+  if (!await page.locator('#editor').isVisible()) return clickOne(page, '#edit');
+  const old = (await parseFragment(new URL(page.url()).hash))?.scenario ?? WELCOME, named = old.match(/(?<="n)\d/g) ?? [];
+  const [path, value] = oneOf([[['seed'], 2 + Math.floor(next() * 1e6)], ...!old.includes('my-cluster') ? [] : [
+    [['cluster', 'nodes'], oneOf([3, 4, 5, 7, 9].filter(size => named.every(node => node <= size)))],
+    [['cluster', 'raft', 'preset'], oneOf(['paper', 'etcd', 'nomad'])]]]);
+  const edited = withValue(old, path, value);
+  if (edited === old) return null;
+  await replaceText(page, edited);
+  return `set ${path.join('.')} to ${value}`;
+}
+
+/* A link has no area of its own, and others cross it, so this clicks whatever lies at a point along it. */
+async function clickAlongLink(page) {
+  const ring = picture(page).locator('#ring'), link = oneOf(await ring.locator('.wire .grip').all());
+  if (!link) return null;
+  await ring.click({position: await link.evaluate(path => {
+    const {x, y} = path.getPointAtLength(path.getTotalLength() * .45).matrixTransform(path.getScreenCTM());
+    const {left, top} = path.ownerSVGElement.getBoundingClientRect();
+    return {x: x - left, y: y - top};
+  })});
+  return 'a link';
+}
+
+async function clickOverview(page) {
+  const {width} = await picture(page).locator('#overview').boundingBox();
+  return clickOne(picture(page), '#overview', {position: {x: 1 + next() * (width - 4), y: 20}});
+}
+
+async function playAndPause(page) {
+  const frame = picture(page), before = await text(frame, '#clock');
+  await frame.locator('#play').click();
+  await frame.locator('#clock').filter({hasNotText: before}).waitFor();
+  await frame.locator('#play').evaluate(button => button.textContent === 'Pause' && button.click());
+  return 'play';
+}
+
+/* Each row has a weight and a step. */
+const MOVES = [
+  [4, page => clickOne(picture(page), '#crash-leader, #write')],
+  [6, page => clickOne(picture(page), '#ring .node .body, #logs button')],
+  [3, clickAlongLink],
+  [1, page => clickOne(picture(page), '#ring .messages circle', {force: true})],
+  [3, clickOverview],
+  [1, playAndPause],
+  [2, page => clickOne(picture(page), '#back, #forth, #before, #after, #in, #out, #whole')],
+  [3, page => clickOne(page, '#undo, #more, #edit, #show-details, #show-cluster-test')],
+  [3, editScenario],
+  [2, page => selectAnother(page.locator('#shipped'), EXAMPLES ? 'option' : '> option')],
+  [1, page => selectAnother(page.locator('#system'), 'option')],
+].flatMap(([weight, move]) => Array(weight).fill(move));
+
+async function takeStep(page) {
+  const back = await clickOne(page, '#show-simulation, #show-election');
+  return back ?? await clickOne(picture(page), '#offers button, #close') ?? await oneOf(MOVES)(page) ?? takeStep(page);
+}
+
+playgroundTest(`${STEPS} random clicks and edits each do something, and leave no error and a verdict with its reason`,
+  {plain: true, viewport: {width: 1366, height: 768}}, async page => {
+    const frame = picture(page), steps = [];
+    while (steps.length < STEPS) {
+      /* A repeated refusal has the same text, so remove the previous one. */
+      await frame.locator('#done, #answer').evaluateAll(lines => lines.forEach(line => line.replaceChildren()));
+      const before = await appearance(page);
+      steps.push(await takeStep(page));
+      const where = `step ${steps.length}, after ${steps.slice(-6).join('; ')}`;
+      for (let tries = 0; ; tries++) {
+        await page.locator('#output[aria-busy=false]').waitFor({state: 'attached'});
+        await frame.locator('main:not([aria-busy=true])').waitFor({state: 'attached'});
+        if (await appearance(page) !== before) break;
+        assert.ok(tries < 100, `nothing changed at ${where}`);
+        await page.waitForTimeout(50);
+      }
+      assert.deepEqual(await page.locator('#errors li, #message:not(:empty), .stale:not(.closed)').allTextContents(), [], where);
+      assert.match(await frame.locator('#judgement').textContent(), /^(PASS|WARN|FAIL|UNDECIDED) \S+ \S+ \S/, where);
+      assert.doesNotMatch(await text(frame, 'body'), /undefined|NaN|\[object|\s--?[a-z]/, where);
+      if (process.env.VERBOSE) console.log(steps.at(-1), await frame.locator('#answer, #done, #judgement').allTextContents());
+    }
+  });
