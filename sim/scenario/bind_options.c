@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/bind.h"
 
@@ -103,7 +104,8 @@ bool refuse_preset(const struct reader *reader, const cJSON *value)
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     preset_suggest(&suggestion);
     return refuse_value(
-        reader, value, "unknown preset %s (see raftsim list presets)%s", json_shown(value).text,
+        reader, value, "unknown preset %s" TERMINAL_HINT(" (see raftsim list presets)") "%s",
+        json_shown(value).text,
         suggest_nearest(&suggestion) ? suggest_hint(&suggestion).text
                                      : "; common ones are paper, etcd, consul and kafka");
 }

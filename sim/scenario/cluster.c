@@ -5,6 +5,7 @@
 
 #include "sim/backends/ability.h"
 #include "sim/backends/backend.h"
+#include "sim/base/hint.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/read.h"
 
@@ -66,7 +67,7 @@ const struct field cluster_fields[] = {
     {.name = "backend_jitter",
      .kind = FIELD_DURATION,
      .offset = offsetof(struct scenario, backend_jitter_ns),
-     .help = "delays each start of a node that runs your code (--backend) by a random time up to "
+     .help = "delays each start of a node that runs your own Raft by a random time up to "
              "this, so that the nodes' timers are out of step; default: 0s"},
     {.name = "shutdown",
      .kind = FIELD_DISTRIBUTION,
@@ -207,16 +208,15 @@ static bool find_backend(struct reader *reader, const cJSON *value, struct raft_
         return true;
     }
     if (backend_is_file(suggestion.word))
-        return refuse_value(
-            reader, value,
-            "a scenario cannot load a library; pass --backend %s on the command line",
-            suggestion.word);
+        return refuse_value(reader, value,
+                            "a scenario cannot load a library" TERMINAL_HINT(
+                                "; pass --backend FILE on the command line"));
     for (size_t i = 0; i < backend_count(); i++)
         suggest_try(&suggestion, backend_at(i)->name);
     return refuse_value(reader, value, "unknown backend %s%s", json_shown(value).text,
                         suggest_nearest(&suggestion)
                             ? suggest_hint(&suggestion).text
-                            : "; to load a library, use --backend NAME=FILE");
+                            : TERMINAL_HINT("; to load a library, use --backend NAME=FILE"));
 }
 
 static bool read_backend(struct reader *reader, const cJSON *value, void *member)

@@ -1,5 +1,6 @@
 #include "sim/scenario/guesses.h"
 
+#include "sim/base/hint.h"
 #include "sim/base/suggest.h"
 
 static const struct guess guesses[] = {
@@ -39,7 +40,9 @@ static const struct guess guesses[] = {
      "\"to\": \"zone:west\", \"both\": "
      "true, \"latency\": \"30ms\"}]",
      NULL},
-    {GUESS_KEY, "vary matrix", "to try several values, use raftsim compare FILE --matrix PATH=A,B",
+    {GUESS_KEY, "vary matrix",
+     "a key has one value" TERMINAL_HINT(
+         "; to try several values, use raftsim compare FILE --matrix PATH=A,B"),
      NULL},
     {GUESS_KEY, "partition partitions",
      "to split the network, put {\"at\": \"5s\", \"do\": \"partition\", \"sides\": [[\"n1\", "

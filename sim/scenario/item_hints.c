@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/guesses.h"
@@ -261,7 +262,7 @@ static const struct action *refuse_action(struct reader *reader, const cJSON *it
                         "delay, disk-slow and heal");
     add_role_warning(&hint, item, &intent, target);
     refuse_value(reader, what, "unknown action %s%s%s", json_shown(what).text,
-                 intent.guess ? "" : " (see raftsim list actions)", text_of(&hint));
+                 intent.guess ? "" : TERMINAL_HINT(" (see raftsim list actions)"), text_of(&hint));
     text_close(&hint);
     return intent.action;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/map.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/item_hints.h"
@@ -104,7 +105,7 @@ const struct field chaos_fields[] = {
 };
 
 const struct field condition_fields[] = {
-    {PART("record", read_record, "record", "the record type to wait for; see raftsim list records"),
+    {PART("record", read_record, "record", "the record type to wait for, such as became_leader"),
      .offset = offsetof(struct condition, kind), .required = true},
     {PART("count", bind_positive, "positive", "number of matching records to wait for; default: 1"),
      .offset = offsetof(struct condition, count)},
@@ -127,7 +128,8 @@ static bool read_record(struct reader *reader, const cJSON *value, void *member)
     for (uint32_t i = 0; i < RECORD_KINDS; i++)
         if (i != RECORD_END)
             suggest_try(&suggestion, record_info((enum record_kind)i)->name);
-    return refuse_value(reader, value, "unknown record type %s (see raftsim list records)%s",
+    return refuse_value(reader, value,
+                        "unknown record type %s" TERMINAL_HINT(" (see raftsim list records)") "%s",
                         json_shown(value).text, suggest_hint(&suggestion).text);
 }
 

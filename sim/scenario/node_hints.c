@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/quantity.h"
 #include "sim/scenario/guesses.h"
@@ -125,9 +126,9 @@ void add_node_hint(const struct reader *reader, const char *name, bool with_word
                      "for the initial members",
                      scenario->node_count);
         else if (with_words && !numbered)
-            text_add(
-                hint,
-                "; other targets are leader, follower, random, all%s (see raftsim list targets)",
-                json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
+            text_add(hint,
+                     "; other targets are leader, follower, random, all%s" TERMINAL_HINT(
+                         " (see raftsim list targets)"),
+                     json_member(reader->json->root, "topics") ? ", partition-leader:TOPIC/0" : "");
     }
 }

@@ -90,7 +90,7 @@ const struct field scenario_fields[] = {
     {.name = "description",
      .kind = FIELD_TEXT,
      AT(description),
-     .help = "a summary of the scenario; `raftsim list scenarios` shows its first sentence"},
+     .help = "a summary of the scenario; lists of scenarios show its first sentence"},
     {PART("seed", bind_seed, "seed", "random seed; default: 1"), AT(seed)},
     {PART("duration", read_duration, "duration",
           "how much time to simulate; default: until the run reaches a limit, or 30s if the file "
@@ -102,7 +102,7 @@ const struct field scenario_fields[] = {
     {.name = "max_events",
      .kind = FIELD_COUNT,
      AT(max_events),
-     .help = "stops the run as undecided after this many events (same as --max-events); default: "
+     .help = "stops the run as undecided after this many events; default: "
              "0, which stops only runs that make no progress"},
     {PART("cluster", read_cluster, "cluster", "the nodes and their settings"),
      .example = "{\"nodes\": 3, \"raft\": {\"preset\": \"etcd\"}}", .required = true},
@@ -151,12 +151,12 @@ const struct field scenario_fields[] = {
           "safety rules with known violations, which are reported but do not stop or fail the run"),
      AT(accept)},
     {PART("expected_harms", read_names, "harms",
-          "harms that are expected in this scenario, such as no-leader (see `raftsim list harms`)"),
+          "harms that are expected in this scenario, such as no-leader"),
      AT(expected_harms)},
     {.name = STRICT_KEY,
      .kind = FIELD_BOOL,
      AT(strict),
-     .help = "fails the run on any unexpected harm (same as --strict); default: false"},
+     .help = "fails the run on any unexpected harm; default: false"},
     {PART("sweep", read_sweep, "sweep", "the seeds to sweep, and checks on their combined results"),
      .example = "{\"seeds\": \"1..100\"}"},
     {0},

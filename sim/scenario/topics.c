@@ -4,6 +4,7 @@
 
 #include "sim/backends/backend.h"
 #include "sim/backends/library.h"
+#include "sim/base/hint.h"
 #include "sim/scenario/groups.h"
 #include "sim/scenario/read.h"
 
@@ -193,15 +194,15 @@ static bool read_rules(struct reader *reader, const cJSON *value, void *member)
     struct suggestion suggestion = {.word = cJSON_IsString(value) ? value->valuestring : ""};
     const struct elector_rules *rules = elector_find(suggestion.word);
     if (backend_is_file(suggestion.word) && !(rules = library_find_elector(suggestion.word)))
-        return refuse_value(
-            reader, value,
-            "a scenario cannot start a program; pass --elector %s on the command line",
-            json_shown(value).text);
+        return refuse_value(reader, value,
+                            "a scenario cannot start a program" TERMINAL_HINT(
+                                "; pass --elector FILE on the command line"));
     for (size_t i = 0; i < elector_count() && !rules; i++)
         suggest_try(&suggestion, elector_at(i)->name);
     if (!rules)
-        return refuse_value(reader, value, "unknown rule set %s (see raftsim list electors)%s",
-                            json_shown(value).text, suggest_hint(&suggestion).text);
+        return refuse_value(
+            reader, value, "unknown rule set %s" TERMINAL_HINT(" (see raftsim list electors)") "%s",
+            json_shown(value).text, suggest_hint(&suggestion).text);
     scenario->elector = rules;
     scenario->elector_options = rules->options;
     return true;
@@ -231,7 +232,7 @@ static const char *const needs[] = {[ELECTOR_BY_PRODUCE] = "nothing",
 
 const struct field elector_fields[] = {
     {PART("rules", read_rules, "rules",
-          "the rule set that elects partition leaders (see raftsim list electors); default: kraft "
+          "the rule set that elects partition leaders; default: kraft "
           "with a Kafka preset, otherwise fixed")},
     TIME("check", check_ns,
          "time between checks for failed leaders. 0s disables them; kraft and fixed then fence a "

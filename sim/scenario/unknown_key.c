@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/json_yaml.h"
 #include "sim/scenario/guesses.h"
 #include "sim/scenario/options.h"
@@ -47,7 +48,7 @@ static void append_valid_keys(struct text *text, const struct reader *reader,
 {
     const char *before = "; expected one of ";
     if (keys->options) {
-        text_add(text, " (see raftsim list options)");
+        text_add(text, "%s", TERMINAL_HINT(" (see raftsim list options)"));
         return;
     }
     for (size_t i = 0; i < BINDINGS_MAX; i++)
@@ -105,10 +106,14 @@ static bool is_action_key(const char *key)
 static void add_setting_hint(struct text *text, const struct reader *reader, const char *key)
 {
     const cJSON *raft = json_member(json_member(reader->json->root, "cluster"), "raft");
-    text_add(text,
-             "; this is a real system's setting, so %suse --set %s=VALUE, or put it in the "
-             "cluster.raft.settings file",
-             json_member(raft, "preset") ? "" : "choose that system's preset and ", key);
+    text_add(text, "; this is a real system's setting, so ");
+    if (HAS_COMMAND_LINE)
+        text_add(text,
+                 "%suse --set %s=VALUE, or put it in the "
+                 "cluster.raft.settings file",
+                 json_member(raft, "preset") ? "" : "choose that system's preset and ", key);
+    else
+        text_add(text, "use the matching key of cluster.raft, elector or topics");
 }
 
 static bool is_lower(char c)

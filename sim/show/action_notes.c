@@ -127,16 +127,16 @@ static const char *write_note(const struct run *run, uint32_t index, struct text
 void action_notes_print(const struct run *run, struct doc *doc)
 {
     struct text text = {0};
-    uint32_t count = 0;
+    uint32_t count = 0, most = doc->format == DOC_JSON ? UINT32_MAX : PRINTED_MAX;
     for (uint32_t i = 0; i < run->scenario->item_count; i++) {
-        if (!write_note(run, i, &text) || count++ >= PRINTED_MAX)
+        if (!write_note(run, i, &text) || count++ >= most)
             continue;
         text_add(doc_paragraph(doc, "", 4), "Note: %s", text_of(&text));
         doc_paint(doc, PAINT_WARN);
     }
-    if (count > PRINTED_MAX)
+    if (count > most)
         text_add(doc_paragraph(doc, "", 4), "--format json has %s on actions.",
-                 short_counted(count - PRINTED_MAX, "more note").text);
+                 short_counted(count - most, "more note").text);
     text_close(&text);
 }
 

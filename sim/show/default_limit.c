@@ -52,9 +52,14 @@ void default_limits_print(struct default_limits limits, struct doc *doc)
     double longest_ms = limits.lacks_waits ? limits.failover_ms : limits.wait_ms;
     uint64_t suggested_ns = max_u64(round_down(limits.least_ns, 1),
                                     round_up((uint64_t)ceil(longest_ms * NS_PER_MS), 1));
+    const char *metric = limits.lacks_waits ? "failover_ms" : "client.wait_ms";
+    if (doc->format == DOC_JSON) {
+        text_add(text, " per failover; set yours with \"objectives\": {\"%s\": \"<= %s\"}.", metric,
+                 duration_write(suggested_ns).text);
+        return;
+    }
     text_add(text, " per failover; set yours with%s", limits.more_flags ? "" : " ");
-    text_add(limits.more_flags ? doc_command(doc, "", 4) : text, "--objective '%s<=%s'%s",
-             limits.lacks_waits ? "failover_ms" : "client.wait_ms",
+    text_add(limits.more_flags ? doc_command(doc, "", 4) : text, "--objective '%s<=%s'%s", metric,
              duration_write(suggested_ns).text, limits.more_flags ? limits.more_flags : ".");
 }
 

@@ -67,6 +67,116 @@ void doc_paint(struct doc *doc, enum paint paint)
     doc->piece.paint = paint;
 }
 
+/* ---- JSON ---- */
+
+static cJSON *append(cJSON *list, cJSON *item)
+{
+    must(cJSON_AddItemToArray(list, item));
+    return item;
+}
+
+static cJSON *last_of(const cJSON *list)
+{
+    return cJSON_GetArrayItem(list, cJSON_GetArraySize(list) - 1);
+}
+
+/* Skips what only separates a text from the previous one in a terminal. */
+static const char *skip_separators(const struct text *text)
+{
+    return text_of(text) + strspn(text_of(text), " ,\n");
+}
+
+static void add_unless_empty(cJSON *object, const char *name, const struct text *text)
+{
+    if (*skip_separators(text))
+        cJSON_AddStringToObject(object, name, skip_separators(text));
+}
+
+static void add_words_and_paint(cJSON *object, const struct doc_piece *piece)
+{
+    static const char *const paints[] = {[PAINT_GOOD] = "good",
+                                         [PAINT_WARN] = "warn",
+                                         [PAINT_BAD] = "bad",
+                                         [PAINT_TITLE] = "total",
+                                         [PAINT_DIM] = "dim"};
+    add_unless_empty(object, "text", &piece->words);
+    if (piece->paint)
+        cJSON_AddStringToObject(object, "paint", paints[piece->paint]);
+}
+
+static void begin_section(struct doc *doc, const struct text *title)
+{
+    cJSON *section = append(doc->sections, cJSON_CreateObject());
+    add_unless_empty(section, "title", title);
+    cJSON_AddArrayToObject(section, "items");
+}
+
+cJSON *doc_json_add_item(struct doc *doc)
+{
+    return append(cJSON_GetObjectItem(last_of(doc->sections), "items"), cJSON_CreateObject());
+}
+
+struct doc doc_json(cJSON *object)
+{
+    struct doc doc = {.format = DOC_JSON,
+                      .columns = COLUMNS_USUAL,
+                      .sections = cJSON_AddArrayToObject(object, "page")};
+    begin_section(&doc, &(struct text){0});
+    return doc;
+}
+
+/* Turns each complete line that was printed directly into a paragraph. An incomplete line stays,
+ * and becomes the label of the next paragraph. */
+static void move_lines_to_json(struct doc *doc)
+{
+    struct text line = {0};
+    for (const char *at = text_of(&doc->text); *at; at++) {
+        if (*at != '\n') {
+            text_bytes(&line, at, 1);
+            continue;
+        }
+        if (*skip_separators(&line))
+            add_unless_empty(doc_json_add_item(doc), "text", &line);
+        text_clear(&line);
+    }
+    text_close(&doc->text);
+    doc->text = line;
+}
+
+static void write_json_paragraph(struct doc *doc)
+{
+    const struct doc_piece *piece = &doc->piece;
+    if (piece->paint == PAINT_TITLE) {
+        begin_section(doc, &piece->words);
+    } else if (piece->words.count && !piece->command) {
+        cJSON *item = doc_json_add_item(doc);
+        text_add(&doc->text, "%s", text_of(&piece->label));
+        if (text_of(&doc->text)[strspn(text_of(&doc->text), "\n")]) /* a blank label indents */
+            cJSON_AddStringToObject(item, "label", skip_separators(&doc->text));
+        text_clear(&doc->text);
+        add_words_and_paint(item, piece);
+    }
+}
+
+static void write_json_cell(struct doc *doc, const struct doc_column *column)
+{
+    struct doc_table *table = &doc->table;
+    bool is_title = column->heading && !table->has_head;
+    if (is_title)
+        begin_section(doc, &doc->piece.words);
+    if (!table->rows) {
+        cJSON *item = doc_json_add_item(doc);
+        add_unless_empty(item, "caption", &table->caption);
+        table->rows = cJSON_AddArrayToObject(item, "rows");
+    }
+    if (column == table->columns)
+        append(table->rows, cJSON_CreateArray());
+    cJSON *cell = append(last_of(table->rows), cJSON_CreateObject());
+    if (!is_title)
+        add_words_and_paint(cell, &doc->piece);
+    add_unless_empty(cell, "below", &doc->piece.interval);
+}
+
 /* ---- tables ---- */
 
 static size_t right_aligned_start(size_t end, const struct text *words)
@@ -154,6 +264,7 @@ static const struct markup {
     [DOC_HTML] = {write_html_cell, html_add_escaped, "</tr>\n",
                   .caption = {"<caption>", "</caption>\n"}, .paragraph = {"<p>", "</p>\n"},
                   .command = {"<pre><code>", "</code></pre>\n"}},
+    [DOC_JSON] = {write_json_cell, .row_end = ""},
 };
 
 static void add_escaped_between_tags(struct doc *doc, const char *const marks[2],
@@ -192,7 +303,8 @@ static void write_table_opening_and_header(struct doc *doc)
     if (html)
         text_add(&doc->text, "<div class=\"scroll\"><table%s>\n",
                  table->numbers ? " class=\"numbers\"" : "");
-    add_escaped_between_tags(doc, markups[doc->format].caption, &table->caption);
+    if (doc->format != DOC_JSON)
+        add_escaped_between_tags(doc, markups[doc->format].caption, &table->caption);
     text_add(&doc->text, "%s", html ? "<thead>" : markdown ? "\n" : "");
     for (size_t i = 0; i < table->column_count; i++)
         doc_cell(doc, table->columns[i].title);
@@ -290,6 +402,10 @@ static void lay_out_paragraph(struct doc *doc)
 {
     const struct doc_piece *piece = &doc->piece;
     const struct markup *markup = &markups[doc->format];
+    if (doc->format == DOC_JSON) {
+        write_json_paragraph(doc);
+        return;
+    }
     if (doc->format != DOC_TEXT || !piece->words.count) {
         add_escaped_between_tags(doc, piece->command ? markup->command : markup->paragraph,
                                  &piece->words);
@@ -334,6 +450,8 @@ struct text *doc_text(struct doc *doc)
     if (doc->table.open && doc->format == DOC_HTML)
         text_add(&doc->text, "</tbody></table></div>\n");
     doc->table.open = false;
+    if (doc->format == DOC_JSON)
+        move_lines_to_json(doc);
     return &doc->text;
 }
 
@@ -348,23 +466,37 @@ void doc_print(struct doc *doc, const char *format, ...)
 void doc_heading(struct doc *doc, const char *title)
 {
     doc_print(doc, "\n");
-    add_coloured_text(doc, PAINT_TITLE, title);
+    if (doc->format == DOC_JSON) {
+        text_add(doc_paragraph(doc, "", 0), "%s", title);
+        doc_paint(doc, PAINT_TITLE);
+    } else {
+        add_coloured_text(doc, PAINT_TITLE, title);
+    }
 }
 
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words)
 {
     struct text *text = doc_text(doc);
+    if (doc->format == DOC_JSON) {
+        text_add(text, ", %s", words);
+        return;
+    }
     if (doc_cursor(doc) + gap + text_width(words) > doc->columns)
         text_add(text, "\n");
     pad_to_column(doc, doc_cursor(doc) < column ? column : doc_cursor(doc) + gap);
     text_add(text, "%s", words);
 }
 
+void doc_close(struct doc *doc)
+{
+    text_close(doc_text(doc));
+    text_close(&doc->table.caption);
+}
+
 char *doc_take(struct doc *doc)
 {
     char *all = copy_text(text_of(doc_text(doc)));
-    text_close(&doc->text);
-    text_close(&doc->table.caption);
+    doc_close(doc);
     return all;
 }
 

@@ -1,4 +1,4 @@
-/* Lays out paragraphs, commands and tables for the terminal, Markdown or HTML.
+/* Lays out paragraphs, commands and tables for the terminal, Markdown, HTML or JSON.
  *
  * doc_paragraph, doc_command, doc_row and doc_cell open a "piece": a paragraph, command or table
  * cell. The caller appends plain text to the piece. The next call on the document wraps, pads,
@@ -6,12 +6,13 @@
 #ifndef SIM_SHOW_DOCUMENT_H
 #define SIM_SHOW_DOCUMENT_H
 
+#include <cjson/cJSON.h>
 #include <stdio.h>
 
 #include "sim/base/terminal.h"
 #include "sim/base/text.h"
 
-enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML };
+enum doc_format { DOC_TEXT, DOC_MARKDOWN, DOC_HTML, DOC_JSON };
 enum paint { PAINT_NONE, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_TITLE, PAINT_DIM };
 enum { DOC_COLUMNS_MAX = 14, DOC_HIDDEN = -1 };
 
@@ -35,6 +36,7 @@ struct doc {
     bool colour;
     bool epochs;      /* the campaign table prints "epoch" instead of "term" */
     struct text text; /* laid out, not yet written */
+    cJSON *sections;  /* DOC_JSON writes here instead */
     /* The paragraph, command or table cell that the caller is filling in. */
     struct doc_piece {
         /* writes the piece to `text`; NULL if there is no piece */
@@ -47,6 +49,7 @@ struct doc {
     struct doc_table {
         struct doc_column columns[DOC_COLUMNS_MAX];
         struct text caption, intervals;
+        cJSON *rows; /* DOC_JSON only */
         size_t column_count;
         size_t cells; /* number of cells written in the current row */
         bool has_head, numbers, open;
@@ -55,12 +58,21 @@ struct doc {
 
 /* Returns an empty text document, without colour, as wide as stdout's terminal. */
 struct doc doc_terminal(void);
+/* Returns an empty document that fills the member "page" of `object`; end it with doc_close. The
+ * member is a list of sections {title, items}. A heading or a paragraph with PAINT_TITLE begins a
+ * section. An item is a paragraph {label, text, paint}, or a table {caption, rows} whose first row
+ * has the titles and whose cells are {text, below, paint}. Shell commands are left out. */
+struct doc doc_json(cJSON *object);
+/* Appends an item for the caller to fill. Call doc_text first, to finish the open piece. */
+cJSON *doc_json_add_item(struct doc *doc);
 /* Returns true for a text document of fewer than 80 columns. */
 bool doc_is_narrow(const struct doc *doc);
 /* Writes and frees what the document holds. More may be added afterwards. */
 void doc_write(struct doc *doc, FILE *out);
 /* Returns the document's content as a string, which the caller frees, and empties the document. */
 char *doc_take(struct doc *doc);
+/* Finishes the open piece and frees the document. */
+void doc_close(struct doc *doc);
 
 /* Finishes the current paragraph or table, and returns the output so far. Text that is added to
  * it directly, or with doc_print, is neither wrapped nor escaped. */
@@ -70,14 +82,14 @@ void doc_print(struct doc *doc, const char *format, ...) __attribute__((format(p
 size_t doc_cursor(const struct doc *doc);
 /* Returns the escape sequence of a colour, or "" if the document has no colour. */
 const char *doc_colour(const struct doc *doc, enum paint paint);
-/* Adds an empty line and a bold title (DOC_TEXT only). The caller continues or ends the line. */
+/* Adds an empty line and a bold title (text and JSON). The caller continues or ends the line. */
 void doc_heading(struct doc *doc, const char *title);
 /* Adds `words`, `gap` spaces after the previous text. If they do not fit on the line, they go to
- * `column` of the next line (DOC_TEXT only). */
+ * `column` of the next line. JSON separates them with a comma instead. */
 void doc_item(struct doc *doc, size_t column, size_t gap, const char *words);
 
-/* Opens a paragraph. DOC_TEXT prints the label, then the paragraph wrapped from `column` on; other
- * formats omit the label. An empty paragraph prints nothing, not even its label. */
+/* Opens a paragraph. DOC_TEXT prints the label, then the paragraph wrapped from `column` on; HTML
+ * and Markdown omit the label. An empty paragraph prints nothing, not even its label. */
 struct text *doc_paragraph(struct doc *doc, const char *label, size_t column);
 /* Opens a paragraph for a shell command, whose long lines are continued with backslashes. */
 struct text *doc_command(struct doc *doc, const char *label, size_t column);

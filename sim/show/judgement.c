@@ -60,7 +60,7 @@ void judgement_print(const struct judgement *judgement, struct doc *doc)
         doc_print(doc, "**%s** ", name);
         markdown_escape_inline(doc_text(doc), reason);
         doc_print(doc, "\n");
-    } else {
+    } else if (doc->format == DOC_TEXT) { /* JSON has the member "judgement" */
         doc_print(doc, "%s%s%s", doc_colour(doc, light_paint(words[judgement->word].light)), name,
                   doc_colour(doc, PAINT_NONE));
         text_add(doc_paragraph(doc, GAP, strlen(name) + strlen(GAP)), "%s", reason);

@@ -66,7 +66,7 @@ static const char *more_samples_advice(const struct change_rates *rates)
     bool runs_help = rates->measured.changes.hits >= COUNT_MIN ||
                      (rates->simulated.changes.hits < COUNT_MIN &&
                       rates->simulated.over_ms / 100 < rates->measured.over_ms);
-    return runs_help ? "Simulate more time, with `raftsim sweep` and more seeds."
+    return runs_help ? "Simulate more time, with a longer \"duration\" or a sweep of more seeds."
                      : "Measure the real cluster for longer.";
 }
 
@@ -86,8 +86,8 @@ void rates_text(const struct change_rates *rates, struct text *text)
                  "The simulation has far fewer leader changes. With these settings, %s do not "
                  "explain the elections. Check that the timeouts match the real cluster. Then look "
                  "for restarts and leader transfers, CPU starvation or paused VMs, packet loss, "
-                 "bursts of slow fsyncs, and a slower disk on another member. `raftsim diagnose` "
-                 "reads the members' logs.",
+                 "bursts of slow fsyncs, and a slower disk on another member. The members' logs "
+                 "can tell these apart.",
                  causes);
         break;
     case MORE:
@@ -104,7 +104,7 @@ void rates_text(const struct change_rates *rates, struct text *text)
         break;
     case TIME_UNKNOWN:
         text_add(text, "The rates cannot be compared because the measurement period is unknown. "
-                       "Give the member's uptime, such as --set measured.over=36h.");
+                       "Give the member's uptime, such as measured.over=36h.");
         break;
     case NO_LEADER:
         text_add(text, "The rates cannot be compared: the simulated cluster had no leader for "
@@ -125,7 +125,7 @@ static void print_rate(const char *label, struct change_rate rate, size_t column
 {
     struct text *text = doc_paragraph(doc, label, column);
     struct confidence bounds = rate_bounds(rate);
-    if (doc->format != DOC_TEXT)
+    if (doc->format == DOC_HTML || doc->format == DOC_MARKDOWN)
         text_add(text, "%s: ", label);
     text_add(text, "%s leader change%s in ", short_count(rate.changes.hits).text,
              rate.changes.hits == 1 ? "" : "s");

@@ -141,7 +141,7 @@ static bool can_stall_connections(const struct scenario *scenario)
 }
 
 /* Appends a warning if some versions of the system reconnect slowly and the scenario can stall
- * connections. `flag` is the command-line flag to suggest, such as --set. */
+ * connections. */
 static void warn_of_slow_reconnects(const struct scenario *scenario, const char *flag,
                                     struct text *text)
 {
@@ -151,9 +151,9 @@ static void warn_of_slow_reconnects(const struct scenario *scenario, const char 
             preset_has_row(style->affected_presets, scenario->preset, INHERITS_BEHAVIOUR) &&
             can_stall_connections(scenario))
             text_add(text,
-                     "%s can take much longer to reconnect. To simulate that, use %s "
+                     "%s can take much longer to reconnect. To simulate that, %s%s "
                      "network.connections.like=%s",
-                     style->versions, flag, style->name);
+                     style->versions, flag ? "use " : "set", flag ? flag : "", style->name);
     }
 }
 
@@ -165,11 +165,18 @@ void warn_if_transport_is_unrealistic(const struct scenario *scenario, const cha
     const char *fault = scenario->transport_given ? NULL : find_fault_that_differs_on_tcp(scenario);
     if (fault)
         text_add(text,
-                 "Real clusters behave differently under %s. For realistic results, use %s "
+                 "Real clusters behave differently under %s. For realistic results, %s%s "
                  "network.transport=tcp",
-                 fault, flag);
+                 fault, flag ? "use " : "set", flag ? flag : "");
     if (scenario->tcp && !scenario->connections.given)
         warn_of_slow_reconnects(scenario, flag, text);
+}
+
+void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
+                             struct doc *doc)
+{
+    warn_if_transport_is_unrealistic(scenario, doc->format == DOC_JSON ? NULL : "--set",
+                                     doc_paragraph(doc, label, column));
 }
 
 void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text)

@@ -4,6 +4,7 @@
 
 #include "sim/base/text.h"
 #include "sim/scenario/scenario.h"
+#include "sim/show/document.h"
 
 /* Adds the transport settings that the scenario has, such as ", tcp (connections like etcd),
  * bandwidth 10 Mbit/s". */
@@ -13,9 +14,12 @@ uint64_t least_bandwidth(const struct scenario *scenario);
 /* For a scenario that models a real system, appends a warning in two cases. (1) The scenario
  * chooses no transport, but has a fault that affects TCP differently from connectionless messages.
  * (2) Some versions of the system reconnect more slowly than simulated. `flag` is the command's
- * flag for changing a setting, such as "--set". */
+ * flag for changing a setting, such as "--set", or NULL to name only the key. */
 void warn_if_transport_is_unrealistic(const struct scenario *scenario, const char *flag,
                                       struct text *text);
+/* Prints that warning as a paragraph. */
+void print_transport_warning(const struct scenario *scenario, const char *label, size_t column,
+                             struct doc *doc);
 /* If the scenario stops each run as soon as its failover is over, appends a warning that later
  * events were not measured. */
 void warn_if_runs_stop_after_failover(const struct scenario *scenario, struct text *text);

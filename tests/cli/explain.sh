@@ -126,7 +126,7 @@ story dead '' '{"at": "2s", "do": "crash", "node": "n1"}'
 sed -i 's/"raft": {.*/"raft": {"preset": "consul"/; s/^ *"election_timeout.*"heartbeat": "100ms"}}/}}/; s/"6s"/"60s"/' "$folder/dead.json"
 explain "$folder/dead.json" --set 'expect={"failover.total_ms.max": "<= 3s"}'
 tells "advice is what the system's users can set, by its name" "(consul: raft_multiplier = 2)" \
-    "a slow disk or network is more likely to depose a healthy leader (check with \`raftsim tune\`)"
+    "a slow disk or network is more likely to depose a healthy leader. Check with \`raftsim tune\`."
 sed -i 's/"consul"/"nats"/' "$folder/dead.json"
 explain "$folder/dead.json" --set 'expect={"failover.total_ms.max": "<= 3s"}'
 tells "no advice for a system without settings" "nats has no configurable Raft settings."

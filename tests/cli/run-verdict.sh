@@ -14,7 +14,7 @@ check_verdict "a met objective passes" 0 PASS "the objective is <= 5s" $crash --
 check_verdict "a missed objective fails, even after one that is met" 1 FAIL "failover_ms was 1.51 s; the objective is <= 1s" \
     $crash --objective 'terms.begun<=9' --objective 'failover_ms<=1s'
 check_verdict "one slow run cannot miss a percentile" 0 WARN "a sweep decides" $crash --objective 'failover_ms.p99<=1s'
-check_verdict "a run that is cut off is undecided" 6 UNDECIDED "--max-events" $crash --max-events 100
+check_verdict "a run that is cut off is undecided" 6 UNDECIDED "max_events" $crash --max-events 100
 
 plan down '{"duration": "5s", "cluster": {"nodes": 3}, "network": {"latency": "1ms"},
  "timeline": [{"at": "1s", "do": "crash", "node": "n1"}, {"at": "1s", "do": "crash", "node": "n2"}]}'

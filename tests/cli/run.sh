@@ -36,7 +36,7 @@ expect "an expectation missed exits 1" 1 "$program" run scenarios/split-vote.jso
     --set 'expect={"split_votes": ">= 5"}'
 plan quiet '{"duration": "9s", "cluster": {"nodes": 3}}'
 expect "an event limit exits 6" 6 "$program" run "$folder/quiet.json" --max-events 100
-holds "and names the flag" said '--max-events\( sets\|$\)'
+holds "and names the key" said '"max_events"'
 expect "a sweep takes the same limit" 6 "$program" sweep "$folder/quiet.json" --runs 2 --max-events 100
 holds "and passes it on to the replay" said '--max-events 100'
 plan endless '{"cluster": {"nodes": 3, "raft": {"preset": "paper"}}}'

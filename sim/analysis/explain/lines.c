@@ -15,10 +15,17 @@ struct text *lines_add(struct lines *lines, const char *label)
     return &line->text;
 }
 
+void lines_add_hint(struct lines *lines, const char *hint)
+{
+    lines->items[lines->count - 1].hint = hint;
+}
+
 void lines_close(struct lines *lines)
 {
-    for (uint32_t i = 0; i < lines->count; i++)
+    for (uint32_t i = 0; i < lines->count; i++) {
         text_close(&lines->items[i].text);
+        cJSON_Delete(lines->items[i].edits);
+    }
     free(lines->items);
     *lines = (struct lines){0};
 }
@@ -48,9 +55,14 @@ void lines_print(const struct page *page, const struct lines *lines)
         snprintf(label, sizeof label, "  %s",
                  is_term ? translate_raft_terms(page->scenario, line->label).text
                          : shown_label(line->label));
-        text_add(line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
-                               : doc_paragraph(page->doc, label, TEXT_COLUMN),
-                 "%s", text_of(&line->text));
+        struct text *text = line->command ? doc_command(page->doc, "", COMMAND_COLUMN)
+                                          : doc_paragraph(page->doc, label, TEXT_COLUMN);
+        text_add(text, "%s", text_of(&line->text));
+        if (line->hint && page->doc->format == DOC_TEXT)
+            text_add(text, " %s", line->hint);
+        if (line->edits)
+            cJSON_AddItemToObject(doc_json_add_item(page->doc), "edits",
+                                  cJSON_Duplicate(line->edits, true));
     }
 }
 

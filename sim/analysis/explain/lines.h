@@ -10,6 +10,8 @@ struct labelled_line {
     char label[16];
     struct text text;
     bool command; /* the text is a shell command, so it is wrapped in a way that a shell accepts */
+    cJSON *edits; /* what JSON shows instead of the command (sim/scenario/file_edits.h), or NULL */
+    const char *hint; /* a last sentence that only a terminal shows, or NULL */
 };
 
 /* A list of labelled paragraphs. A zeroed struct is empty. */
@@ -21,6 +23,8 @@ struct lines {
 
 /* Appends a line and returns its text, which is valid until the next call. */
 struct text *lines_add(struct lines *lines, const char *label);
+/* Gives the last line a sentence that names a flag or command. `hint` is not copied. */
+void lines_add_hint(struct lines *lines, const char *hint);
 void lines_close(struct lines *lines);
 void lines_print(const struct page *page, const struct lines *lines);
 /* Moves the lines into a JSON array of {what, text} objects, which the caller owns. */

@@ -49,7 +49,7 @@ static void print_caveats(const struct scenario *scenario, struct doc *doc)
 {
     warn_if_runs_stop_after_failover(scenario, doc_paragraph(doc, "", 0));
     warn_if_system_would_not_start(scenario, doc_paragraph(doc, "", 0));
-    warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(doc, "", 0));
+    print_transport_warning(scenario, "", 0, doc);
 }
 
 /* ---- the verdict ---- */
@@ -248,6 +248,8 @@ static void print_failures(const struct sweep_report *report, struct doc *doc)
                                         [VERDICT_EXPECTATION] = "A check failed",
                                         [VERDICT_UNDECIDED] = "The verdict is undecided",
                                         [VERDICT_DIED] = "raftsim crashed"};
+    if (report->sweep->group_count && doc->format == DOC_JSON)
+        doc_heading(doc, "RUNS THAT DID NOT PASS");
     for (size_t i = 0; i < report->sweep->group_count; i++) {
         const struct failure_group *group = &report->sweep->groups[i];
         struct text *text = doc_paragraph(doc, i == 0 || report->verbose ? "\n" : "", 0);
@@ -344,7 +346,7 @@ static void print_details(const struct sweep *sweep, struct doc *doc)
     sweep_failed_terms_text(sweep, doc_paragraph(doc, "FAILED TERMS", TERMS_COLUMN));
 }
 
-static void print_page(const struct sweep_report *report, struct doc *doc)
+static void print_findings(const struct sweep_report *report, struct doc *doc)
 {
     const struct sweep *sweep = report->sweep;
     struct unmet unmet = sweep_unmet(report);
@@ -380,6 +382,20 @@ static void print_page(const struct sweep_report *report, struct doc *doc)
     sweep_expected(report, doc);
     print_failures(report, doc);
     print_later_rules(report, doc);
+}
+
+/* The tables that -v adds to the text are left out: "metrics" has their numbers. */
+static void add_page_json(struct sweep_report report, cJSON *tree)
+{
+    struct doc doc = doc_json(tree);
+    report.verbose = false;
+    print_findings(&report, &doc);
+    doc_close(&doc);
+}
+
+static void print_page(const struct sweep_report *report, struct doc *doc)
+{
+    print_findings(report, doc);
     print_worst(report, doc);
     if (report->verbose)
         print_foot(report, doc);
@@ -411,6 +427,8 @@ int sweep_print(const struct sweep *sweep, struct sweep_report report, enum swee
         print_csv(&report);
     } else if (format == SWEEP_JSON) {
         cJSON *tree = sweep_tree(&report);
+        if (report.verbose)
+            add_page_json(report, tree);
         tree_print(tree, report.out);
         cJSON_Delete(tree);
     } else {

@@ -3,6 +3,7 @@
 
 #include "sim/analysis/batch/batch.h"
 #include "sim/analysis/sweep/sweep.h"
+#include "sim/base/hint.h"
 #include "sim/base/stopwatch.h"
 
 /* A save forces the disk: often enough that little is lost, seldom enough to cost nothing. */
@@ -105,7 +106,8 @@ bool sweep_can_run(const struct seed_range *range, struct error *error)
 {
     return (range->last - range->first) / range->shards < BATCH_SEEDS_MAX ||
            refuse(error,
-                  "at most %s seeds can run at a time; split them with raftsim sweep --shard",
+                  "at most %s seeds can run at a time" TERMINAL_HINT(
+                      "; split them with raftsim sweep --shard"),
                   short_count(BATCH_SEEDS_MAX).text);
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/base/hint.h"
 #include "sim/base/paths.h"
 #include "sim/base/statistics.h"
 #include "sim/observe/harms/harm.h"
@@ -169,7 +170,7 @@ static bool validate_failover_cause_name(const struct scenario *scenario,
         suggest_try(&nearest, cause_name(id));
     }
     return refuse_at(error, scenario, &expectation->place,
-                     "unknown cause \"%s\" (see raftsim list causes)%s", cause,
+                     "unknown cause \"%s\"" TERMINAL_HINT(" (see raftsim list causes)") "%s", cause,
                      suggest_nearest(&nearest) ? suggest_hint(&nearest).text
                                                : "; for all causes, write failover.total_ms");
 }
@@ -221,8 +222,8 @@ static bool validate_metric_expectation(const struct scenario *scenario,
             metric_resolve(name, &ref, &nearest);
         }
         return refuse_at(error, scenario, &expectation->place,
-                         "unknown metric \"%s\" (see raftsim list metrics)%s", name,
-                         hint_for_unknown_metric(expectation, &nearest).text);
+                         "unknown metric \"%s\"" TERMINAL_HINT(" (see raftsim list metrics)") "%s",
+                         name, hint_for_unknown_metric(expectation, &nearest).text);
     }
     if (statistic && !statistic_known(statistic))
         return refuse_at(error, scenario, &expectation->place,

@@ -20,7 +20,7 @@ bool pace_is_acceptable(struct pace *pace, struct pace_point point)
 
 void pace_describe_stop_reason(const struct pace *pace, uint64_t now_ns, char *text, size_t size)
 {
-    static const char advice[] = "use --max-events N to allow N events";
+    static const char advice[] = "set \"max_events\" to allow more";
     if (pace->kind == PACE_QUEUE_FULL)
         snprintf(text, size, "a message storm at %s overflowed the event queue",
                  short_at(now_ns).text);

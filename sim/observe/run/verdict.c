@@ -359,7 +359,7 @@ static bool is_undecided(struct run *run)
         pace_describe_stop_reason(&run->pace, cluster->now_ns, run->why, sizeof run->why);
     else if (cluster->popped >= cluster->event_limit)
         snprintf(run->why, sizeof run->why,
-                 "the limit of %s events was reached at %s; raise it with --max-events",
+                 "the limit of %s events was reached at %s; raise \"max_events\"",
                  short_count(cluster->event_limit).text, short_at(cluster->now_ns).text);
     else
         snprintf(

@@ -9,6 +9,7 @@
 #include "sim/show/output.h"
 #include "sim/show/system.h"
 #include "sim/show/tally.h"
+#include "sim/show/terminal/page.h"
 #include "sim/show/transport.h"
 
 static const char *name_of(const struct scenario *scenario, uint32_t node)
@@ -214,6 +215,8 @@ static void write_json(const struct report *report, FILE *out)
     tree_add_outages(object, run);
     add_episodes(object, run);
     tree_add_partitions(object, run);
+    if (!report->brief && !report->live)
+        page_add_json(report, object);
     report_replay(report, &replay);
     cJSON_AddStringToObject(object, "replay", text_of(&replay));
     tree_print(object, out);

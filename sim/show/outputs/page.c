@@ -110,17 +110,38 @@ static void add_brief_parts(const struct page *page)
     page_foot(page);
 }
 
-static void write_page(const struct report *report, FILE *out)
+static struct page page_of(const struct report *report, struct doc *doc)
 {
-    struct doc doc = {.columns = report->columns,
-                      .colour = report->colour,
-                      .epochs = scenario_is_kraft(report->run->scenario)};
-    struct page page = {.report = report, .scenario = report->run->scenario, .doc = &doc};
+    struct page page = {.report = report, .scenario = report->run->scenario, .doc = doc};
     page.episode_count = measures_episodes(report->run->measures, &page.episodes);
     page.campaign_count = measures_campaigns(report->run->measures, &page.campaigns);
     page.zoom = most_telling(page.episodes, page.episode_count);
     page.name_width = widest_name(page.scenario);
     choose_shown(&page);
+    return page;
+}
+
+void page_add_json(const struct report *report, cJSON *object)
+{
+    struct doc doc = doc_json(object);
+    const struct page page = page_of(report, &doc);
+    add_head(&page);
+    page_settings(&page);
+    page_actions(&page);
+    page_expected(&page);
+    page_partitions(&page);
+    page_members(&page);
+    page_snapshots(&page);
+    page_panics(&page);
+    doc_close(&doc);
+}
+
+static void write_page(const struct report *report, FILE *out)
+{
+    struct doc doc = {.columns = report->columns,
+                      .colour = report->colour,
+                      .epochs = scenario_is_kraft(report->run->scenario)};
+    const struct page page = page_of(report, &doc);
     if (report->only_elections) {
         page_elections(&page);
         page_picture(&page);

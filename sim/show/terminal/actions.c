@@ -69,6 +69,7 @@ void page_actions(const struct page *page)
     for (uint32_t i = 0; i < shown; i++)
         add_row(page, &cluster->deeds[i]);
     if (shown < cluster->deed_count)
-        doc_print(page->doc, "%*s.. %s more; --format json lists all\n", WORDS_COLUMN, "",
-                  short_count(cluster->deed_count - shown).text);
+        doc_print(page->doc, "%*s.. %s more%s\n", WORDS_COLUMN, "",
+                  short_count(cluster->deed_count - shown).text,
+                  page->doc->format == DOC_TEXT ? "; --format json lists all" : "");
 }

@@ -68,6 +68,9 @@ void verdict_caveats_text(const struct run *run, struct text *text);
 /* A row of four cells: passed or failed, what, wanted, got. Returns the last. */
 struct text *finding_cells(const struct expectation_result *finding, struct doc *doc);
 
+/* Adds the member "page" (sim/show/document.h), without the elections and the pictures. */
+void page_add_json(const struct report *report, cJSON *object);
+
 void page_title(const struct page *page);
 /* Leaves out the cold start, unless it can explain a harm as the longest time without a leader. */
 void print_results_briefly(struct results results, bool has_harm, struct doc *doc);

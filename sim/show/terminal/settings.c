@@ -284,16 +284,25 @@ void settings_caveat(const struct scenario *scenario, struct text *text)
                  scenario->deployed);
 }
 
-void page_settings(const struct page *page)
+static void print_settings(const struct page *page, struct doc *doc)
 {
     const struct scenario *scenario = page->scenario;
-    struct doc lines = {.columns = page->doc->columns};
     if (*scenario->description)
-        text_add(doc_paragraph(&lines, "", 0), "Scenario: %s", scenario->description);
-    (page->report->brief ? settings_caveat : settings_words)(scenario,
-                                                             doc_paragraph(&lines, "", 0));
-    warn_if_system_would_not_start(scenario, doc_paragraph(&lines, "", 0));
-    warn_if_transport_is_unrealistic(scenario, "--set", doc_paragraph(&lines, "", 0));
+        text_add(doc_paragraph(doc, "", 0), "Scenario: %s", scenario->description);
+    (page->report->brief ? settings_caveat : settings_words)(scenario, doc_paragraph(doc, "", 0));
+    warn_if_system_would_not_start(scenario, doc_paragraph(doc, "", 0));
+    print_transport_warning(scenario, "", 0, doc);
+}
+
+void page_settings(const struct page *page)
+{
+    if (page->doc->format == DOC_JSON) {
+        doc_heading(page->doc, "SETTINGS");
+        print_settings(page, page->doc);
+        return;
+    }
+    struct doc lines = {.columns = page->doc->columns};
+    print_settings(page, &lines);
     char *text = doc_take(&lines);
     doc_print(page->doc, "%s%s", *text ? "\n" : "", text);
     free(text);

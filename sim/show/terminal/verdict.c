@@ -64,11 +64,42 @@ static void print_headline(const struct page *page)
     judgement_close(&judgement);
 }
 
+/* Adds the item {results: [{name, value, text}]}, with the summary boxes of many runs. */
+static void add_result_boxes(const struct results *results, struct doc *doc)
+{
+    doc_text(doc);
+    cJSON *list = cJSON_AddArrayToObject(doc_json_add_item(doc), "results");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++) {
+        struct text text = {0};
+        cJSON *item = cJSON_CreateObject();
+        results_caption(results, kind, &text);
+        cJSON_AddStringToObject(item, "name", result_name(kind));
+        cJSON_AddStringToObject(item, "value", results_main_value(results, kind).text);
+        cJSON_AddStringToObject(item, "text", text_of(&text));
+        cJSON_AddItemToArray(list, item);
+        text_close(&text);
+    }
+}
+
+static void print_results(const struct results *results, struct doc *doc)
+{
+    if (doc->format != DOC_JSON || !results->runs) {
+        results_print(results, doc);
+        return;
+    }
+    if (results->runs > 1)
+        add_result_boxes(results, doc);
+    doc_heading(doc, "RESULTS");
+    for (enum result_kind kind = 0; kind < RESULT_KINDS; kind++)
+        results_text(results, kind, doc_paragraph(doc, result_name(kind), 0));
+    rates_print(&results->rates, 0, doc);
+}
+
 void print_results_briefly(struct results results, bool has_harm, struct doc *doc)
 {
     if (!has_harm || results.cold_starts.longest.ms <= results_longest_failover(&results).ms)
         results.cold_starts = (struct result_times){0};
-    results_print(&results, doc);
+    print_results(&results, doc);
 }
 
 void page_verdict(const struct page *page)
@@ -92,7 +123,7 @@ void page_verdict(const struct page *page)
     if (page->report->brief)
         print_results_briefly(results, run->account.harms, page->doc);
     else
-        results_print(&results, page->doc);
+        print_results(&results, page->doc);
     bool outlasted = false;
     for (struct outage one = {0}; outage_next(run->measures, OUTAGES_OF_ALL, &one);)
         outlasted |= one.to_ns > run->duration_ns;

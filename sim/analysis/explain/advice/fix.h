@@ -46,7 +46,8 @@ enum fix_trait {
     TIMERS = 1 << 5, /* the fix changes when elections begin, so it may win one run by luck */
     /* The fix avoids a state machine stall. No timeout ends such a stall, so only these fixes and
      * REMOVES_FAULTS fixes are tried on it. */
-    AVOIDS_STALLS = 1 << 6
+    AVOIDS_STALLS = 1 << 6,
+    TUNABLE = 1 << 7 /* `raftsim tune` can weigh the fix against its cost */
 };
 
 /* The properties shared by fixes that differ only in a value, such as the length of a timeout. Only

@@ -7,9 +7,8 @@
 #include "sim/scenario/bind.h"
 #include "sim/scenario/system_settings.h"
 
-#define TOO_SHORT                                                                                  \
-    "a slow disk or network is more likely to depose a healthy leader (check with `raftsim tune`)"
-#define TOO_LONG "a leader crash takes longer to detect (check with `raftsim tune`)"
+#define TOO_SHORT "a slow disk or network is more likely to depose a healthy leader"
+#define TOO_LONG "a leader crash takes longer to detect"
 
 /* Adds a cluster.raft override for each timer whose value in `wanted` differs from `present`. */
 static void override_changed_timers(struct trial_variant *variant,
@@ -47,10 +46,10 @@ void scale_timeouts(struct trial_variant *variant, const struct scenario *scenar
  * three times as long. */
 static void propose_default_timeouts(struct fixes *fixes)
 {
-    static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS,
+    static const struct fix_kind longer = {EFFORT_DEFAULTS, TIMERS | TUNABLE,
                                            "Go back to the system's default timeouts",
                                            "timeouts below the system's default", TOO_LONG};
-    static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS,
+    static const struct fix_kind shorter = {EFFORT_DEFAULTS, TIMERS | TUNABLE,
                                             "Go back to the system's default timeouts",
                                             "timeouts far above the system's default", TOO_SHORT};
     if (system_allows_any_option(fixes->scenario->preset))
@@ -132,12 +131,12 @@ static uint64_t broadcast_time_ns(const struct fixes *fixes)
 static void propose_longer_timeouts(struct fixes *fixes)
 {
     static const struct fix_kind long_enough = {
-        EFFORT_SETTING, TIMERS,
+        EFFORT_SETTING, TIMERS | TUNABLE,
         "Lengthen the election timeout: the current timeout is too short for this network and disk "
         "latency",
         "an overly short election timeout", TOO_LONG};
     static const struct fix_kind longer = {
-        EFFORT_LONGER, TIMERS,
+        EFFORT_LONGER, TIMERS | TUNABLE,
         "Lengthen the election timeout: late heartbeats then do not trigger an election",
         .price = TOO_LONG};
     enum { FACTOR_MAX = 10000 };
@@ -261,7 +260,7 @@ static const struct raft_options *options_with_longest_timeout(const struct fixe
 void propose_timer_fixes(struct fixes *fixes)
 {
     static const struct fix_kind shorter = {
-        EFFORT_SHORTER, TIMERS,
+        EFFORT_SHORTER, TIMERS | TUNABLE,
         "Halve the election timeout: followers then detect a failed leader sooner",
         .price = TOO_SHORT};
     const struct raft_options *slowest = options_with_longest_timeout(fixes);

@@ -173,7 +173,7 @@ static void append_result_of_other_reruns(const struct advice *advice, const str
 }
 
 /* Appends sentences on the harm that remains with the fix, and on what the fix costs. */
-static void append_drawbacks(const struct fix *fix, struct text *text)
+static void append_drawbacks(const struct fix *fix, struct text *text, struct lines *lines)
 {
     const char *first = fix->kind->price, *second = fix->second ? fix->second->price : NULL;
     if (fix->judgement.left != HARM_COUNT)
@@ -182,6 +182,8 @@ static void append_drawbacks(const struct fix *fix, struct text *text)
     if (first || second)
         text_add(text, " Cost: %s%s%s.", first ? first : "", first && second ? "; " : "",
                  second ? second : "");
+    if (fix->traits & TUNABLE)
+        lines_add_hint(lines, "Check with `raftsim tune`.");
 }
 
 /* Appends the fix's settings in parentheses: in the real system's terms if known, or else as a
@@ -229,7 +231,7 @@ static void add_advised_fix_lines(const struct explain *explain, const struct ad
     struct text *text = lines_add(lines, label);
     describe_fix(advice, fix, text);
     append_result_of_other_reruns(advice, fix, text);
-    append_drawbacks(fix, text);
+    append_drawbacks(fix, text, lines);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
@@ -249,7 +251,7 @@ static void add_best_setting_lines(const struct explain *explain, const struct a
     fix_effect_text(advice, fix, text);
     if (!fix->judgement.seeds || fix->judgement.other_roles)
         append_result_of_other_reruns(advice, fix, text);
-    append_drawbacks(fix, text);
+    append_drawbacks(fix, text, lines);
     add_rerun_command_line(explain, &advice->staging, &fix->variant, lines);
 }
 
@@ -415,19 +417,18 @@ static void explain_why_no_fix(const struct advice *advice, struct lines *lines)
                  "those losses would help.",
                  short_counted(losses, "time").text);
     else if (advice->is_ordinary_failover)
-        text_add(text, "Nothing is wrong%s.%s",
+        text_add(text, "Nothing is wrong%s.",
                  losses > 1 ? " with the elections: no outage was longer than a normal failover"
                  : losses || advice->trials.goal.gauge == GAUGE_WAIT
                      ? ": the impact was no worse than a normal failover"
-                     : ": the first election took no longer than usual",
-                 system_can_set_election_timeout(preset)
-                     ? " Run `raftsim tune` to check whether shorter timeouts are safe."
-                     : "");
+                     : ": the first election took no longer than usual");
     else if (!advice->before.scores[0].decided)
         text_add(text, "raftsim cannot tell, because the run did not reach its end.");
     else
         text_add(text,
                  "raftsim found no change that reduces this problem without causing another.");
+    if (advice->is_ordinary_failover && losses <= 2 && system_can_set_election_timeout(preset))
+        lines_add_hint(lines, "Run `raftsim tune` to check whether shorter timeouts are safe.");
     if (!advice->is_ordinary_failover && !system_has_settings(preset))
         text_add(text, " %s has no configurable Raft settings.", preset);
 }
@@ -525,8 +526,9 @@ void advice_lines(const struct explain *explain, const struct advice *advice, st
     if (advice->why_not_shorter.count)
         text_add(lines_add(lines, "not tried"), "Shorter server timeouts are not advised. %s",
                  brief ? "Use -v to see why." : text_of(&advice->why_not_shorter));
-    if (advice->untried && advice->before.scores[0].decided)
-        text_add(lines_add(lines, "not tried"),
-                 "raftsim skipped %s because the run is long. Raise --runs to try more.",
+    if (advice->untried && advice->before.scores[0].decided) {
+        text_add(lines_add(lines, "not tried"), "raftsim skipped %s because the run is long.",
                  short_counted(advice->untried, "change").text);
+        lines_add_hint(lines, "Raise --runs to try more.");
+    }
 }

@@ -5,6 +5,7 @@
 #include "sim/analysis/explain/advice/advice.h"
 #include "sim/analysis/explain/campaign.h"
 #include "sim/analysis/explain/connections.h"
+#include "sim/analysis/explain/page/page.h"
 #include "sim/analysis/explain/partitions.h"
 #include "sim/analysis/explain/sections.h"
 #include "sim/analysis/explain/snapshots.h"
@@ -169,12 +170,10 @@ static cJSON *tree_of_fix(const struct advice *advice, const struct fix *fix)
     return tree;
 }
 
-static void add_advice(const struct explain *explain, cJSON *tree)
+static void add_advice(const struct explain *explain, const struct advice *advice, cJSON *tree)
 {
-    struct advice found, *advice = &found;
     struct text cause = {0};
     struct lines lines = {0};
-    advice_find(explain, advice);
     necessary_causes_text(advice, &cause);
     tree_add_text(tree, "cause", cause.count ? text_of(&cause) : NULL);
     text_close(&cause);
@@ -188,7 +187,6 @@ static void add_advice(const struct explain *explain, cJSON *tree)
         cJSON_AddItemToArray(list, tree_of_fix(advice, &advice->fixes.items[i]));
     advice_lines(explain, advice, &lines);
     add_lines(tree, "advice_words", &lines);
-    advice_close(advice);
 }
 
 static void add_instant(struct explain *explain, struct watch *watch, cJSON *tree)
@@ -261,7 +259,6 @@ static void add_run(const struct explain *explain, cJSON *tree)
     recovery_steps_close(&recovery_steps);
     warn_if_reordering_hides_losses(explain, &lines);
     add_lines(tree, "if_links_keep_order", &lines);
-    add_advice(explain, tree);
 }
 
 void explain_json(const struct report *report, struct watch *watch,
@@ -284,6 +281,12 @@ void explain_json(const struct report *report, struct watch *watch,
         add_node_behaviour_warning_json(
             tree, silent_node_find(report->run->silence, report->run->cluster));
         add_run(&explain, tree);
+        struct advice advice;
+        advice_find(&explain, &advice);
+        add_advice(&explain, &advice, tree);
+        if (options->verbose)
+            explain_add_page_json(explain, &advice, tree);
+        advice_close(&advice);
     }
     struct text replay = {0};
     report_replay(report, &replay);

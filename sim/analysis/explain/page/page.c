@@ -1,4 +1,6 @@
 /* The page of an explanation: the summary first, then what it rests on, then what would help. */
+#include "sim/analysis/explain/page/page.h"
+
 #include <inttypes.h>
 #include <string.h>
 
@@ -154,7 +156,7 @@ static void head(const struct explain *explain, const struct advice *advice)
     summary_text(explain, doc_paragraph(page->doc, "\n", 2));
     settings_caveat(page->scenario, doc_paragraph(page->doc, "\n", 2));
     warn_if_system_would_not_start(page->scenario, doc_paragraph(page->doc, "\n", 2));
-    warn_if_transport_is_unrealistic(page->scenario, "--set", doc_paragraph(page->doc, "\n", 2));
+    print_transport_warning(page->scenario, "\n", 2, page->doc);
 }
 
 /* False: no outage of a partition is the worst part of the run. */
@@ -294,12 +296,10 @@ static void open_end_section(const struct explain *explain)
 }
 
 /* What is worst comes first, and what would have helped against it next. */
-static void all_of_it(const struct explain *explain)
+static void all_of_it(const struct explain *explain, const struct advice *advice)
 {
     struct lines lines = {0};
-    struct advice advice;
-    advice_find(explain, &advice);
-    head(explain, &advice);
+    head(explain, advice);
     if (explain->cluster->stream->blamed.node) {
         doc_heading(explain->page.doc, "HOW THE RULE WAS BROKEN");
         doc_print(explain->page.doc, "\n");
@@ -315,18 +315,33 @@ static void all_of_it(const struct explain *explain)
             open_end_section(explain);
         }
         recovery_and_order(explain);
-        advice_section(explain, &advice);
+        advice_section(explain, advice);
+    } else if (explain->page.doc->format == DOC_JSON) { /* read from the top, unlike a terminal */
+        advice_section(explain, advice);
+        partitions(explain);
+        raft_leaders(explain);
     } else if (partitions_are_worst(explain)) {
         partitions(explain);
-        advice_section(explain, &advice);
+        advice_section(explain, advice);
         raft_leaders(explain);
     } else {
         raft_leaders(explain);
         partitions(explain);
-        advice_section(explain, &advice);
+        advice_section(explain, advice);
     }
     foot(explain);
-    advice_close(&advice);
+}
+
+void explain_add_page_json(struct explain explain, const struct advice *advice, cJSON *tree)
+{
+    struct doc doc = doc_json(tree);
+    struct map named = {0};
+    doc.epochs = scenario_is_kraft(explain.run->scenario);
+    explain.page.doc = &doc;
+    explain.named = &named;
+    all_of_it(&explain, advice);
+    map_close(&named);
+    doc_close(&doc);
 }
 
 static void one_instant(struct explain *explain, struct watch *watch)
@@ -367,7 +382,10 @@ void explain_page(const struct report *report, struct watch *watch,
         reload_outages_and_campaigns(&explain);
         struct map named = {0};
         explain.named = &named;
-        all_of_it(&explain);
+        struct advice advice;
+        advice_find(&explain, &advice);
+        all_of_it(&explain, &advice);
+        advice_close(&advice);
         map_close(&named);
     }
     doc_write(&doc, out);

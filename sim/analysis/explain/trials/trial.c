@@ -8,6 +8,7 @@
 #include "sim/analysis/batch/batch.h"
 #include "sim/base/quantity.h"
 #include "sim/base/rng.h"
+#include "sim/scenario/file_edits.h"
 
 /* ---- variants ---- */
 
@@ -62,10 +63,18 @@ void add_rerun_command_line(const struct explain *explain, const struct trial_va
     lines->items[lines->count - 1].command = true;
     report_command(explain->page.report, "run", text);
     text_add(text, " --seed %" PRIu64, explain->run->seed);
-    for (size_t i = 0; i < first->count + second->count; i++) {
+    uint32_t count = (uint32_t)(first->count + second->count);
+    const char **sets = (const char **)allocate(count + 1U, sizeof *sets);
+    for (size_t i = 0; i < count; i++) {
+        sets[i] = i < first->count ? first->sets[i] : second->sets[i - first->count];
         text_add(text, " --set ");
-        text_shell(text, i < first->count ? first->sets[i] : second->sets[i - first->count]);
+        text_shell(text, sets[i]);
     }
+    const struct page *page = &explain->page;
+    if (page->doc && page->doc->format == DOC_JSON && !page->report->settings->count)
+        lines->items[lines->count - 1].edits =
+            settings_as_edits(page->scenario->file, &(struct settings){count, sets});
+    free((void *)sets);
 }
 
 uint32_t timeline_count(const struct scenario *scenario)

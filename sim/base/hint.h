@@ -1,0 +1,14 @@
+/* TERMINAL_HINT marks the part of an error message that names a flag or a command. The playground
+ * has no command line, so its build leaves that part out. */
+#ifndef SIM_BASE_HINT_H
+#define SIM_BASE_HINT_H
+
+#ifdef __wasi__
+#define HAS_COMMAND_LINE 0
+#define TERMINAL_HINT(text) ""
+#else
+#define HAS_COMMAND_LINE 1
+#define TERMINAL_HINT(text) text
+#endif
+
+#endif
