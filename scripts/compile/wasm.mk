@@ -1,14 +1,13 @@
 # Compiles the simulator to build/wasm/raftsim.wasm, for the playground. Run it with `make playground`.
 out      := build/wasm
-commands := run explain plot sweep
+commands := run explain plot sweep test
 .SUFFIXES:
 
 # sim/wasi/ replaces the files in `replaced`. The playground does not offer the features in `left_out`.
 replaced := $(addprefix sim/,base/workers.c base/system.c backends/library.c backends/guard.c show/gnuplot/process.c)
 left_out := $(patsubst %,sim/backends/%.c,answer child elector_% host link log program progress surroundings) \
-            $(patsubst %,sim/analysis/%/%,compare diagnose explore live matrix report schedule shrink \
-                standard starter suite tune) \
-            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c sim/cli/cluster_%.c sim/cli/junit_times.c
+            $(patsubst %,sim/analysis/%/%,diagnose explore live matrix report tune) \
+            sim/live/% sim/logs/% sim/cli/commands/% sim/cli/catalogue.c
 sources  := $(filter-out $(replaced) $(left_out),$(sort $(shell find raft sim -name '*.c'))) sim/logs/stamp.c \
             $(commands:%=sim/cli/commands/%.c)
 borrowed := $(out)/cjson/cJSON.c $(wildcard $(out)/libyaml/src/*.c) $(out)/templates.c $(out)/no-scenarios.c
@@ -23,7 +22,7 @@ $(addprefix $(out)/o/,raft/% sim/cluster/% sim/observe/% sim/base/% sim/record.o
 $(out)/o/$(out)/libyaml/%: options += -DYAML_VERSION_STRING='""' $(patsubst %,-DYAML_VERSION_%=0,MAJOR MINOR PATCH)
 
 # Memory is limited to 1 GiB; a scenario that needs more ends with "out of memory". SQLite's functions and zlib's
-# inflate are left undefined, because the playground has no files that need them.
+# decompression are left undefined, because the playground has no files that need them.
 $(out)/raftsim.wasm: $(objects)
 	@echo '  linking $@'
 	@$(cc) -s -o $@ $^ $(addprefix -lwasi-emulated-,signal getpid) \

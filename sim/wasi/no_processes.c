@@ -1,6 +1,7 @@
 /* Stubs for the WebAssembly build, which leaves out the source files that start or inspect
  * processes. In a browser, raftsim has one CPU, no gnuplot, and no way to load a user's library or
  * program. */
+#include "sim/backends/elector_program.h"
 #include "sim/backends/guard.h"
 #include "sim/backends/library.h"
 #include "sim/base/system.h"
@@ -56,6 +57,11 @@ const struct elector_rules *library_find_elector(const char *file)
 {
     (void)file;
     return NULL;
+}
+
+void elector_program_skip_after_hang(const struct elector_rules *rules)
+{
+    (void)rules;
 }
 
 bool library_shares_process(const struct raft_backend *backend)

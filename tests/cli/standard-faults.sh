@@ -54,7 +54,7 @@ for id in 1 2 3; do
     echo "  k$id: {image: kafka, volumes: [k$id:/data], environment: {KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_LISTENERS: 'A://:1'}}"
 done | sed '1i services:' >compose.yaml
 expect "containers without a replication factor get Kafka's default, and fail" 1 test_kafka --settings compose.yaml
-holds "  with the way to state another" first_lines_contain "pass --replicas"
+holds "  with the way to state another" first_lines_contain "set --replicas"
 expect "  which survives any single fault" 0 test_kafka --settings compose.yaml --replicas 3 --skip second-failure
 printf 'process.roles=broker,controller\ncontroller.quorum.voters=1@a:1\nmin.insync.replicas=2\ndefault.replication.factor=3\n' >alone.properties
 expect "one controller fails" 1 test_kafka --settings alone.properties --format json

@@ -110,3 +110,14 @@ expect "  or chooses one by its own" 0 "$program" test suite --only calm
 expect "  and still fails on the rest" 1 "$program" test suite --skip broken
 refused "a mistyped scenario" 'did you mean "calm"' test suite --only clam
 refused "skipping every scenario" "every scenario would be skipped" test suite --skip '*'
+
+# ---- rows as lines of JSON ----
+
+same_rows() { jq -es --slurpfile all all.json 'map(select(.event == "row") | del(.event, .page, .scenario)) == $all[0].rows and last.judgement == $all[0].judgement' out; }
+rows nomad crash,hung-disk >all.json
+expect "--format jsonl prints a line for each row" 0 rows nomad crash,hung-disk --format jsonl
+holds "  with the verdicts of --format json" same_rows
+rows etcd rejoin,hung-disk --objective 'failover_ms<=9s' >all.json
+expect "  also if only a later row measures the objective" 0 rows etcd rejoin,hung-disk --objective 'failover_ms<=9s' --format jsonl
+holds "  so that the earlier row must wait" same_rows
+expect "--format jsonl needs --preset" 2 "$program" test --format jsonl

@@ -52,7 +52,7 @@ function contentPolicy(module, scenario, script, style) {
 
 const wasm = readFileSync(`${wasmFolder}/raftsim.wasm`), module = new WebAssembly.Module(wasm);
 for (const {module: library, name} of WebAssembly.Module.imports(module))
-  assert.ok(library !== 'env' || /^(sqlite3_|inflate)/.test(name), `${name} is undefined: see scripts/compile/wasm.mk and sim/wasi/`);
+  assert.ok(library !== 'env' || /^(sqlite3_|inflate|uncompress$)/.test(name), `${name} is undefined: see scripts/compile/wasm.mk and sim/wasi/`);
 const catalogue = makeCatalogue(program, top);
 const worker = bundle('worker.js'), app = bundle('app.js', {WORKER_SOURCE: JSON.stringify(worker.text)}), style = bundle('page.css');
 const parts = {

@@ -4,14 +4,14 @@ import {spawnSync} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 import {dirname} from 'node:path';
 
-/* Runs raftsim in the repository's root, `top`. Returns its version, schema, shipped scenarios and presets with
- * faults. */
+/* Runs raftsim in the repository's root, `top`. Returns its version, schema, shipped scenarios, presets with
+ * faults, and an example of a settings file. */
 export function makeCatalogue(program, top) {
   const raftsim = (...words) => spawnSync(program, words, {cwd: top, encoding: 'utf8', maxBuffer: 1 << 26}).stdout;
   const runJson = (...words) => JSON.parse(raftsim(...words, '--format', 'json'));
   /* Lists a preset's faults with their scenarios. Faults for which `raftsim new` prints nothing do not apply to the
-   * preset, and are dropped. */
-  const faultsOf = preset => runJson('test', '--preset', preset, '--runs', '1').rows
+   * preset, and are dropped. `test` also lists the faults that it skips. */
+  const faultsOf = preset => runJson('test', '--preset', preset, '--quick', '--only', 'crash,pause').rows
     .map(({keys, title}) => ({name: keys.fault, title, text: raftsim('new', '--preset', preset, '--fault', keys.fault)}))
     .filter(({text}) => text);
   return {
@@ -20,5 +20,6 @@ export function makeCatalogue(program, top) {
     scenarios: runJson('list', 'scenarios').map(({name, help, file}) =>
       ({name, help, folder: dirname(file), text: readFileSync(`${top}/${file}`, 'utf8')})),
     systems: runJson('list', 'presets').map(({name, help}) => ({name, help, faults: faultsOf(name)})),
+    exampleSettings: {preset: 'kubeadm', name: 'etcd.yaml', text: readFileSync(`${top}/examples/etcd.yaml`, 'utf8')},
   };
 }

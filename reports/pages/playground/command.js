@@ -17,15 +17,29 @@ class WritableFolder extends PreopenDirectory {
   }
 }
 
+/* The shim counts the characters of the arguments, so a file name such as "zürich.yaml" would overflow their buffer. */
+function countArgumentsInBytes(wasi) {
+  wasi.wasiImport.args_sizes_get = (countAt, sizeAt) => {
+    const memory = new DataView(wasi.inst.exports.memory.buffer);
+    memory.setUint32(countAt, wasi.args.length, true);
+    memory.setUint32(sizeAt, new TextEncoder().encode(`${wasi.args.join('\0')}\0`).length, true);
+    return 0;
+  };
+}
+
 function makeTerminalStream(onText) {
   const decoder = new TextDecoder();
   return new ConsoleStdout(bytes => onText(decoder.decode(bytes, {stream: true})));
 }
 
 /* Runs raftsim and returns {status, out, err, file}. `file` is the text of the output file whose name ends in `keep`.
- * stdout and stderr appear as terminals, so raftsim colours its output and reports progress on stderr. */
-export function runCommand(module, {words, scenario, keep, columns = 80}, onProgress = () => {}) {
-  const folder = new WritableFolder('.', new Map([[SCENARIO_FILE, new File(new TextEncoder().encode(scenario))]]));
+ * The `scenario`, if any, is the first operand; `files` lists further inputs as [name, text].
+ * stdout and stderr appear as terminals, so raftsim colours its output and reports progress on stderr.
+ * `onLine` receives each line of stdout as soon as it is complete. */
+export function runCommand(module, {words, scenario, files = [], keep, columns = 80}, onProgress = () => {}, onLine = null) {
+  const operands = scenario === undefined ? [] : [SCENARIO_FILE];
+  const inputs = [...operands.map(name => [name, scenario]), ...files];
+  const folder = new WritableFolder('.', new Map(inputs.map(([name, text]) => [name, new File(new TextEncoder().encode(text))])));
   const result = {out: '', err: ''};
   /* raftsim overwrites its progress line on stderr with "\rTEXT\x1b[K". Report TEXT and remove it from the output. */
   const onError = text => {
@@ -34,10 +48,18 @@ export function runCommand(module, {words, scenario, keep, columns = 80}, onProg
       return '';
     });
   };
-  const streams = [new OpenFile(new File([])),
-    makeTerminalStream(text => { result.out += text; }), makeTerminalStream(onError)];
-  const wasi = new WASI(['raftsim', words[0], SCENARIO_FILE, ...words.slice(1)], [`COLUMNS=${columns}`],
+  let partialLine = '';
+  const onOutput = text => {
+    result.out += text;
+    if (!onLine) return;
+    const lines = (partialLine + text).split('\n');
+    partialLine = lines.pop();
+    for (const line of lines) onLine(line);
+  };
+  const streams = [new OpenFile(new File([])), makeTerminalStream(onOutput), makeTerminalStream(onError)];
+  const wasi = new WASI(['raftsim', words[0], ...operands, ...words.slice(1)], [`COLUMNS=${columns}`],
     [...streams, folder], {debug: false});
+  countArgumentsInBytes(wasi);
   result.status = wasi.start(new WebAssembly.Instance(module, {wasi_snapshot_preview1: wasi.wasiImport, env: missingLibraries}));
   const kept = keep && [...folder.dir.contents].find(([name]) => name.endsWith(keep));
   return kept ? {...result, file: new TextDecoder().decode(kept[1].data)} : result;

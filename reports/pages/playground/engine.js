@@ -12,21 +12,26 @@ export class Engine {
   get busy() { return Boolean(this.#finish); }
 
   /* Runs a command, stopping any that is still running. The promise resolves to {result} on success, to {failure:
-   * message} on failure, or to {} if a later command cancels this one. */
-  run(command, limitSeconds, onProgress) {
+   * message} on failure, or to {} if a later command cancels this one. A limit of 0 means none. `onLine` is optional;
+   * see runCommand. */
+  run(command, limitSeconds, onProgress, onLine) {
     this.stop();
     this.#worker ??= new Worker(this.workerUrl);
     return new Promise(resolve => {
-      const timer = setTimeout(() => this.stop(`Stopped after ${limitSeconds} s, which is this page's limit. ` +
+      const timer = limitSeconds && setTimeout(() => this.stop(`Stopped after ${limitSeconds} s, which is this page's limit. ` +
         'Shorten the scenario, or download it and run raftsim on your machine.'), limitSeconds * 1000);
       this.#finish = outcome => {
         clearTimeout(timer);
         this.#finish = null;
         resolve(outcome);
       };
-      this.#worker.onmessage = ({data}) => data.progress ? onProgress(data.progress) : this.#finish(data);
+      this.#worker.onmessage = ({data}) => {
+        if ('line' in data) onLine(data.line);
+        else if ('progress' in data) onProgress(data.progress);
+        else this.#finish(data);
+      };
       this.#worker.onerror = () => this.stop('The browser could not run raftsim in a worker.');
-      this.#worker.postMessage({module: this.module, command});
+      this.#worker.postMessage({module: this.module, command, wantsLines: Boolean(onLine)});
     });
   }
 

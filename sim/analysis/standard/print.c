@@ -19,7 +19,7 @@ const char *standard_row_label(const struct standard_row *row)
 struct text *begin_labelled_paragraph(struct doc *doc, const char *label)
 {
     struct text *text = doc_paragraph(doc, label, LABEL_COLUMNS);
-    if (doc->format != DOC_TEXT)
+    if (doc->format == DOC_MARKDOWN || doc->format == DOC_HTML)
         text_add(text, "%s: ", label);
     return text;
 }

@@ -183,7 +183,7 @@ static void describe_replica_flaws(const struct cluster_spec *cluster, struct te
                  cluster->replicas, cluster->min_isr);
     if (cluster->replicas <= cluster->min_isr && cluster->brokers > 1 && is_default)
         text_add(text,
-                 " That factor is Kafka's default; if your topics have another, pass --replicas.");
+                 " That factor is Kafka's default; if your topics have another, set --replicas.");
     if (cluster->min_isr == 1 && cluster->replicas > 1)
         text_add(begin_sentence(text),
                  "With min ISR 1%s, a leader may acknowledge records that no follower has.",

@@ -239,20 +239,29 @@ static void add_results_table_row(struct results_table *table, const struct stan
     text_add(&line->command, "%s", text_of(&row->command));
 }
 
-void standard_faults_judge(struct standard *standard)
+/* Judges the rows before `end` that are not in the table yet, and adds them to it. */
+static void judge_rows_before(struct standard *standard, const struct standard_row *end,
+                              row_listener *on_row)
 {
     review_objectives(standard);
-    for (struct standard_row *row = standard->rows; row < standard->end; row++) {
+    for (struct standard_row *row = standard->rows + standard->table.count; row < end; row++) {
         if (is_tested(row)) {
             row->verdict = judge_standard_fault(standard, row);
             find_reason_for_verdict(standard->cluster, row);
             add_explain_pipeline(standard, row, row->seed, &row->command);
         }
         add_results_table_row(&standard->table, row);
+        if (on_row)
+            on_row(standard, row);
     }
 }
 
-void standard_faults_run(struct standard *standard)
+void standard_faults_judge(struct standard *standard)
+{
+    judge_rows_before(standard, standard->end, NULL);
+}
+
+void standard_faults_run(struct standard *standard, row_listener *on_row)
 {
     if (standard->request.runs)
         objectives_warn_of_too_few_runs(&standard->rows->scenario, standard->request.runs);
@@ -262,8 +271,11 @@ void standard_faults_run(struct standard *standard)
         uint64_t began_ns = wall_ns();
         row->outcome = run_fault_scenario(&row->scenario, seeds_for_row(standard, row));
         row->work_ns = wall_ns() - began_ns;
+        /* Whether a row meets an objective can depend on later rows. */
+        if (on_row && !standard->rows->scenario.objectives.count)
+            judge_rows_before(standard, row + 1, on_row);
     }
-    standard_faults_judge(standard);
+    judge_rows_before(standard, standard->end, on_row);
     standard->untested = find_settings_without_row(standard);
 }
 

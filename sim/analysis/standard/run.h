@@ -10,7 +10,9 @@ bool standard_faults_open(struct standard *standard, const struct cluster_spec *
                           const struct standard_request *request, struct error *error);
 /* Fails if --only or --skip names an unknown fault, or leaves nothing to test or to judge. */
 bool standard_faults_check_selection(const struct standard *standard, struct error *error);
-void standard_faults_run(struct standard *standard);
+typedef void row_listener(const struct standard *standard, const struct standard_row *row);
+/* `on_row`, which may be NULL, is called for each row in order, as soon as its verdict is final. */
+void standard_faults_run(struct standard *standard, row_listener *on_row);
 void standard_faults_close(struct standard *standard);
 
 #endif

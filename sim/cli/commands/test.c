@@ -5,6 +5,7 @@
 
 #include "sim/analysis/baseline/baseline.h"
 #include "sim/analysis/standard/files.h"
+#include "sim/analysis/standard/lines.h"
 #include "sim/analysis/standard/print.h"
 #include "sim/analysis/standard/run.h"
 #include "sim/analysis/suite/junit.h"
@@ -32,8 +33,8 @@
 
 enum { WORKERS_MAX = 1024, NAME_COLUMNS = 30 };
 
-/* All but text are the table of results, printed at the end. */
-enum format { FORMAT_TEXT, FORMAT_TABLE, FORMAT_JSON, FORMAT_CSV };
+/* All but text are the table of results. Only jsonl is printed before the end. */
+enum format { FORMAT_TEXT, FORMAT_TABLE, FORMAT_JSON, FORMAT_CSV, FORMAT_JSONL };
 
 struct test_flags {
     uint64_t jobs, schedule;
@@ -51,13 +52,13 @@ struct test_flags {
 
 static bool take_format(void *field, const char *argument, struct error *error)
 {
-    static const char *const names[] = {"text", "table", "json", "csv"};
+    static const char *const names[] = {"text", "table", "json", "csv", "jsonl"};
     for (enum format format = 0; format < countof(names); format++)
         if (strcmp(argument, names[format]) == 0) {
             *(enum format *)field = format;
             return true;
         }
-    return refuse(error, "expected text, table, json or csv, got '%.60s'", argument);
+    return refuse(error, "expected text, table, json, jsonl or csv, got '%.60s'", argument);
 }
 
 #define AT(member) offsetof(struct test_flags, member)
@@ -82,7 +83,9 @@ static const struct flag flags[] = {
     FLAG_SUMMARY(AT(summary)),
     {"out", "DIR", "also write DIR/index.html, with playable runs", take_folder,
      .offset = AT(folder)},
-    {"format", "NAME", "text (the default), or table, json or csv with one row per scenario",
+    {"format", "NAME",
+     "text (the default), or table, json or csv with one row per scenario; with --preset, jsonl "
+     "prints each row when it is done",
      take_format, .offset = AT(format)},
     FLAG_VERBOSE(AT(verbose)),
     FLAGS_SCENARIO_WITH(FLAG_SEVERAL_SETTINGS, AT(settings)),
@@ -310,6 +313,8 @@ static void print_faults(const struct standard *standard, const struct test_flag
         cJSON *tree = standard_faults_results_json(standard);
         tree_print(tree, stdout);
         cJSON_Delete(tree);
+    } else if (given->format == FORMAT_JSONL) {
+        fault_lines_end(standard);
     } else if (given->format == FORMAT_CSV) {
         standard_faults_print_cluster(standard, &doc);
         doc_write(&doc, stderr);
@@ -329,7 +334,10 @@ static int run_faults(struct session *session)
     if (status != STATUS_HELD)
         return status;
     interrupt_watch();
-    standard_faults_run(standard);
+    bool streams = session->given->format == FORMAT_JSONL;
+    if (streams)
+        fault_lines_begin(standard);
+    standard_faults_run(standard, streams ? fault_lines_row : NULL);
     print_faults(standard, session->given);
     if (session->junit.stream)
         standard_faults_write_junit(standard, junit_times_since(session->began_s),
@@ -412,6 +420,18 @@ static bool add_schedule(struct suite *suite, uint64_t seed, int operands, struc
     return suite_add(suite, suite_random_scenario_file(seed).text, error);
 }
 
+static bool check_flags(const struct test_flags *given, struct error *error)
+{
+    if (given->jobs > WORKERS_MAX)
+        return refuse(error, "--jobs: at most %d", WORKERS_MAX);
+    if (given->quick && given->seeds.given)
+        return refuse(error, "expected --quick or %s, got both",
+                      given->seeds.by == SEEDS_RUNS ? "--runs" : "--seeds");
+    if (given->format == FORMAT_JSONL && !given->cluster.preset)
+        return refuse(error, "--format jsonl needs --preset");
+    return !given->seeds.given || runs_can_hold(given->seeds.first, given->seeds.last, error);
+}
+
 static int command(int argc, char **argv)
 {
     struct test_flags given = {.tolerance = -1};
@@ -436,17 +456,11 @@ static int command(int argc, char **argv)
     session.progress = progress_begin("scenarios");
     suite.can_shrink = command_find("shrink") != NULL;
     suite.can_explain = command_find("explain") != NULL;
-    if (given.jobs > WORKERS_MAX)
-        refuse(&error, "--jobs: at most %d", WORKERS_MAX), fault(&error, 0);
-    else if (given.quick && given.seeds.given)
-        refuse(&error, "expected --quick or %s, got both",
-               given.seeds.by == SEEDS_RUNS ? "--runs" : "--seeds"),
-            fault(&error, 0);
-    else if (given.seeds.given && !runs_can_hold(given.seeds.first, given.seeds.last, &error))
-        fault(&error, 0);
-    else if (given.cluster.preset)
+    bool valid = check_flags(&given, &error);
+    if (valid && given.cluster.preset)
         status = test_cluster(&session, &suite, argc - operands);
-    else if ((given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
+    else if (valid &&
+             (given.schedule ? add_schedule(&suite, given.schedule, argc - operands, &error)
                              : add_all(&suite, argv + operands, argc - operands, &error)) &&
              select_cases(&suite, &given.selection, &error))
         status = run_suite(&session, &suite);
