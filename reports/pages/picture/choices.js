@@ -30,8 +30,9 @@ function repairChoices(run, {nodes, cuts}, {from, to}) {
 function faultChoices(run, {nodes}, {from, to}) {
   const {whatIf: {offers}, nodes: plans} = run.facts, {role, member} = nodes[from - 1];
   if (to) return offers.filter(({aim}) => aim === 'from').map(offer => choiceOf(offer, {from: nodeName(run, from), to: nodeName(run, to)}));
+  const hasLeader = nodes.some(node => node.role === 'leader');
   const suits = ({aim, brokers, voters, heals}) => role && aim !== 'from' && !heals &&
-    (!brokers || plans[from - 1].broker) && (!voters || !member) && (aim !== 'to' || role !== 'leader');
+    (!brokers || plans[from - 1].broker) && (!voters || !member) && (aim !== 'to' || (role !== 'leader' && hasLeader));
   return offers.filter(suits).map(offer => nodeChoice(offer, nodeName(run, from)));
 }
 
@@ -53,10 +54,11 @@ function keysToExtendRun({facts: {whatIf, end}}, time) {
   return {duration: `${Math.ceil(Math.max(needed, end, whatIf.duration) / 1e6)}s`, ...whatIf.until && {until: null}};
 }
 
-/* Returns the change {at, entry, keys} that adds the action at `at`. A fault without `lasts` has no end. */
+/* Returns the change that adds the action at `at`: a timeline entry, keys to set, and the time at which the effect
+ * shows. A fault without `lasts` has no end. */
 function changeToAdd(run, action, at, lasts = null) {
   const length = action.for && lasts, entry = {at: formatExactTime(at), ...action, for: length ? formatExactTime(length) : undefined};
-  return {at, entry, keys: keysToExtendRun(run, at + (length ?? 0))};
+  return {at, showsAt: at, entry, keys: keysToExtendRun(run, at + (length ?? 0))};
 }
 
 /* The network decides a message's fate when it is sent, so the fault covers that moment. The page's times are rounded
@@ -64,5 +66,5 @@ function changeToAdd(run, action, at, lasts = null) {
 function changeToDropMessage(run, {from, to, sent}) {
   const {facts, records} = run, {action} = choiceOf(offerNamed(run, 'drop'),
     {from: nodeName(run, from), to: nodeName(run, to), both: false, kinds: [facts.messages[records.message[sent]]]});
-  return changeToAdd(run, action, Math.max(0, records.at[sent] - 1), 2);
+  return {...changeToAdd(run, action, Math.max(0, records.at[sent] - 1), 2), showsAt: records.at[sent]};
 }

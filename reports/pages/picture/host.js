@@ -78,7 +78,7 @@ function describeAddedAction({facts, records, kinds}, time) {
   const dropped = records.kind.indexOf(kinds.proposal_dropped, firstIndexWhere(records.at, at => at >= time));
   const but = idle ? `. It has no effect yet, because ${idle.because}`
     : records.at[dropped] === time ? `, but ${facts.sentences[records.sentence[dropped]]}` : '';
-  return `Added at ${formatClock(time)}${action ? `: ${action.words}` : ''}${but}.`;
+  return `Added at ${formatClock(time)}${action ? `: ${action.words.replace(/^propose/, 'write to')}` : ''}${but}.`;
 }
 
 /* Has the playground run the changed scenario. Keeps the change if it does something, and otherwise returns why not. */
@@ -88,7 +88,7 @@ async function changeScenario(scene, change, plays) {
   const page = await readPage(html), {idle} = page.run.facts.whatIf;
   if (idle && !idle.waiting) return `That would change nothing, because ${idle.because}.`;
   if (!await askPlayground({keep: change})) return 'The scenario was edited in the meantime. Try again.';
-  showEditedScenario(scene, page, change.at);
+  showEditedScenario(scene, page, change.showsAt);
   /* Leave most of the view for what follows. */
   const span = scene.view.to - scene.view.from, from = scene.scale.place(change.at) - span * .15;
   if (plays) moveView(scene, from, from + span, false);
