@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::io::Write;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, TryLockError, Weak};
 use std::time::Duration;
 use std::{fs, io, process, thread};
 
@@ -65,8 +65,18 @@ impl Watchdog {
         watchdog
     }
 
+    /// `sleeps.rs` would blame a task if the simulation's thread slept on this lock.
+    fn lock_without_sleeping(&self) -> MutexGuard<'_, Option<Poll>> {
+        loop {
+            match self.0.try_lock() {
+                Err(TryLockError::WouldBlock) => thread::yield_now(),
+                result => return result.unwrap(),
+            }
+        }
+    }
+
     pub fn begin_poll(&self, spawned_at: &'static Location<'static>) {
-        *self.0.lock().unwrap() = Some(Poll {
+        *self.lock_without_sleeping() = Some(Poll {
             spawned_at,
             samples: 0,
             samples_asleep: 0,
@@ -76,7 +86,7 @@ impl Watchdog {
 
     /// Returns whether the task blocked for a long time during the poll.
     pub fn end_poll(&self) -> bool {
-        let poll = self.0.lock().unwrap().take();
+        let poll = self.lock_without_sleeping().take();
         poll.is_some_and(|poll| poll.samples_asleep >= SAMPLES_TO_BLOCK)
     }
 }
@@ -90,9 +100,8 @@ fn watch(watchdog: Weak<Watchdog>, stat: Option<PathBuf>) {
             Some(poll) => poll.samples += 1,
             None => continue,
         }
-        // Do not hold the lock while sampling: the simulation's thread might wait for the lock, and
-        // would then be sampled as asleep. The sample is discarded if another poll has begun
-        // meanwhile.
+        // Do not hold the lock while sampling, which would hold up the simulation's thread. The
+        // sample is discarded if another poll has begun meanwhile.
         let sample = stat.as_deref().and_then(read_sample);
         let mut current = watchdog.0.lock().unwrap();
         let Some(poll) = current.as_mut().filter(|poll| poll.samples > 0) else {
