@@ -464,15 +464,18 @@ static void add_convergence_caption(const struct results *results, struct text *
     const struct leader_results *leaders = results_leaders_of(results, cause);
     const struct result_times *times = results_convergence_of(results, cause);
     text_add(text, "%s", leader_prefix(results, leaders));
-    const char *cold =
-        leaders == &results->raft && results->only_cold_starts ? " (cold start)" : "";
-    if (times->count == 1)
-        text_add(text, "1 election%s", cold);
-    else if (times->count)
-        text_add(text, "p50 of %s%s; longest %s", short_counted(times->count, "election").text,
-                 cold, result_time_text(times->longest).text);
-    else if (!leaders->unconverged)
+    if (times->count) {
+        text_add(text, "%s%s", times->count > 1 ? "p50 of " : "",
+                 short_counted(times->count, "election").text);
+        if (leaders == &results->raft && results->only_cold_starts)
+            text_add(text, " (cold start)");
+        else if (cause && leaders->cause_count > 1)
+            text_add(text, " (%s)", cause->words.text);
+        if (times->count > 1)
+            text_add(text, "; longest %s", result_time_text(times->longest).text);
+    } else if (!leaders->unconverged) {
         text_add(text, "the leader resumed without an election");
+    }
     add_unconverged_count(leaders, times->count, text);
     if (!results->raft.elections.total)
         return;
