@@ -43,7 +43,7 @@ playgroundTest('all errors are marked in place, and the old verdict is marked as
   await replaceText(page, SPLIT_VOTE.replace('Two', '\u00e9\u{1f600}').replace('"duration"', '"durashun"').replace('"crash", "node"', '"crahs", "node"'));
   await page.locator('#errors li').nth(1).waitFor();
   assert.deepEqual(await page.locator('.cm-lintRange-error').allTextContents(), ['"durashun"', '"crahs"']);
-  assert.ok(await page.locator('#election.stale').count() && await page.locator('#outdated').isVisible());
+  for (const sign of ['#election.stale', '#outdated']) await page.locator(sign).waitFor();
   await page.locator('#errors button').first().click();
   await page.keyboard.insertText('"duration"');
   await page.locator('#errors li').nth(1).waitFor({state: 'detached'});

@@ -1,10 +1,14 @@
 /* "Test my cluster" runs `raftsim test --preset` on the form's contents, and shows each row as it arrives. */
 import {element} from '../dom.js';
+import {withValue} from '../edits.js';
 import {commandWords, locateRefusal, shellCommand, splitAtFlags} from './fields.js';
 import {ClusterForm} from './form.js';
 import {ClusterResults} from './results.js';
 
 const STATUS_INVALID_INPUT = 2, NO_TIME_LIMIT = 0;
+
+/* A row's scenario is strict, so its run would fail on a weakness that the table only warns of. */
+const scenarioOf = ({scenario, verdict}) => verdict === 'weakness' ? withValue(scenario, ['strict'], undefined) : scenario;
 
 export class ClusterTest {
   /* Fills the empty `section`. `openRun(scenario, {fromSettings})` shows a row's run. */
@@ -48,7 +52,7 @@ export class ClusterTest {
       const data = JSON.parse(line);
       if (data.event === 'begin') results.begin(data, shellCommand(words), values.settings);
       else if (data.event === 'end') end = data;
-      else if (data.page) results.addRow(data, () => this.openRun(data.scenario, {fromSettings: files.length > 0}));
+      else if (data.page) results.addRow(data, () => this.openRun(scenarioOf(data), {fromSettings: files.length > 0}));
     };
     form.clearRefusal();
     form.running = true;
