@@ -49,25 +49,27 @@ refused() # name, what the sentence holds, words of raftsim ...: one sentence, a
 
 # What holds of the last command that was expected.
 said() { grep -q -- "$1" "$folder/out"; }
+# The output as one line. Where a printed command wraps depends on the length of its paths.
+unwrapped() { sed 's/ \\$//' "$folder/out" | tr -s ' \n' ' '; }
 says() # words ...: all of them, whatever the line breaks
 {
     local words
     for words in "$@"; do
-        tr -s ' \n' ' ' <"$folder/out" | grep -qF -- "$words" || {
+        unwrapped | grep -qF -- "$words" || {
             echo "no '$words' in:"
             cat "$folder/out"
             return 1
         }
     done
 }
-says_like() { tr -s ' \n' ' ' <"$folder/out" | grep -qE -- "$1"; } # the same for a regular expression
+says_like() { unwrapped | grep -qE -- "$1"; } # the same for a regular expression
 lacks() # [-E] words: there is output, and the words (-E: a regular expression) are not in it
 {
     local syntax=-F words
     [ $# -eq 1 ] || { syntax=$1 && shift; }
     grep -q '[^[:space:]]' "$folder/out" || { echo "no output" && return 1; }
     words=$(printf %s "$1" | tr -s ' \n' ' ') # as in says, line breaks do not matter
-    tr -s ' \n' ' ' <"$folder/out" | grep -o "$syntax" -- "$words"
+    unwrapped | grep -o "$syntax" -- "$words"
     [ "${PIPESTATUS[1]}" -eq 1 ] # 2 is an invalid expression
 }
 tells() { holds "$1" says "${@:2}"; } # name, words ...: a claim of its own, that it says them
